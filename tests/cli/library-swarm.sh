@@ -13,6 +13,10 @@ s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
 library limited "$limits"
 expect "a sound library passes the swarm" 0 swarm limited 100
 expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
+expect "  and with a preset whose timeouts are shorter than the drawn ones" 0 \
+    inside "$program" test --schedule 67 --backend "$folder/liblimited.so" --set cluster.raft.preset=paper
+expect "  and where a spare node believes an addition that was never committed" 0 \
+    inside "$program" test --schedule 17 --backend "$folder/liblimited.so" --set disk.fsync=50ms
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2 --set cluster.nodes=2
 expect "  and leads as the only voter" 0 \
     env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"

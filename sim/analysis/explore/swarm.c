@@ -223,7 +223,8 @@ cJSON *swarm_draw(const struct swarm *swarm, uint64_t seed)
         draft.plan = cJSON_Duplicate(swarm->base, true);
         swarm_read(swarm->file, draft.plan, &draft.cluster);
     } else {
-        swarm_cluster_draw(&draft, swarm->backend);
+        swarm_cluster_begin(&draft, swarm->backend);
+        swarm_cluster_finish(&draft);
     }
     if (swarm->hosts && dice_once_in(&draft.dice, 2))
         swarm_hosts_draw(&draft, swarm->base != NULL);

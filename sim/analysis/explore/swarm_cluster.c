@@ -118,6 +118,14 @@ static void put_options(struct draft *draft)
             draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
 }
 
+uint64_t swarm_latency_ns(const struct scenario *cluster)
+{
+    uint64_t latency_ns = 0;
+    for (uint32_t i = 0; i < cluster->class_count; i++)
+        latency_ns = max_u64(latency_ns, distribution_high(&cluster->classes[i].latency));
+    return latency_ns;
+}
+
 /* The longest latency and write. A round trip and a write then take at most 3/4 of what liveness
  * allows, and a leader hears from its quorum in time. Connections have timeouts of their own. */
 static uint64_t slow_of(const struct draft *draft)
@@ -135,6 +143,15 @@ static uint64_t slow_of(const struct draft *draft)
     if (scenario_is_kraft(&draft->cluster) && !options->pre_vote)
         slow_ns = min_u64(slow_ns, 100 * NS_PER_MS / 4);
     return draft->cluster.tcp ? min_u64(slow_ns, 200 * NS_PER_MS) : slow_ns;
+}
+
+bool draft_is_quick(const struct draft *draft)
+{
+    const struct scenario *cluster = &draft->cluster;
+    uint64_t limit_ns = 3 * slow_of(draft), syncs = syncs_of_votes(&cluster->nodes[1].host);
+    uint64_t one_way_ns = swarm_latency_ns(cluster) + distribution_high(&cluster->step_time);
+    uint64_t sync_ns = distribution_high(&cluster->fsync);
+    return max_u64(one_way_ns, sync_ns) <= limit_ns && 2 * one_way_ns + syncs * sync_ns <= limit_ns;
 }
 
 /* Short intervals, so that even the few entries of a schedule are compacted. Making and restoring
@@ -309,10 +326,14 @@ static void put_producer(struct draft *draft)
 
 /* ---- the whole ---- */
 
-void swarm_cluster_draw(struct draft *draft, const char *backend)
+void swarm_cluster_begin(struct draft *draft, const char *backend)
 {
     begin_cluster(draft, backend);
     put_options(draft);
+}
+
+void swarm_cluster_finish(struct draft *draft)
+{
     if (once_in(draft, 6))
         put_starts(draft);
     if (once_in(draft, 6))

@@ -94,8 +94,14 @@ cJSON *time_value(uint64_t ns);
 
 /* ---- clusters (sim/analysis/explore/swarm_cluster.c) ---- */
 
-/* Fills an empty draft with cluster, network, disks and clients. backend NULL: a built-in one. */
-void swarm_cluster_draw(struct draft *draft, const char *backend);
+/* Fills an empty draft with members and raft options. backend NULL: a built-in one. */
+void swarm_cluster_begin(struct draft *draft, const char *backend);
+/* Adds starts, network, disks and clients, with times that suit the draft's timeouts. */
+void swarm_cluster_finish(struct draft *draft);
+/* The longest latency of any link. */
+uint64_t swarm_latency_ns(const struct scenario *cluster);
+/* Are its links and disks quick enough for its timeouts? True of every drawn cluster. */
+bool draft_is_quick(const struct draft *draft);
 /* Gives some nodes a hazard. own: the cluster is the user's, whose options stay. */
 void swarm_hosts_draw(struct draft *draft, bool own);
 

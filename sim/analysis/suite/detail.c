@@ -60,11 +60,14 @@ void suite_write_finding(const struct finding *finding, struct doc *doc)
     text_close(&text);
 }
 
-static void write_missed(const struct scenario *scenario, const struct finding *finding,
+/* A schedule of the swarm has no file to point to. */
+static void write_missed(const struct suite_case *one, const struct finding *finding,
                          struct doc *doc)
 {
-    suite_write_place(scenario, &finding->expectation->place, doc);
-    doc_print(doc, "  $.expect\n");
+    if (!one->swarm) {
+        suite_write_place(&one->scenario, &finding->expectation->place, doc);
+        doc_print(doc, "  $.expect\n");
+    }
     suite_write_finding(finding, doc);
 }
 
@@ -108,14 +111,14 @@ static void write_slowest(const struct page *page, const struct finding *finding
         text_add(text, ", not ended");
 }
 
-static void write_all_missed(const struct page *page)
+static void write_all_missed(const struct suite_case *one, const struct page *page)
 {
     const struct run *run = page->report->run;
     const struct finding *first = NULL;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
         if (is_missed(&run->findings[i])) {
-            write_missed(run->scenario, &run->findings[i], page->doc);
+            write_missed(one, &run->findings[i], page->doc);
             first = first ? first : &run->findings[i];
             shown++;
         }
@@ -251,7 +254,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         if (suite_strict_harm(run) < HARM_COUNT)
             write_harm(&page, suite_strict_harm(run));
         else
-            write_all_missed(&page);
+            write_all_missed(one, &page);
         break;
     case VERDICT_UNDECIDED:
         write_undecided(&page);

@@ -18,6 +18,7 @@ enum {
     LIBRARY_SCHEDULES = 2000,
     PROGRAM_SCHEDULES = 200, /* a call of a program takes some 50 times as long */
     ATTEMPTS = 50,           /* to draw a cluster that fits the changes by --set */
+    QUICK_ATTEMPTS = 10,     /* of those: also one whose links and disks suit its timeouts */
     RARELY = 1000,           /* entries between snapshots: more than most schedules write */
     CHOICES_MAX = 8
 };
@@ -217,10 +218,28 @@ static bool apply_settings(struct draft *draft, const struct settings *settings,
     return fits && scenario_build(&draft->cluster, SUITE_SWARM, draft->plan, error);
 }
 
+/* The other times of a cluster are drawn for its timeouts, so changes of those come first. */
+static bool apply_raft_settings(struct draft *draft, const struct settings *settings,
+                                struct error *error)
+{
+    static const char raft[] = "cluster.raft";
+    const char **items = allocate(settings->count, sizeof *items);
+    struct settings early = {.count = 0, .items = items};
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strncmp(settings->items[i], raft, strlen(raft)) == 0)
+            items[early.count++] = settings->items[i];
+    bool fits = early.count == 0 || apply_settings(draft, &early, error);
+    free(items);
+    return fits;
+}
+
 static bool draw_cluster(struct draft *draft, const char *library, const struct settings *settings,
                          struct error *error)
 {
-    swarm_cluster_draw(draft, library);
+    swarm_cluster_begin(draft, library);
+    if (!apply_raft_settings(draft, settings, error))
+        return false;
+    swarm_cluster_finish(draft);
     if (dice_once_in(&draft->dice, 3))
         vary_snapshots(draft);
     cJSON_AddStringToObject(draft->plan, "continue_after", "until-loss");
@@ -234,6 +253,21 @@ static bool host_removes(const struct scenario *cluster)
     return cluster->nodes[1].host.leaves || cluster->nodes[1].host.dead_after_ns;
 }
 
+static bool has_pre_vote(const struct node_plan *node)
+{
+    return node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
+}
+
+/* A spare node that has logged an addition which is never committed campaigns for ever, as a
+ * removed node does. */
+static bool spare_may_disrupt(const struct scenario *cluster, const cJSON *plan)
+{
+    bool any_spare = false;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        any_spare |= !members_have(&cluster->members, id);
+    return any_spare && plan_does(plan, EFFECT(ADDS_MEMBER)) && !has_pre_vote(&cluster->nodes[1]);
+}
+
 /* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
  * (thesis section 4.2.3). One that exits may take with it a vote that the others still need.
  * Timeouts without a spread, such as KRaft's, may split the votes for ever. */
@@ -241,9 +275,8 @@ static bool must_recover(const struct scenario *cluster, const cJSON *plan)
 {
     const struct node_plan *node = &cluster->nodes[1];
     bool removes = plan_does(plan, EFFECT(REMOVES_MEMBER)) || host_removes(cluster);
-    bool pre_vote = node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
     bool breaks_ties = node->options.election_max * 4 >= node->options.election_min * 5;
-    return breaks_ties && (!removes || (pre_vote && !node->host.exits));
+    return breaks_ties && (!removes || (has_pre_vote(node) && !node->host.exits));
 }
 
 static cJSON *exact_time(uint64_t ns)
@@ -266,7 +299,8 @@ static void expect(const struct scenario *cluster, cJSON *plan, uint64_t end_ns,
         cJSON_AddItemToArray(calm, exact_time(end_ns - judged_ns));
         cJSON_AddItemToArray(calm, exact_time(end_ns));
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
-        cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
+        if (!spare_may_disrupt(cluster, plan))
+            cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
         if (!plan_does(plan, EFFECTS_ON_MEMBERS) && !host_removes(cluster))
             cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     }
@@ -292,11 +326,9 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
 static uint64_t calm_ns(const struct scenario *cluster)
 {
     const struct raft_options *options = &cluster->nodes[1].options;
-    uint64_t round_trips = options->entries_max ? 200 : 50, latency_ns = 0;
-    for (uint32_t i = 0; i < cluster->class_count; i++)
-        latency_ns = max_u64(latency_ns, distribution_high(&cluster->classes[i].latency));
+    uint64_t round_trips = options->entries_max ? 200 : 50;
     return cluster->connections.recovery_ns + CALM_TIMEOUTS * swarm_timeout_ns(cluster) +
-           round_trips * (2 * latency_ns + distribution_high(&cluster->fsync));
+           round_trips * (2 * swarm_latency_ns(cluster) + distribution_high(&cluster->fsync));
 }
 
 /* Ends a flood of messages. A sound library may wake ten times a heartbeat, and connections to a
@@ -344,8 +376,8 @@ static void add_schedule(struct draft *draft, uint64_t seed, struct text *text)
     if (!json_member(plan, "max_events"))
         tree_add_count(plan, "max_events", most_events(cluster, end_ns));
     end_clients(plan, silent ? faults_ns - timeout_ns / 2 : faults_ns + 3 * timeout_ns);
-    expect(cluster, plan, end_ns,
-           storms && must_recover(cluster, plan) ? JUDGED_TIMEOUTS * timeout_ns : 0);
+    bool recovers = storms && draft_is_quick(draft) && must_recover(cluster, plan);
+    expect(cluster, plan, end_ns, recovers ? JUDGED_TIMEOUTS * timeout_ns : 0);
     cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
     describe(plan, seed);
     tree_write_plan(plan, text);
@@ -374,7 +406,8 @@ static bool draw(const struct settings *settings, uint64_t seed, struct text *te
     for (uint64_t attempt = 0; !fits && attempt < ATTEMPTS; attempt++) {
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = SUITE_SWARM};
-        fits = draw_cluster(&draft, library, settings, error);
+        fits = draw_cluster(&draft, library, settings, error) &&
+               (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft));
         if (fits)
             add_schedule(&draft, seed, text);
         scenario_close(&draft.cluster);
