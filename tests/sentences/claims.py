@@ -864,6 +864,15 @@ def role_and_term(page, role, term, leader):
             and (not leader or page.facts.find("became_leader", 0, page.end, node=leader, term=term)))
 
 
+@claim("^Its log ends at index {i}, of term {i}[.]", "^Its log is empty[.]")
+def log_ends_at(page, index=0, term=0):
+    starts = page.facts.find("started", 0, page.end, node=page.label)
+    changes = page.facts.find("log", starts[-1]["at_ns"], page.end, node=page.label)
+    if not changes and len(starts) > 1:  # the trace does not show what a node finds on its disk
+        raise Unknown
+    return (index, term) == ((changes[-1]["last"], changes[-1]["term"]) if changes else (0, 0))
+
+
 @claim("^down since {t}")
 def down_since(page, since):
     return page.facts.find("crashed", *since, node=page.label) and page.label not in page.facts.state(page.end).up
