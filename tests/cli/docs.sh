@@ -3,7 +3,7 @@
 
 tree=$folder/tree
 mkdir -p "$tree"/{scripts,docs,scenarios,tests/golden,examples/own-raft,reports/out}
-cp scripts/{readme,links.py,typed_commands.py} "$tree/scripts"
+cp scripts/{readme,*.py} "$tree/scripts"
 cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
@@ -36,3 +36,7 @@ touch "$tree"/docs/{1..18}.md
 echo '[a](gone.md)' >"$tree/docs/1.md"
 expect "a nineteenth page fails" 1 docs ''
 tells "  and so does a dead link in a page that was not named" "docs/ has 19 pages" "docs/1.md:1: dead link"
+
+holds "the changelog's latest release is this program's version" \
+    test "raftsim $(sed -n 's/^## \([0-9]\)/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"
+holds "  and no release is listed twice" test -z "$(grep -o '^## [0-9.]*' CHANGELOG.md | sort | uniq -d)"
