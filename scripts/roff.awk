@@ -55,6 +55,30 @@ function end_paragraph() {
     start = ".PP"
 }
 
+# A line of code that is wider than a terminal goes on in the next, after a comma if there is one.
+function block_line(line,    start, cut, command) {
+    command = line ~ /^\$ /
+    while (length(line) > 80) {
+        start = substr(line, 1, 78)
+        if (!(!command && match(start, /^.*, /)) && !match(start, /^ *[^ ].* /))
+            break
+        cut = RLENGTH
+        block = block literal(substr(line, 1, cut - 1)) (command ? " \\e" : "") "\n"
+        match(line, /^ */)
+        line = substr(line, 1, RLENGTH) "  " substr(line, cut + 1)
+        wide = 1
+    }
+    wide = wide || length(line) > 73
+    block = block literal(line) "\n"
+}
+
+# A wide block leaves no room for the page's indent.
+function end_block() {
+    printf ".PP\n%s.nf\n%s.fi\n%s", wide ? ".in 0\n" : "", block, wide ? ".in\n" : ""
+    block = ""
+    wide = 0
+}
+
 function cells(line, into) {
     line = replaced(line, "\\|", "\001")
     gsub(/^\| *| *\|$/, "", line)
@@ -76,8 +100,8 @@ BEGIN {
         included[name] = 1
     }
 }
-/^ *```/ { end_paragraph(); fenced = !fenced; print fenced ? ".PP\n.nf" : ".fi"; next }
-fenced { print literal($0); next }
+/^ *```/ { end_paragraph(); if (fenced) end_block(); fenced = !fenced; next }
+fenced { block_line($0); next }
 /^ *$/ || /^<.*>$/ { end_paragraph(); rows = 0; next }
 /^#+ / {
     end_paragraph()

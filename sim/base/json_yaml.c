@@ -51,12 +51,61 @@ static int byte_at(const struct loader *loader, yaml_mark_t mark)
     return 0;
 }
 
+bool yaml_lacks_blank(const char *text)
+{
+    size_t key = strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.$");
+    return key > 0 && text[key] == ':' && text[key + 1] && !strchr(" \t\r\n", text[key + 1]);
+}
+
+/* To YAML, "nodes:3" is a text that may go on in the next line, so libyaml stumbles only later.
+ * Returns where the last line with content before `end` has such a key; else line 0. */
+static struct spot key_without_blank(const struct loader *loader, size_t end)
+{
+    struct spot spot = {0, 0};
+    struct text line = {0};
+    for (size_t at = 0, number = 0; number < end && at < loader->size; number++) {
+        const char *stop = memchr(loader->text + at, '\n', loader->size - at);
+        size_t size = stop ? (size_t)(stop - loader->text) - at : loader->size - at;
+        text_clear(&line);
+        text_bytes(&line, loader->text + at, size);
+        size_t indent = strspn(text_of(&line), " -\r");
+        const char *content = text_of(&line) + indent;
+        if (*content && *content != '#')
+            spot = (struct spot){yaml_lacks_blank(content) ? (uint32_t)number + 1 : 0,
+                                 (uint32_t)indent + 1};
+        at += size + 1;
+    }
+    text_close(&line);
+    return spot;
+}
+
+/* A line that should be a key and its value, and is not. False: the problem is another one. */
+static bool refused_key(const struct loader *loader)
+{
+    const yaml_parser_t *parser = &loader->parser;
+    const char *problem = parser->problem ? parser->problem : "";
+    bool no_colon = strstr(problem, "expected ':'") != NULL;
+    if (!no_colon && !strstr(problem, "mapping values") && !strstr(problem, "expected key") &&
+        !strstr(problem, "expected <document start>"))
+        return false;
+    struct spot spot = key_without_blank(loader, no_colon ? parser->context_mark.line + 1
+                                                          : parser->problem_mark.line);
+    if (spot.line)
+        refuse_spot(loader, spot, "not YAML: " YAML_NEEDS_BLANK);
+    else if (no_colon)
+        refuse_spot(loader, spot_of(parser->context_mark),
+                    "not YAML: expected a key, a colon and a blank, such as \"nodes: 3\"");
+    return spot.line || no_colon;
+}
+
 static bool next_event(struct loader *loader)
 {
     const yaml_parser_t *parser = &loader->parser;
     yaml_event_delete(&loader->event);
     if (yaml_parser_parse(&loader->parser, &loader->event))
         return true;
+    if (refused_key(loader))
+        return false;
     struct spot spot = parser->error == YAML_READER_ERROR
                            ? scan_spot(loader->text, min_u64(parser->problem_offset, loader->size))
                            : spot_of(parser->problem_mark);

@@ -5,8 +5,11 @@
 #include <string.h>
 
 #include "sim/base/escape.h"
+#include "sim/base/json_yaml.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
+#include "sim/scenario/deployed.h"
 
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
 {
@@ -44,7 +47,10 @@ bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool ke
 
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected)
 {
-    return refuse_value(reader, value, "expected %s, got %s", expected, json_shown(value).text);
+    bool glued = starts_with(expected, "an object") && cJSON_IsString(value) &&
+                 yaml_lacks_blank(value->valuestring);
+    return refuse_value(reader, value, "expected %s, got %s%s", expected, json_shown(value).text,
+                        glued ? "; in YAML, " YAML_NEEDS_BLANK : "");
 }
 
 bool refuse_no_name(const struct reader *reader, const cJSON *value, const char *expected)
@@ -307,11 +313,15 @@ static bool refuse_unknown(const struct reader *reader, const cJSON *value,
             text_add(&known, "%s%s", known.count ? ", " : "", field->name);
         }
     struct shown key = text_shown(value->string);
-    if (suggest_nearest(&suggestion))
+    if (yaml_lacks_blank(value->string))
+        refuse_key(reader, value, "unknown key %s; in YAML, " YAML_NEEDS_BLANK, key.text);
+    else if (suggest_nearest(&suggestion))
         refuse_key(reader, value, "unknown key %s%s", key.text, suggest_hint(&suggestion).text);
     else if (key_elsewhere(value, &place))
         refuse_key(reader, value, "unknown key %s here; did you mean %s?", key.text,
                    text_of(&place));
+    else if (deployed_is_setting(reader->json, value->string))
+        refuse_key(reader, value, "unknown key %s; " DEPLOYED_HINT, key.text, value->string);
     else
         refuse_key(reader, value, "unknown key %s; expected one of %s", key.text, text_of(&known));
     text_close(&place);

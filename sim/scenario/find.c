@@ -3,9 +3,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 #include "sim/base/input.h"
+#include "sim/base/scan.h"
 #include "sim/base/suggest.h"
 #include "sim/base/system.h"
 #include "sim/base/text.h"
@@ -30,6 +32,79 @@ bool scenarios_below(struct paths *paths, const char *folder, struct error *erro
 {
     return paths_below(paths, folder, is_scenario, error);
 }
+
+/* ---- scenarios that a folder does not yield ---- */
+
+/* Is the key in the text? An outer key of YAML is not indented. The text is not parsed, because a
+ * scenario with a syntax error must be noticed too. */
+static bool has_key(const char *text, const char *key, bool outer)
+{
+    for (const char *at = text; (at = strstr(at, key)) != NULL; at++) {
+        const char *after = at + strlen(key);
+        unsigned char before = at == text ? '\n' : (unsigned char)at[-1];
+        bool begins = before == 0xbf /* of a byte order mark */ || strchr("\n\"'{", before) ||
+                      (before == ' ' && (!outer || (at > text + 1 && strchr(",{", at[-2]))));
+        if (begins && after[strspn(after, "\"' ")] == ':')
+            return true;
+    }
+    return false;
+}
+
+static bool has_scenario_keys(const char *text)
+{
+    static const char *const keys[] = {"duration", "timeline", "chaos", "expect", "sweep"};
+    bool found = has_key(text, "nodes", false);
+    for (size_t i = 0; i < countof(keys); i++)
+        found = found || has_key(text, keys[i], true);
+    return found && has_key(text, "cluster", true);
+}
+
+/* The ending that a scenario of this name needs; NULL: the name is not that of JSON or YAML. */
+static const char *needed_ending(const char *path)
+{
+    const char *dot = strrchr(path, '.');
+    if (!dot || strchr(dot, '/'))
+        return NULL;
+    if (strcasecmp(dot, ".yaml") == 0 || strcasecmp(dot, ".yml") == 0)
+        return endings[1];
+    bool json = strcasecmp(dot, ".json") == 0 || strcasecmp(dot, ".jsonc") == 0 ||
+                strcasecmp(dot, ".json5") == 0;
+    return json ? endings[0] : NULL;
+}
+
+static bool is_misnamed(const char *path)
+{
+    struct text text = {0};
+    struct error ignored;
+    struct stat status;
+    bool misnamed = !is_scenario(path) && needed_ending(path) && stat(path, &status) == 0 &&
+                    S_ISREG(status.st_mode) && input_read(path, SCAN_SIZE_MAX, &text, &ignored) &&
+                    has_scenario_keys(text_of(&text));
+    text_close(&text);
+    return misnamed;
+}
+
+void scenarios_misnamed(struct paths *paths, const char *folder)
+{
+    struct error ignored;
+    paths_below(paths, folder, is_misnamed, &ignored);
+}
+
+struct error scenario_renaming(const char *path)
+{
+    const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    char *stem = copy_text(name);
+    struct error sentence;
+    *strrchr(stem, '.') = '\0';
+    if (ends_with(stem, ".scenario"))
+        *strrchr(stem, '.') = '\0';
+    refuse(&sentence, "%.200s looks like a scenario, but is not run: rename it to %.100s%s", path,
+           stem, needed_ending(path));
+    free(stem);
+    return sentence;
+}
+
+/* ---- by name ---- */
 
 static void cut_name(struct text *path)
 {

@@ -14,6 +14,10 @@ bool scenario_find(const char *name, char **path, struct error *error);
 size_t scenario_stem_size(const char *path);
 /* Adds the files with these endings in the folder and in those below it. */
 bool scenarios_below(struct paths *paths, const char *folder, struct error *error);
+/* Adds the files there that have a scenario's keys, but another ending, such as ".yml". */
+void scenarios_misnamed(struct paths *paths, const char *folder);
+/* A sentence that says which name one of those needs. */
+struct error scenario_renaming(const char *path);
 
 /* Adds all scenarios of the first of these folders that has any, in the order of their names. */
 void scenario_paths(struct paths *paths);

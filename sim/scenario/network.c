@@ -153,10 +153,10 @@ static bool read_rule(struct reader *reader, const cJSON *value, const struct fi
                       struct rule *rule)
 {
     struct binding bindings[] = {{others, rule}, {rule_fields, rule}};
-    if (!bind_object(reader, value, bindings, countof(bindings)))
-        return false;
-    return !(rule->latency_given && rule->rtt_given) ||
-           refuse_key(reader, json_member(value, "rtt"), "expected latency or rtt, got both");
+    /* Before either is read, because both fill the same distribution. */
+    if (json_member(value, "latency") && json_member(value, "rtt"))
+        return refuse_key(reader, json_member(value, "rtt"), "expected latency or rtt, got both");
+    return bind_object(reader, value, bindings, countof(bindings));
 }
 
 enum { CLASSES_MAX = 20000 };

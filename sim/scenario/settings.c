@@ -137,6 +137,15 @@ static cJSON *value_of(const char *text)
     return value ? value : cJSON_CreateString(text);
 }
 
+/* "latency" and "rtt" are two ways to give one delay, so setting one replaces the other. */
+static void drop_other_form(cJSON *parent, const struct step *step)
+{
+    if (strcmp(step->key, "rtt") == 0)
+        cJSON_DeleteItemFromObjectCaseSensitive(parent, "latency");
+    if (strcmp(step->key, "latency") == 0)
+        cJSON_DeleteItemFromObjectCaseSensitive(parent, "rtt");
+}
+
 static bool apply(const struct change *change)
 {
     const char *at = change->text;
@@ -153,6 +162,7 @@ static bool apply(const struct change *change)
             cJSON_Delete(cJSON_DetachItemViaPointer(parent, child_of(parent, &step)));
             return true;
         }
+        drop_other_form(parent, &step);
         if (*at == '=') {
             put(change, parent, &step, value_of(at + 1));
             return true;

@@ -28,6 +28,14 @@ holds "and finds scenarios that lack it in their names" said '^  half-link$'
 expect "a word that is also a name" 0 "$program" list scenarios transfer
 holds "shows that scenario first" test "$(head -n 1 "$folder/out")" = "  transfer"
 tells "with its file, and then the other matches" "file: scenarios/transfer.json" read-lease-transfer
+for phrase in "split brain" Split-Brain kubernetes k8s "leader changes" "quorum loss"; do
+    expect "$phrase is found" 0 "$program" list scenarios "$phrase"
+done
+expect "a phrase is searched for" 0 "$program" list scenarios no leader
+holds "and only scenarios that have it match" test "$(grep -c '^  [a-z]' "$folder/out")" -eq \
+    "$(grep -rliE '"description".*\bno leader' scenarios | wc -l)"
+expect "words that are no phrase" 0 "$program" list scenarios zone kafka
+tells "are each searched for" kraft-zone-lost
 refused "a word that nothing has" "nothing in scenarios matches 'brigde'; did you mean \"bridge\"?" list scenarios brigde
 
 mkdir -p "$folder/own/scenarios"

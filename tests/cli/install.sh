@@ -71,6 +71,9 @@ for shell in bash fish; do
 done
 if command -v groff >/dev/null; then
     holds "the manual pages have no error" test -z "$(cat "$folder"/root/share/man/man?/raftsim* | groff -k -man -Tutf8 -z -wmac 2>&1)"
+    groff -k -man -Tutf8 -P-cbou -rLL=78n "$folder"/root/share/man/man?/raftsim* 2>/dev/null |
+        LC_ALL=C tr -d '\200-\277' >"$folder/manual" # one byte for each character
+    holds "the manual pages fit 80 columns" fits "$folder/manual"
 fi
 
 echo "{}" >"$folder/root/share/raftsim/scenarios/mine.json"

@@ -63,6 +63,24 @@ not_read "a list is no key" yaml "${three}[a]: 1" 'x.yaml:3:1: expected a text a
 not_read "a tag is refused" yaml "${three}name: !!str a" "x.yaml:3:7: YAML's tags are not supported"
 not_read "  and so is its directive" yaml "%TAG ! a\n---\n$three" "x.yaml:1:1: YAML's tags are not supported"
 not_read "a bound without quotes is explained" yaml "${three}expect:\n  term.last: >= 3" 'needs quotes, such as ">= 3"'
+blank='a key needs a blank after its colon'
+not_read "a missing blank is blamed on its own line" yaml 'cluster:\n  nodes:3\n\n  raft: {}' "x.yaml:2:3: not YAML: $blank"
+not_read "  also after another key" yaml "$three  voters:3\nseed: 1" "x.yaml:3:3: not YAML: $blank"
+not_read "  in the first line" yaml "seed:1 # one\n$three" "x.yaml:1:1: not YAML: $blank"
+not_read "  in a list" yaml "${three}timeline:\n- at:3s\n  do: heal" "x.yaml:4:3: not YAML: $blank"
+not_read "  as the only key" yaml 'cluster:\n  nodes:3' "$blank"
+not_read "  and between braces" yaml 'cluster: {nodes:3}' "$blank"
+not_read "so is a missing colon" yaml "$three  voters 3\nseed: 1" 'x.yaml:3:3: not YAML: expected a key, a colon'
+not_read "a system's setting as a key is told where it belongs" yaml "$three  raft: {election-timeout: 2000}" \
+    'give it with --set election-timeout=VALUE'
+not_read "  also outside cluster.raft" yaml "${three}heartbeat-interval: 50" '--set heartbeat-interval=VALUE'
+not_read "  but a switch is told its option" yaml "$three  raft: {pre-vote: true}" 'did you mean "pre_vote"?'
+not_read "latency and rtt together are refused as that" yaml \
+    "${three}network: {latency: {mixture: [[1, 2ms]]}, rtt: 100ms}" 'expected latency or rtt, got both'
+spread='network.latency={"uniform": ["2ms", "6ms"]}'
+holds "--set of rtt replaces a latency" same_run etcd.json --set "$spread" --set network.rtt=100ms -- \
+    etcd.json --set network.latency=50ms
+holds "  and the other way round" same_run etcd.json --set network.rtt=100ms --set "$spread" -- etcd.json --set "$spread"
 not_read "a second document is refused" yaml "$three---\n$three" 'x.yaml:3:1: a second document begins here'
 not_read "a zero byte does not cut a text short" yaml "${three}name: \"a\\\\0b\"" 'x.yaml:3:7: expected text without \0'
 not_read "bytes that are not UTF-8 are refused where they stand" yaml "${three}name: a\xff" 'x.yaml:3:8: not YAML'
@@ -85,6 +103,24 @@ echo 'election-timeout: 5000' >suite/etcd.yaml
 expect "a folder yields *.json and *.scenario.yaml, and no file of settings" 0 "$program" test suite -v
 tells "  each under its name without the ending" "windows " "2 passed"
 holds "a scenario of YAML is found without its ending" same_run etcd.json -- suite/windows
+printf 'cluster:\n  nodes: 3\nduration: 2s\nexpect: {term.last: ">= 99"}\n' >suite/bad.yaml
+printf 'cluster:\n  nodes:3\n  raft: [\n' >suite/broken.scenario.yml
+cp etcd.json suite/noted.jsonc
+printf 'machine: {}\ncluster:\n  etcd: {}\n' >suite/talos.yaml
+expect "a folder with scenarios under other endings" 0 "$program" test suite --junit suite.xml --summary suite.md
+tells "  says which names they need" "suite/bad.yaml looks like a scenario" "rename it to bad.scenario.yaml" \
+    "rename it to broken.scenario.yaml" "rename it to noted.json" "2 passed, 0 failed, 3 skipped"
+holds "  also in both summaries" test "$(cat suite.xml suite.md | grep -c 'rename it to')" -eq 6
+expect "  but runs one that is named too" 1 "$program" test suite suite/bad.yaml
+expect "baseline save of that folder" 0 "$program" baseline save suite --runs 20
+holds "  names them too" complained "rename it to bad.scenario.yaml"
+expect "a quick test of it" 0 "$program" test suite --quick --set sweep.seeds=1..5 --junit suite.xml --summary suite.md
+unchecked='Not checked, because of --quick: 2 sweeps and 2 baselines.'
+tells "  says what it left out" "$unchecked"
+holds "  also in both summaries" test "$(cat suite.xml suite.md | grep -cF "$unchecked")" -eq 2
+mkdir lone
+cp suite/bad.yaml lone
+refused "a folder with only such a file names it" "rename it to bad.scenario.yaml" test lone
 
 # ---- standard input ----
 piped() { "$program" "${@:2}" < <(cat "$1"); } # file, words of raftsim ...

@@ -69,6 +69,7 @@ struct suite_harm {
 struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
     bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
+    bool misnamed;            /* skipped, because a folder yields no file with its ending */
     char *refusal;            /* why it is refused or skipped; NULL: it was read */
     enum suite_kind kind;
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */

@@ -10,12 +10,12 @@
 #include "sim/analysis/suite/swarm.h"
 #include "sim/scenario/find.h"
 
-static bool is_there(const struct suite *suite, const char *path)
+static struct suite_case *case_of(const struct suite *suite, const char *path)
 {
     for (uint32_t i = 0; i < suite->count; i++)
         if (strcmp(suite->cases[i].scenario.file, path) == 0)
-            return true;
-    return false;
+            return &suite->cases[i];
+    return NULL;
 }
 
 /* What a run of it may cost, in arbitrary units: nodes and brokers for a time. */
@@ -46,7 +46,7 @@ static void set_aside(struct suite_case *one, const char *path, enum suite_kind 
 static void add_swarm(struct suite *suite, bool may_skip)
 {
     struct error error;
-    if (is_there(suite, SUITE_SWARM))
+    if (case_of(suite, SUITE_SWARM))
         return;
     struct suite_case *one = add_case(suite);
     if (!suite_swarm_read(suite->settings, 1, &one->scenario, &error)) {
@@ -64,9 +64,16 @@ static void add_file(struct suite *suite, const char *path, bool may_skip)
 {
     enum { SEEDS_DEFAULT = 1000 };
     struct error error;
-    if (is_there(suite, path))
+    struct suite_case *one = case_of(suite, path);
+    if (one && !one->misnamed)
         return;
-    struct suite_case *one = add_case(suite);
+    if (one) { /* its folder did not yield it, but now it is named itself */
+        free(one->refusal);
+        scenario_close(&one->scenario);
+        *one = (struct suite_case){.kind = SUITE_NOT_RUN};
+    } else {
+        one = add_case(suite);
+    }
     struct scenario *scenario = &one->scenario;
     if (!variant_read(scenario, path, NULL, suite->settings, &error)) {
         bool skips = may_skip && scenario->unsupported[0];
@@ -88,28 +95,49 @@ static void add_file(struct suite *suite, const char *path, bool may_skip)
     one->weight = weigh(scenario);
 }
 
-static bool add_paths(struct paths *files, const char *name, bool *folder, struct error *error)
+static void add_misnamed(struct suite *suite, const char *path)
+{
+    if (case_of(suite, path))
+        return;
+    struct suite_case *one = add_case(suite);
+    set_aside(one, path, SUITE_SKIPPED, scenario_renaming(path).text);
+    one->misnamed = true;
+}
+
+static bool add_folder(struct paths *files, struct paths *misnamed, const char *path,
+                       struct error *error)
+{
+    size_t before = files->count, first = misnamed->count;
+    if (!scenarios_below(files, path, error))
+        return false;
+    scenarios_misnamed(misnamed, path);
+    bool any = misnamed->count > first;
+    struct error why = any ? scenario_renaming(misnamed->items[first]) : (struct error){""};
+    return files->count > before ||
+           refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder%s%s", path,
+                  any ? "; " : "", why.text);
+}
+
+static bool add_paths(struct paths *files, struct paths *misnamed, const char *name, bool *folder,
+                      struct error *error)
 {
     struct stat status;
-    size_t before = files->count;
     char *path = NULL;
     bool read = scenario_find(name, &path, error);
     *folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
     if (*folder)
-        read =
-            scenarios_below(files, path, error) &&
-            (files->count > before ||
-             refuse(error, "%.300s: no scenario (*.json, *.scenario.yaml) in this folder", name));
+        read = add_folder(files, misnamed, path, error);
     else if (read)
         paths_add(files, path);
     free(path);
     return read;
 }
 
-bool suite_files_add(struct paths *files, const char *name, struct error *error)
+bool suite_files_add(struct paths *files, struct paths *misnamed, const char *name,
+                     struct error *error)
 {
     bool folder;
-    return add_paths(files, name, &folder, error);
+    return add_paths(files, misnamed, name, &folder, error);
 }
 
 /* Is the file in the folder of the tests for libraries? */
@@ -123,19 +151,22 @@ static bool is_library_test(const char *file)
 
 bool suite_add(struct suite *suite, const char *path, struct error *error)
 {
-    struct paths files = {0};
+    struct paths files = {0}, misnamed = {0};
     bool swarms = suite_swarm_library(suite->settings) != NULL;
     if (swarms && strcmp(path, SUITE_SWARM) == 0 && access(path, F_OK) != 0) {
         add_swarm(suite, false);
         return true;
     }
-    bool folder, read = add_paths(&files, path, &folder, error);
+    bool folder, read = add_paths(&files, &misnamed, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++) {
         add_file(suite, files.items[i], folder);
         swarms = swarms && is_library_test(files.items[i]);
     }
     if (read && folder && swarms)
         add_swarm(suite, true);
+    for (size_t i = 0; read && i < misnamed.count; i++)
+        add_misnamed(suite, misnamed.items[i]);
+    paths_close(&misnamed);
     paths_close(&files);
     return read;
 }

@@ -163,6 +163,8 @@ static void add_output(struct text *text, const struct suite *suite)
 {
     uint32_t *order = suite_gravest_first(suite);
     struct text lines = {0};
+    suite_unchecked(suite, "", &lines);
+    text_add(&lines, "%s", lines.count ? "\n" : "");
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
         if (!suite_kind_passes(one->kind) || !one->harms)

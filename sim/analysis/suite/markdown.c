@@ -43,6 +43,15 @@ static void add_table(const struct suite *suite, enum suite_kind first, enum sui
     free(order);
 }
 
+static void add_misnamed(const struct suite *suite, struct doc *doc)
+{
+    static const struct doc_column columns[] = {{.title = "skipped"}, {0}};
+    doc_table(doc, columns);
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].misnamed)
+            doc_row(doc, suite->cases[i].refusal);
+}
+
 static void add_expected(const struct suite *suite, struct doc *doc)
 {
     uint32_t count = suite_count(suite, SUITE_AS_EXPECTED);
@@ -141,21 +150,24 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
 {
     struct doc doc = {.format = DOC_MARKDOWN};
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
-    uint32_t baselines = 0;
+    uint32_t baselines = 0, unsupported = 0;
     add_title(suite, &doc);
     doc_print(&doc, "\n%s in %s s, raftsim %s.", short_counted(suite->ended, "run").text,
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
         doc_print(&doc, " Stopped early: %u scenarios were not run to their end.", not_run);
-    if (suite_count(suite, SUITE_SKIPPED))
-        doc_print(&doc, " Skipped, because the library lacks what they need: %u.",
-                  suite_count(suite, SUITE_SKIPPED));
-    suite_ignored(suite, " ", doc_text(&doc));
-    for (uint32_t i = 0; i < suite->count; i++)
+    for (uint32_t i = 0; i < suite->count; i++) {
         baselines += suite->cases[i].has_baseline;
+        unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].misnamed;
+    }
+    if (unsupported)
+        doc_print(&doc, " Skipped, because the library lacks what they need: %u.", unsupported);
+    suite_ignored(suite, " ", doc_text(&doc));
+    suite_unchecked(suite, " ", doc_text(&doc));
     if (baselines)
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
+    add_misnamed(suite, &doc);
     add_table(suite, SUITE_REFUSED, SUITE_AMBER, &doc);
     add_results(suite, &doc);
     add_expected(suite, &doc);

@@ -127,10 +127,12 @@ static void print_losses(const struct suite *suite, FILE *out)
     doc_write(&doc, out);
 }
 
-static void print_ignored(const struct suite *suite, FILE *out)
+static void print_untested(const struct suite *suite, FILE *out)
 {
     struct doc doc = doc_terminal();
-    suite_ignored(suite, "", doc_paragraph(&doc, "", 0));
+    struct text *text = doc_paragraph(&doc, "", 0);
+    suite_ignored(suite, "", text);
+    suite_unchecked(suite, text->count ? " " : "", text);
     doc_write(&doc, out);
 }
 
@@ -171,7 +173,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     print_harms(suite, out);
     print_kinds(suite, end, out);
     print_losses(suite, out);
-    print_ignored(suite, out);
+    print_untested(suite, out);
     add_seconds(&text, (uint64_t)(end->elapsed_s * 1e9));
     text_add(&text, ", %s run%s", short_count(suite->ended).text, suite->ended == 1 ? "" : "s");
     if (slow && slow->work_ns > 0) {

@@ -21,8 +21,9 @@ struct suite_plan {
 
 /* Adds the path of a scenario, given by path or by name; or those of all scenarios in a folder and
  * below it, in the order of their names. False: there is nothing of that name, or no scenario in
- * it. */
-bool suite_files_add(struct paths *files, const char *name, struct error *error);
+ * it. `misnamed` gets the scenarios that a folder does not yield, because of their endings. */
+bool suite_files_add(struct paths *files, struct paths *misnamed, const char *name,
+                     struct error *error);
 
 /* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well;
  * one of a folder is skipped if it needs what the Raft library does not support. With --backend,

@@ -93,6 +93,24 @@ void suite_ignored(const struct suite *suite, const char *before, struct text *t
     text_close(&names);
 }
 
+void suite_unchecked(const struct suite *suite, const char *before, struct text *text)
+{
+    uint32_t sweeps = 0, baselines = 0;
+    for (uint32_t i = 0; suite->quick && i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[i];
+        if (one->refusal)
+            continue;
+        sweeps += one->swarm || one->scenario.seeds_given || one->scenario.sweep_expect.count > 0;
+        baselines += !one->swarm && baseline_exists(one->scenario.file);
+    }
+    if (sweeps || baselines)
+        text_add(text, "%sNot checked, because of --quick: ", before);
+    if (sweeps)
+        text_add(text, "%s%s", short_counted(sweeps, "sweep").text, baselines ? " and " : ".");
+    if (baselines)
+        text_add(text, "%s.", short_counted(baselines, "baseline").text);
+}
+
 const char *suite_name(const struct suite_case *one)
 {
     return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;

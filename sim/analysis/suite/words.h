@@ -23,5 +23,7 @@ uint32_t suite_line(const struct suite_case *one);
 const char *suite_name(const struct suite_case *one);
 /* Adds, after `before`, a sentence on the options that scenarios set and the library ignores. */
 void suite_ignored(const struct suite *suite, const char *before, struct text *text);
+/* Adds, after `before`, a sentence on the sweeps and baselines that --quick leaves out. */
+void suite_unchecked(const struct suite *suite, const char *before, struct text *text);
 
 #endif

@@ -11,6 +11,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
@@ -339,11 +340,15 @@ static void print_results(cJSON *results, bool saves, const struct baseline_flag
 static bool add_files(struct paths *files, const char *path, bool saves)
 {
     struct error error;
+    struct paths misnamed = {0};
     size_t first = files->count, kept = first;
     bool read = strcmp(path, INPUT_STANDARD) != 0
-                    ? suite_files_add(files, path, &error)
+                    ? suite_files_add(files, &misnamed, path, &error)
                     : refuse(&error, "a baseline is kept beside its scenario's file, and standard "
                                      "input has none: save the scenario as a file");
+    for (size_t i = 0; read && i < misnamed.count; i++)
+        fprintf(stderr, "%s\n", scenario_renaming(misnamed.items[i]).text);
+    paths_close(&misnamed);
     struct stat status;
     bool folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
     for (size_t i = first; folder && !saves && i < files->count; i++) {

@@ -320,17 +320,43 @@ static bool matches(const cJSON *row, const char *words)
     return found;
 }
 
-/* The rows that match; the row of exactly that name comes first. */
+/* Does a word of the text begin the phrase? Case, blanks and hyphens do not count. */
+static bool has_phrase(const char *text, const char *phrase)
+{
+    for (const char *start = text; *start; start++) {
+        if (start > text && isalnum((unsigned char)start[-1]))
+            continue;
+        const char *at = start, *wanted = phrase + strspn(phrase, " -");
+        while (*wanted && tolower((unsigned char)*at) == tolower((unsigned char)*wanted)) {
+            at += 1 + strspn(at + 1, " -");
+            wanted += 1 + strspn(wanted + 1, " -");
+        }
+        if (!*wanted)
+            return true;
+    }
+    return false;
+}
+
+static bool matches_phrase(const cJSON *row, const char *phrase)
+{
+    return has_phrase(string_of(row, "name"), phrase) || has_phrase(string_of(row, "help"), phrase);
+}
+
+/* The rows that have the words as a phrase, or if there is none, those that have each word. The row
+ * of exactly that name comes first. */
 static cJSON *search(const struct catalogue *catalogue, struct suggestion *suggestion)
 {
     cJSON *rows = all_rows(catalogue), *found = cJSON_CreateArray();
+    bool as_phrase = false;
     for (const cJSON *row = rows->child; row; row = row->next) {
+        as_phrase = as_phrase || matches_phrase(row, suggestion->word);
         suggest_try(suggestion, string_of(row, "name"));
         if (is_called(row, suggestion->word))
             cJSON_AddItemToArray(found, cJSON_Duplicate(row, true));
     }
     for (const cJSON *row = rows->child; row; row = row->next)
-        if (!is_called(row, suggestion->word) && matches(row, suggestion->word))
+        if (!is_called(row, suggestion->word) &&
+            (as_phrase ? matches_phrase : matches)(row, suggestion->word))
             cJSON_AddItemToArray(found, cJSON_Duplicate(row, true));
     cJSON_Delete(rows);
     return found;
@@ -363,8 +389,8 @@ static int list(int argc, char **argv)
         .command = "list",
         .operands = "[TABLE [NAME]] | scenarios [WORD...]",
         .help = "Lists what a scenario can name: the tables, the rows of a table, or all about one "
-                "row. Scenarios are listed one a line; with words, those that have all of them in "
-                "their name or description are shown in full.",
+                "row. Scenarios are listed one a line; with words, those that have that phrase in "
+                "their name or description, or else all the words, are shown in full.",
         .examples = "examples: raftsim list actions\n"
                     "          raftsim list presets etcd-3.5\n"
                     "          raftsim list scenarios kafka zone\n",
