@@ -176,6 +176,62 @@ static bool apply(const struct change *change)
                                  "timeline[0].for=3s");
 }
 
+/* ---- Kafka's names for what is no setting of a broker ---- */
+
+/* The key that a name stands for: in each item of a list, or else once. */
+struct alias {
+    const char *name, *list, *key;
+    enum { AS_GIVEN, IN_MS, AS_SWITCH } form;
+    const char *needs; /* the key that an item, or else the scenario, must have */
+};
+
+static const struct alias *find_alias(const char *item)
+{
+    static const struct alias aliases[] = {
+        {"request.timeout.ms=", "clients", "produce.timeout", IN_MS, "produce"},
+        {"acks=", "clients", "produce.acks", AS_GIVEN, "produce"},
+        {"replication.factor=", "topics", "replication_factor", AS_GIVEN, "name"},
+        {"eligible.leader.replicas.version=", NULL, "elector.elr", AS_SWITCH, "topics"}};
+    for (size_t i = 0; i < countof(aliases); i++)
+        if (starts_with(item, aliases[i].name))
+            return &aliases[i];
+    return NULL;
+}
+
+/* `position`: in the alias's list, if it has one. */
+static bool apply_alias_at(const struct change *change, const struct alias *alias, int position)
+{
+    const char *value = change->text + strlen(alias->name);
+    struct text item = {0};
+    if (alias->form == AS_SWITCH && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
+        value = *value == '1' ? "true" : "false";
+    if (alias->list)
+        text_add(&item, "%s[%d].", alias->list, position);
+    text_add(&item, "%s=%s%s", alias->key, value,
+             alias->form == IN_MS && *value && !value[strspn(value, "0123456789")] ? "ms" : "");
+    bool ok = apply(&(struct change){change->json, change->number, text_of(&item), change->error});
+    text_close(&item);
+    return ok;
+}
+
+static bool apply_alias(const struct change *change, const struct alias *alias)
+{
+    const cJSON *root = change->json->root;
+    if (!alias->list && json_member(root, alias->needs))
+        return apply_alias_at(change, alias, 0);
+    const cJSON *list = alias->list ? json_member(root, alias->list) : NULL;
+    bool found = false;
+    for (int i = 0; cJSON_IsArray(list) && i < cJSON_GetArraySize(list); i++) {
+        if (!json_member(cJSON_GetArrayItem(list, i), alias->needs))
+            continue;
+        if (!apply_alias_at(change, alias, i))
+            return false;
+        found = true;
+    }
+    return found ||
+           refuse_change(change, "the scenario has no producer or topic with this setting");
+}
+
 /* ---- whose raft runs ---- */
 
 static bool is_backend(const char *item)
@@ -244,7 +300,10 @@ static bool apply_all(struct json *json, const struct settings *settings, struct
             count = 0;
         }
         struct change change = {json, i, item, error};
-        if (ok && item)
+        const struct alias *alias = item ? find_alias(item) : NULL;
+        if (ok && alias)
+            ok = apply_alias(&change, alias);
+        else if (ok && item)
             ok = is_backend(item) ? apply_backend(&change) : apply(&change);
     }
     free(waiting);

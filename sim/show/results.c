@@ -50,8 +50,8 @@ static struct short_text percent_text(double share)
 static void add_mean(const struct results *results, struct result_count count, const char *noun,
                      struct text *text)
 {
-    text_add(text, "%s %s%s", mean_text((double)count.total / (double)results->runs).text, noun,
-             count.total == results->runs ? "" : "s");
+    struct short_text mean = mean_text((double)count.total / (double)results->runs);
+    text_add(text, "%s %s%s", mean.text, noun, strcmp(mean.text, "1") == 0 ? "" : "s");
 }
 
 static void add_p99_and_longest(const struct result_times *times, struct text *text)

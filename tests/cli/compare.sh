@@ -179,3 +179,23 @@ for side in 'ab':
 expect "runs that broke safety are too" 3 "$program" compare "$folder/unsafe.json" --runs 1 --set seed=2 --format csv
 holds "with their verdict and harm" said '^A,[^,]*,,1,safety[a-z_-]*,safety'
 compare "another format is refused" 2 --set seed=2 --format xml
+
+# ---- the veto on shorter timeouts ----
+
+"$program" new --preset kubeadm --nodes 3 --zones a,b,c --rtt 30ms,70ms,100ms --fault zone >"$folder/far.json"
+shorter=("$program" compare "$folder/far.json" --runs 30 --set election-timeout=500)
+expect "a shorter timeout on placeholder delays keeps its exit status" 0 "${shorter[@]}"
+holds "  but is not advised" said "^NOT ADVISED: "
+tells "  and the headline says why" "B shortens a timeout" "The delays of this scenario are placeholders"
+shorter+=(--both network.loss=0)
+expect "with delays of the user's own" 0 "${shorter[@]}" --runs 200 --format json --summary "$folder/far.md" --out "$folder/far"
+holds "  five round trips are too few, in amber" json \
+    "page['light'] == 'amber' and 'at least 10 round trips' in page['vetoes'][0]['sentence'] and 'BETTER' not in c['sentence']"
+holds "  in the summary's headline too" grep -q '^\*\*NOT ADVISED: .*round trips' "$folder/far.md"
+holds "  and in that of the HTML page" grep -q 'verdict warned.*NOT ADVISED:.*round trips' "$folder/far/index.html"
+holds "  the summary tells of more split votes" grep -q '^Worse under B: an election takes more than one term' "$folder/far.md"
+expect "a matrix" 0 "$program" compare "$folder/far.json" --runs 30 --matrix election-timeout=500,2000
+holds "  calls no vetoed setting better" said '^  1  500 .* vetoed$'
+"$program" baseline save "$folder/far.json" --runs 30 >/dev/null
+expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
+tells "  but the check objects" "ok, but" "A shorter timeout is not advised. The delays"

@@ -39,3 +39,19 @@ passes scenarios/kraft-rolling-restart.json --set cluster.startup=0s
 holds "a rolling restart of brokers that start in no time has a caveat" says_like 'Brokers start in no time'
 passes scenarios/kraft-rolling-restart.json
 holds "with the preset's time to start it has none" lacks 'Brokers start in no time'
+
+"$program" new --preset kraft --fault partition >"$folder/cut.json"
+expect "a broker is cut off for over a minute" 0 "$program" run "$folder/cut.json"
+holds "  convergence does not wait for it" said '^Convergence  partitions: 8\.[0-9]* s$'
+
+"$program" new --preset kraft --brokers 6 --zones 3 --fault zone >"$folder/zone.json"
+trace_with() { "$program" run "$folder/zone.json" --set "$1" | grep -o 'trace [0-9a-f]\{16\}'; }
+while read -r name path; do
+    holds "--set $name is --set $path" test "$(trace_with "$name" || echo none)" = "$(trace_with "$path")"
+done <<'END'
+request.timeout.ms=5000 clients[0].produce.timeout=5s
+acks=1 clients[0].produce.acks=1
+replication.factor=4 topics[0].replication_factor=4
+eligible.leader.replicas.version=0 elector.elr=false
+END
+refused "a producer's setting needs a producer" "has no producer" run scenarios/leader-crash.json --set acks=1

@@ -212,3 +212,11 @@ if command -v sqlite3 >/dev/null; then
     refused "new runs are not mixed with old ones" "made by another version of raftsim" \
         sweep "$plan" --runs 50 --store "$folder/older.db"
 fi
+
+plan lossy '{"duration": "12s", "cluster": {"nodes": 5, "raft": {"preset": "etcd-3.6"}},
+  "network": {"transport": "tcp", "latency": {"uniform": ["2ms", "6ms"]}},
+  "timeline": [{"at": "3s", "do": "partition", "for": "6s", "sides": [["leader", "follower"], "others"]},
+               {"at": "3s", "do": "loss", "probability": 0.1, "for": "4s"}]}'
+expect "a sweep in which some leaders resume" 0 "$program" sweep "$folder/lossy.json" --seeds 1..200
+tells "  accounts for each failover of the headline" "(n = 6)" "failover[link], n = 3; in 3 more the old leader resumed"
+tells "  and a mean that rounds to 1 is singular" "1 leader change;"

@@ -94,6 +94,7 @@ struct comparison {
     bool by_outages;           /* they decided the verdict */
     enum worth verdict;
     bool beside_bad_news; /* B has a harm, or is not as good elsewhere: it is not "the same" */
+    bool vetoed;          /* B has a shorter timeout that is not advised: it is not "better" */
 };
 
 /* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
@@ -140,8 +141,12 @@ struct short_text metric_bounds(const struct metric *metric, struct confidence b
 void metric_interval(const struct metric *metric, struct confidence bounds, struct doc *doc);
 /* What its metric is called where a reader may not know raftsim: a comment, an axis. */
 const char *plain_name(const struct comparison *comparison);
+/* What stands for "B IS BETTER" if B's shorter timeout is vetoed. */
+#define VETOED_HEADLINE "NOT ADVISED"
 /* "B IS BETTER: p99 falls by 806 ms ...": the verdict and what moved. */
 void compare_sentence(const struct comparison *comparison, struct text *text);
+/* Adds a sentence for each rate that is significantly worse under B. */
+void compare_worse_rates(const struct comparison *comparison, struct text *text);
 
 /* The metric of a plan whose user named none: of the cause that most episodes in the first runs
  * have, its total; startup when there are none, and false then. */

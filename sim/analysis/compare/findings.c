@@ -1,6 +1,7 @@
 /* What a comparison has found, the worst first: harms, settings that were not judged, metrics. */
 #include <stdlib.h>
 
+#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/compare/report.h"
 
 /* ---- their order ---- */
@@ -31,6 +32,14 @@ enum worth compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
+uint32_t first_vetoed(const struct compare_report *report)
+{
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        if (report->variants[side].veto.count)
+            return side;
+    return 0;
+}
+
 enum light compare_light(const struct compare_report *report)
 {
     bool passed = worth_rank(compare_verdict(report)) >= worth_rank(WORTH_BETTER), harmed = false;
@@ -38,7 +47,7 @@ enum light compare_light(const struct compare_report *report)
         passed = passed && runs_verdict(report->runs, side) == VERDICT_PASS;
         harmed = harmed || (side > 0 && harms_remain(&report->variants[side].harms));
     }
-    return light_of(passed, harmed);
+    return light_of(passed, harmed || first_vetoed(report));
 }
 
 /* A harm that B has comes before all good news, even if A has it too. */
@@ -89,24 +98,37 @@ void compare_judge(struct compare_report *report, double tolerance)
         struct variant *variant = &report->variants[side];
         variant->harms = harms_compare(report->runs, 0, side, tolerance);
         variant->unexercised = unexercised_find(report->runs, 0, side);
-        bool has_bad_news = worth_rank(side_verdict(report, side)) < worth_rank(WORTH_BETTER) ||
+        bool vetoed =
+            shorter_is_vetoed(&report->variants[0].scenario, &variant->scenario, &variant->veto);
+        bool has_bad_news = vetoed ||
+                            worth_rank(side_verdict(report, side)) < worth_rank(WORTH_BETTER) ||
                             harms_remain(&variant->harms);
-        for (uint32_t i = 0; i < report->metric_count; i++)
-            report->comparisons[(side - 1) * report->metric_count + i].beside_bad_news =
-                has_bad_news;
+        for (uint32_t i = 0; i < report->metric_count; i++) {
+            struct comparison *one = &report->comparisons[(side - 1) * report->metric_count + i];
+            one->beside_bad_news = has_bad_news;
+            one->vetoed = vetoed;
+        }
     }
 }
 
 /* ---- in words ---- */
 
-static const char *harms_headline(const struct harm_comparison *harms, uint32_t row)
+void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text)
 {
+    text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
+             report->axis_count ? "Setting " : "", side_name(report, side).text,
+             text_of(&report->variants[side].veto));
+}
+
+static const char *harms_headline(const struct variant *variant, uint32_t row)
+{
+    const struct harm_comparison *harms = &variant->harms;
     if (harms->verdict == WORTH_WORSE)
         return "B IS WORSE";
     if (harms->verdict == WORTH_UNSURE)
         return "CANNOT TELL";
     if (harms->verdict == WORTH_BETTER)
-        return "B IS BETTER";
+        return variant->veto.count ? VETOED_HEADLINE : "B IS BETTER";
     return harms->rows[row].runs[0] ? "BOTH SIDES HAVE HARM" : "B HAS HARM";
 }
 
@@ -126,14 +148,15 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
                  short_counted(report->runs->done, "run").text, short_count(a).text);
 }
 
-static void add_harms(const struct harm_comparison *harms, struct text *text)
+static void add_harms(const struct variant *variant, struct text *text)
 {
+    const struct harm_comparison *harms = &variant->harms;
     uint32_t row = harms_leading_row(harms);
     if (row == HARM_ROWS) {
         text_add(text, "Only A has harm, and the difference is not significant.");
         return;
     }
-    text_add(text, "%s: ", harms_headline(harms, row));
+    text_add(text, "%s: ", harms_headline(variant, row));
     harm_change_text(harms, row, "under A", text);
     if (harms->verdict == WORTH_UNSURE)
         text_add(text, harms->rows[row].unseen
@@ -161,7 +184,7 @@ void finding_sentence(const struct compare_report *report, const struct compare_
         if (finding->comparison->verdict == WORTH_BETTER)
             add_failed_checks(report, finding->side, text);
     } else if (finding->kind == FOUND_HARMS) {
-        add_harms(&variant->harms, text);
+        add_harms(variant, text);
     } else {
         text_add(text, "NOT JUDGED: ");
         unexercised_text(&variant->unexercised, text);

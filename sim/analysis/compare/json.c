@@ -218,10 +218,27 @@ static void add_harm_row(cJSON *list, const struct compare_report *report, uint3
     }
 }
 
+static void add_vetoes(cJSON *object, const struct compare_report *report)
+{
+    cJSON *list = cJSON_AddArrayToObject(object, "vetoes");
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        if (!report->variants[side].veto.count)
+            continue;
+        struct text sentence = {0};
+        cJSON *one = cJSON_CreateObject();
+        veto_sentence(report, side, &sentence);
+        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddStringToObject(one, "sentence", text_of(&sentence));
+        cJSON_AddItemToArray(list, one);
+        text_close(&sentence);
+    }
+}
+
 static void add_verdict(cJSON *object, const struct compare_report *report)
 {
     cJSON_AddStringToObject(object, "verdict", worth_name(compare_verdict(report)));
     cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
+    add_vetoes(object, report);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     uint32_t outweighed = 0;
     for (uint32_t side = 1; side < report->runs->side_count; side++)

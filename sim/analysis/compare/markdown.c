@@ -32,6 +32,7 @@ static void add_comparison(const struct compare_report *report, const struct com
              plain_name(c) == c->runs->metrics[c->metric].name ? "" : ", ms");
     compare_table(c, text_of(&words), doc);
     compare_legend(doc);
+    compare_worse_rates(c, doc_paragraph(doc, "", 0));
     if (most->seed != UINT64_MAX) {
         doc_print(doc, "\nThe run that changed most: ");
         add_seed_command(report, c->sides[1], most->seed, doc_command(doc, "", 0));

@@ -107,7 +107,10 @@ static void print_side(const struct compare_report *report, const struct compari
     enum worth worth = worth_worst(c->verdict, variant->harms.verdict);
     if (variant->unexercised.count)
         worth = worth_worst(worth, WORTH_UNSURE);
-    doc_cell(doc, worth_name(c->rates[RATE_BROKEN].hits[1] ? WORTH_UNSAFE : worth));
+    if (c->rates[RATE_BROKEN].hits[1])
+        worth = WORTH_UNSAFE;
+    bool seems_fine = worth_rank(worth) >= worth_rank(WORTH_BETTER);
+    doc_cell(doc, c->vetoed && seems_fine ? "vetoed" : worth_name(worth));
 }
 
 static void print_head(const struct compare_report *report, uint32_t metric,

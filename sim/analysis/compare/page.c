@@ -438,8 +438,14 @@ enum paint compare_headline(const struct compare_report *report, struct text *te
     add_sentence(report, findings.items, text);
     if (about && report->metric_count > 1)
         text_add(text, " Metric: %s.", about->runs->metrics[about->metric].name);
+    uint32_t side = findings.items[0].side;
+    uint32_t vetoed = report->variants[side].veto.count ? side : first_vetoed(report);
+    if (vetoed) {
+        text_add(text, " ");
+        veto_sentence(report, vetoed, text);
+    }
     free(findings.items);
-    return paint;
+    return vetoed && paint == PAINT_NONE ? PAINT_WARN : paint;
 }
 
 void compare_details(const struct compare_report *report, struct doc *doc)

@@ -22,6 +22,8 @@ struct variant {
     /* Against A, after compare_judge: */
     struct harm_comparison harms;
     struct differences unexercised;
+    struct text
+        veto; /* what speaks against its shorter timeout (batch/shorter.h); empty: nothing */
 };
 
 struct compare_report {
@@ -65,13 +67,17 @@ void compare_failures(const struct compare_report *report, struct doc *doc);
 
 /* ---- findings.c ---- */
 
-/* Once the metrics are compared: compares the harms, and finds the settings that were not
- * exercised. The caller closes `unexercised` of each variant. */
+/* Once the metrics are compared: compares the harms, finds the settings that were not exercised,
+ * and asks the veto on shorter timeouts. The caller closes `unexercised` and `veto` of each. */
 void compare_judge(struct compare_report *report, double tolerance);
 /* The worst of all that was found of a side; of all sides. */
 enum worth side_verdict(const struct compare_report *report, uint32_t side);
 enum worth compare_verdict(const struct compare_report *report);
 enum light compare_light(const struct compare_report *report);
+/* The first side whose shorter timeout is vetoed; 0: none. */
+uint32_t first_vetoed(const struct compare_report *report);
+/* Adds the sentences that say why this side is vetoed. */
+void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text);
 
 struct compare_finding {
     enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
@@ -96,7 +102,7 @@ bool add_harm_command(const struct compare_report *report, uint32_t side, struct
 
 /* ---- page.c: the parts that the terminal and the HTML page share ---- */
 
-/* Adds the sentence of the worst finding, and returns its colour. */
+/* Adds the sentence of the worst finding and any veto, and returns their colour. */
 enum paint compare_headline(const struct compare_report *report, struct text *text);
 /* What A and B are, and the seeds. */
 void compare_settings(const struct compare_report *report, struct doc *doc);

@@ -305,6 +305,16 @@ static void add_notes(struct text *text, const struct comparison *c)
         text_add(text, " No leader is lost under A or B: the times are of the first election.");
 }
 
+void compare_worse_rates(const struct comparison *c, struct text *text)
+{
+    for (int row = 0, named = 0; row < RATES; row++)
+        if (row != RATE_BROKEN && c->rates[row].sure == WORTH_WORSE) {
+            text_add(text, "%sWorse under B: ", named++ ? " " : "");
+            add_rate(text, c, row);
+            text_add(text, ".");
+        }
+}
+
 void compare_sentence(const struct comparison *c, struct text *text)
 {
     static const char *const words[] = {"THE SAME", "B IS BETTER",          "B IS WORSE",
@@ -320,6 +330,8 @@ void compare_sentence(const struct comparison *c, struct text *text)
         text_add(text, "TOO FEW RUNS: ");
     else if (c->verdict == WORTH_SAME && c->beside_bad_news)
         text_add(text, "No change in %s: ", c->runs->metrics[c->metric].name);
+    else if (c->verdict == WORTH_BETTER && c->vetoed)
+        text_add(text, VETOED_HEADLINE ": ");
     else
         text_add(text, "%s: ", words[c->verdict]);
     add_what(text, c);

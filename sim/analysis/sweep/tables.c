@@ -165,6 +165,26 @@ static void print_histogram(const struct summary *summary, struct doc *doc)
     }
 }
 
+/* Why the table has another n than the line "Failover" has for the same cause. */
+static void add_other_count(const struct sweep *sweep, const struct summary *total,
+                            struct text *words)
+{
+    bool raft = total->ref.metric->kind == METRIC_EPISODE;
+    const struct leader_results *leaders = raft ? &sweep->results.raft : &sweep->results.partitions;
+    const char *name = raft ? cause_name((enum cause)total->ref.cause)
+                            : partition_cause_name((enum partition_cause)total->ref.cause);
+    uint64_t here = total->count + total->unended;
+    for (uint32_t i = 0; total->ref.one_cause && i < leaders->cause_count; i++) {
+        uint64_t there = leaders->failover[i].times.count;
+        if (strcmp(leaders->failover[i].name, name) != 0)
+            continue;
+        if (raft && there > here)
+            text_add(words, "; in %s more the old leader resumed", short_count(there - here).text);
+        if (!raft && here > there)
+            text_add(words, "; in %s of them the leader stayed", short_count(here - there).text);
+    }
+}
+
 void sweep_phases_table(const struct sweep *sweep, const char *group, const char *caption,
                         struct doc *doc)
 {
@@ -182,6 +202,7 @@ void sweep_phases_table(const struct sweep *sweep, const char *group, const char
     if (total->unended)
         text_add(words, ", %s of them unended: above every quantile",
                  short_count(total->unended).text);
+    add_other_count(sweep, total, words);
     for (size_t i = find_phase(sweep, group, PHASE_NO_QUORUM) ? 0 : 1; i < countof(rows); i++) {
         const struct summary *summary = sweep_phase(sweep, group, rows[i].metric);
         if (!summary)

@@ -407,8 +407,10 @@ static int print_result(const struct request *request, struct compare_report *re
     for (uint32_t i = 0; i < count; i++)
         compare_close(&report->comparisons[i]);
     free(report->comparisons);
-    for (uint32_t side = 1; side < report->runs->side_count; side++)
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
         differences_close(&report->variants[side].unexercised);
+        text_close(&report->variants[side].veto);
+    }
     return status;
 }
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/observe/judge/health.h"
 #include "sim/observe/measure/partition_episode.h"
 
 const char *partition_cause_name(enum partition_cause cause)
@@ -49,11 +50,19 @@ enum partition_cause partition_usual_cause(const uint64_t counts[PARTITION_CAUSE
     return usual;
 }
 
-/* ---- published: every running broker has applied the change ---- */
+/* ---- published: every running broker that the Raft leader can reach has applied it ---- */
+
+/* Without a working leader nobody is excused. `serving` learns of a fault only after us. */
+static bool is_cut_off(const struct cluster_state *cluster, uint32_t id)
+{
+    uint32_t leader = health_of(cluster)->serving;
+    return leader && !link_up(cluster, leader, id) && health_reaches_quorum(cluster, leader);
+}
 
 static bool lags(const struct cluster_state *cluster, uint32_t id, uint64_t index)
 {
-    return id && node_runs(cluster, id) && cluster->nodes[id]->applied < index;
+    return id && node_runs(cluster, id) && cluster->nodes[id]->applied < index &&
+           !is_cut_off(cluster, id);
 }
 
 static uint32_t find_lagging(const struct cluster_state *cluster, uint64_t index)
@@ -68,7 +77,7 @@ static uint32_t find_lagging(const struct cluster_state *cluster, uint64_t index
 void partition_publish_review(struct partition_episodes *episodes,
                               const struct cluster_state *cluster)
 {
-    uint64_t published = 0; /* every running broker has applied this index */
+    uint64_t published = 0; /* no broker lags behind this index */
     while (episodes->queue_count > 0) {
         const struct unpublished *first = &episodes->queue[episodes->queue_first];
         if (lags(cluster, episodes->witness, first->index))

@@ -31,7 +31,7 @@ static const struct metric metrics[] = {
                 UNIT_MS, METRIC_PARTITION, WORSE_HIGHER},
     [ELECT] = {"elect_ms", "that decision to its commit in Raft, first applied anywhere", UNIT_MS,
                METRIC_PARTITION, WORSE_HIGHER},
-    [PUBLISH] = {"publish_ms", "commit until every running broker has applied it", UNIT_MS,
+    [PUBLISH] = {"publish_ms", "commit until every reachable broker has applied it", UNIT_MS,
                  METRIC_PARTITION, WORSE_HIGHER},
     [PRODUCE] = {"produce_ms", "a broker leads, to the first record that it stores", UNIT_MS,
                  METRIC_PARTITION, WORSE_HIGHER},
