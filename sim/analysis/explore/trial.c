@@ -155,13 +155,30 @@ static bool heals_no_quorum(const struct cluster_state *cluster)
            !members_quorum(&cluster->members, &heal->hit);
 }
 
+/* A fault that waits for a record may begin after the heal, and then nothing ends it. If it leaves
+ * a healthy quorum without a leader, the check of liveness says so. */
+static bool fault_missed_heal(const struct cluster_state *cluster)
+{
+    const struct fault_query query = {.running = true};
+    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
+    if (!heal || health_of(cluster)->serving)
+        return false;
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+        if (deed->began_ns > heal->began_ns && fault_end_ns(deed) == NS_MAX)
+            return true;
+    return false;
+}
+
 /* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
  * lag of nodes that it does not heal, the wait of clients that stop before they can try again, and
- * whatever lasts because it heals no quorum. */
+ * whatever lasts because it heals no quorum or a fault comes after its heal. Without topics, data
+ * counts as lost only while its nodes are away. */
 static bool is_by_design(const struct cluster_state *cluster, enum harm_id id,
                          const struct harm_sign *sign)
 {
-    return harm_at(id)->kind == HARM_EXCESS ||
+    bool ends_with_fault = harm_at(id)->kind == HARM_STATE ||
+                           (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
+    return harm_at(id)->kind == HARM_EXCESS || (ends_with_fault && fault_missed_heal(cluster)) ||
            (harm_at(id)->kind == HARM_STATE && heals_no_quorum(cluster)) ||
            (id == HARM_clients_unserved && !any_client_goes_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
