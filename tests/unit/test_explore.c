@@ -5,6 +5,7 @@
 #include "sim/analysis/explore/explore.h"
 #include "sim/analysis/explore/swarm_draw.h"
 #include "sim/base/json.h"
+#include "sim/cluster/faults.h"
 #include "sim/scenario/read.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/rig.h"
@@ -275,9 +276,15 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
         memcpy(&trial, result.data, sizeof trial);
         swarm_read("swarm", schedule, &scenario);
         run_execute(whole, &scenario, scenario.seed, NULL);
-        /* A schedule that changes the members may heal no quorum, which is no finding. */
+        /* A schedule may heal no quorum of changed members, or have a fault after its heal.
+         * Neither is a finding. */
+        const struct cluster_state *cluster = whole->cluster;
+        const struct deed *heal =
+            fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
+        const struct deed *last = fault_find(cluster, (struct fault_query){.running = true});
+        bool late = heal && last && last->began_ns > heal->began_ns;
         bool by_design =
-            whole->cluster->members_from && harms_have(whole->account.harms, HARM_no_leader);
+            (cluster->members_from || late) && harms_have(whole->account.harms, HARM_no_leader);
         if (trial.end <= EXPLORE_HARMED && !by_design) {
             ck_assert_msg((trial.harms & compared) == (whole->account.harms & compared),
                           "schedule %d: %x, but %x in the whole run", (int)seed, trial.harms,

@@ -143,7 +143,8 @@ static void print_head(const struct compare_report *report, uint32_t metric,
 static void print_rates_of(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        const struct comparison *c = &report->comparisons[(side - 1) * report->metric_count];
+        const struct comparison *c =
+            &report->comparisons[(size_t)(side - 1) * report->metric_count];
         for (int i = RATE_RISING; i < RATES; i++) {
             const struct rate *rate = &c->rates[i];
             if (rate->hits[1] > 0)
