@@ -70,16 +70,16 @@ struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
     bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
     bool misnamed;            /* skipped, because a folder yields no file with its ending */
-    char *refusal;            /* why it is refused or skipped; NULL: it was read */
+    bool has_baseline, over;
     enum suite_kind kind;
+    char *refusal;                   /* why it is refused or skipped; NULL: it was read */
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
     struct baseline_check *baseline; /* NULL: there is none, or it is over */
     struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
-    bool has_baseline;
-    struct columns columns;         /* of the sweep, if there is one, while it is run */
-    struct store *store;            /* of its results, while they come in */
-    struct suite_failure *failures; /* once it has ended: the most serious first */
+    struct columns columns;          /* of the sweep, if there is one, while it is run */
+    struct store *store;             /* of its results, while they come in */
+    struct suite_failure *failures;  /* once it has ended: the most serious first */
     uint32_t failure_count;
     size_t failure_room;
     /* Sets, without the harms that only follow from a graver one. */
@@ -88,7 +88,6 @@ struct suite_case {
     char *results[RESULT_KINDS]; /* in words, of the sweep or else of the own seed; or NULL */
     uint64_t work_ns;            /* of all its runs */
     uint64_t weight;             /* what a run of it may cost, for estimates */
-    bool over;
 };
 
 struct suite {
