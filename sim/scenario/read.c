@@ -228,11 +228,23 @@ bool expectation_is_strict(const struct expectation *expectation)
     return expectation->word && strcmp(expectation->metric, STRICT_KEY) == 0;
 }
 
+/* Without "$schema": it is a path of one machine, and stores and baselines travel to others. */
+static char *portable_text(const cJSON *root)
+{
+    if (!cJSON_IsString(json_member(root, "$schema")))
+        return json_text(root);
+    cJSON *copy = cJSON_Duplicate(root, true);
+    cJSON_DeleteItemFromObjectCaseSensitive(copy, "$schema");
+    char *text = json_text(copy);
+    cJSON_Delete(copy);
+    return text;
+}
+
 static bool bind_scenario(struct scenario *scenario, const struct json *json, struct error *error)
 {
     struct reader reader = {json, scenario, error};
     scenario->seed = 1;
-    scenario->text = json_text(json->root);
+    scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
     if (!bind_fields(&reader, json->root, scenario_fields, scenario) ||
         !check_backends(&reader, json_member(json->root, "cluster")) ||

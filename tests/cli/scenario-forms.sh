@@ -173,3 +173,12 @@ plan named '{"duration": "3s", "cluster": {"nodes": ["a", "b", "followers"]},
   "timeline": [{"at": "2s", "do": "crash", "node": "followers"}]}'
 holds "a node that is called followers is still meant by its name" same_run named.json -- \
     named.json --set 'cluster.nodes[2]=c' --set 'timeline[0].node=c'
+
+# ---- "$schema" is a path of one machine ----
+for user in ann bob; do
+    plan "$user" "{\"name\": \"shared\", \"cluster\": {\"nodes\": 3}, \"\$schema\": \"file:///home/$user/schema.json\"}"
+done
+"$program" sweep ann.json --seeds 1..2 --store travels.db >/dev/null
+expect "a store is continued on a machine whose schema lies elsewhere" 0 \
+    "$program" sweep bob.json --seeds 1..3 --store travels.db
+holds "  and holds no path to the schema" test "$(grep -c /home/ann travels.db)" -eq 0
