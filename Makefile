@@ -3,6 +3,8 @@
 BUILD    ?= build
 CFLAGS   ?= -O3 $(if $(filter __clang__,$(compiler)),,-flto=auto -fno-pie -no-pie $(strings))
 PREFIX   ?= /usr/local
+# zsh and sh leave the ~ of PREFIX=~/.local as it is, and so do the quotes that a blank needs.
+installed = $(if $(filter ~ ~/%,$(firstword $(DESTDIR)$(PREFIX))),$$HOME$(subst ^~,,^$(DESTDIR)$(PREFIX)),$(DESTDIR)$(PREFIX))
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
 # Searching the built-in rules would take most of the time of a make that has nothing to do.
@@ -191,9 +193,9 @@ fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, docs, completions and scenarios, under PREFIX=/usr/local
-	@scripts/install $< "$(DESTDIR)$(PREFIX)"
+	@scripts/install $< "$(installed)"
 uninstall: ## remove what make install put under PREFIX=/usr/local
-	@scripts/uninstall "$(DESTDIR)$(PREFIX)"
+	@scripts/uninstall "$(installed)"
 profiled: ## build/profiled/raftsim, optimised by a profile of its runs
 	@MAKE="$(MAKE)" scripts/profiled build/profiled
 deb: profiled ## a Debian package of that program, in build/

@@ -77,7 +77,7 @@ if command -v groff >/dev/null; then
 fi
 
 echo "{}" >"$folder/root/share/raftsim/scenarios/mine.json"
-expect "make uninstall" 0 make -s uninstall PREFIX="$folder/root"
+expect "make uninstall, with a ~ that the shell has left in PREFIX" 0 env HOME="$folder" make -s uninstall PREFIX=\~/root
 holds "keeps a file that a user added" rm "$folder/root/share/raftsim/scenarios/mine.json"
 rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
 holds "and leaves all else as it was before the installation" diff "$folder/before" <(contents)
