@@ -63,3 +63,10 @@ holds "it names the installed one by its URL" has '."$schema" |
     test("^file:///.*/my%20tools/share/raftsim/scenario.schema.json$")'
 rm -r "$folder/my tools/share"
 expect "and runs where that file is missing" 0 "$program" run "$folder/new.json"
+
+for fault in crash rolling-restart; do
+    "$program" new --nodes 2 --fault $fault >/dev/null 2>"$folder/out"
+    holds "a pass of $fault with two voters is not left to look like a failover" \
+        says "with fewer than 3 voters, no quorum is left while one is down." \
+        "A pass only says that the cluster works again once that voter is back."
+done

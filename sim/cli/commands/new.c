@@ -180,6 +180,12 @@ static void print_notes(const struct starter *given)
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
                 "The run will fail: each zone must hold fewer than half of the voters.\n",
                 given->zones.names[0], lost, short_counted(given->nodes, "voter").text);
+    bool stops_voter = given->fault == STARTER_ROLLING_RESTART ||
+                       (given->fault == STARTER_CRASH && !given->brokers && !given->changes.count);
+    if (stops_voter && given->nodes < 3)
+        fprintf(stderr,
+                "raftsim new: with fewer than 3 voters, no quorum is left while one is down.\n"
+                "A pass only says that the cluster works again once that voter is back.\n");
     if (given->changes.count && !given->changes.over_ns)
         fprintf(stderr,
                 "raftsim new: the metrics count %s of leader, but not in what time.\n"
