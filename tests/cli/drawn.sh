@@ -40,3 +40,7 @@ plan lease '{"cluster": {"nodes": 3, "voters": 1, "raft": {"preset": "openshift-
 expect "a lost record is explained while lease reads are on and Raft has no leader" 0 \
     "$program" explain "$folder/lease.json"
 tells "and the explanation names the rule" "read-never-lost" "1 acknowledged record was lost"
+plan late '{"duration": "3s", "cluster": {"nodes": 3, "startup": "1s"}, "topics": [{"name": "t", "partitions": 2}]}'
+expect "a cluster with topics is explained before any node has started" 0 \
+    "$program" explain "$folder/late.json" --at 500ms
+tells "and none of its partitions has a leader then" "2 in all, 2 without a leader"

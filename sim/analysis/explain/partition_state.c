@@ -15,11 +15,12 @@ uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
     return count;
 }
 
+/* A node has no metadata before its first start. NULL: none has started yet. */
 static const struct metadata_partition *newest_metadata(const struct cluster_state *cluster)
 {
     const struct metadata *newest = &cluster->brokers->items[1].metadata;
     for (uint32_t id = 2; id <= cluster->node_count; id++)
-        if (cluster->brokers->items[id].metadata.applied > newest->applied)
+        if (!newest->partitions || cluster->brokers->items[id].metadata.applied > newest->applied)
             newest = &cluster->brokers->items[id].metadata;
     return newest->partitions;
 }
@@ -48,6 +49,8 @@ struct troubled partitions_troubled(const struct cluster_state *cluster)
     if (!cluster->brokers)
         return troubled;
     const struct metadata_partition *partitions = newest_metadata(cluster);
+    if (!partitions)
+        return (struct troubled){.leaderless = cluster->brokers->layout->partition_count};
     for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
         if (!partitions[i].leader || obstacle_of(cluster, i, partitions[i].leader)) {
             troubled.leaderless++;
