@@ -9,7 +9,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
-#include "sim/scenario/deployed.h"
+#include "sim/scenario/setting_names.h"
 
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
 {
@@ -320,8 +320,8 @@ static bool refuse_unknown(const struct reader *reader, const cJSON *value,
     else if (key_elsewhere(value, &place))
         refuse_key(reader, value, "unknown key %s here; did you mean %s?", key.text,
                    text_of(&place));
-    else if (deployed_is_setting(reader->json, value->string))
-        refuse_key(reader, value, "unknown key %s; " DEPLOYED_HINT, key.text, value->string);
+    else if (is_setting_name(value->string))
+        refuse_key(reader, value, "unknown key %s; " SETTING_NAME_HINT, key.text, value->string);
     else
         refuse_key(reader, value, "unknown key %s; expected one of %s", key.text, text_of(&known));
     text_close(&place);

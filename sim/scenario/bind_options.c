@@ -4,7 +4,7 @@
 #include "sim/base/json_yaml.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/deployed.h"
+#include "sim/scenario/setting_names.h"
 
 /* A value of any kind that an option may have, as an option_change keeps it. */
 union option_value {
@@ -110,9 +110,8 @@ static bool refuse_option(const struct reader *reader, const cJSON *value)
         return refuse_key(reader, value, "unknown raft option %s; in YAML, " YAML_NEEDS_BLANK,
                           text_shown(value->string).text);
     /* The option with the nearest name takes the same value only if that is a switch. */
-    if (deployed_is_setting(reader->json, value->string) &&
-        !(cJSON_IsBool(value) && suggest_nearest(&suggestion)))
-        return refuse_key(reader, value, "unknown raft option %s; " DEPLOYED_HINT,
+    if (is_setting_name(value->string) && !(cJSON_IsBool(value) && suggest_nearest(&suggestion)))
+        return refuse_key(reader, value, "unknown raft option %s; " SETTING_NAME_HINT,
                           text_shown(value->string).text, value->string);
     return refuse_key(reader, value, "unknown raft option %s%s", text_shown(value->string).text,
                       suggest_hint(&suggestion).text);

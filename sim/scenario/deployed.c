@@ -458,15 +458,6 @@ bool deployed_is_named(const struct json *json, const char *item)
     return false;
 }
 
-bool deployed_is_setting(const struct json *json, const char *key)
-{
-    struct text item = {0};
-    text_add(&item, "%s=", key);
-    bool named = !strpbrk(key, "=[") && deployed_is_named(json, text_of(&item));
-    text_close(&item);
-    return named;
-}
-
 static bool refuse_name(const struct deployment *deployment, const struct named *named,
                         struct error *error)
 {

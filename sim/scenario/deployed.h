@@ -18,11 +18,6 @@ bool deployed_read(struct json *json, struct text *found, struct error *error);
 /* Is the change NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a system's own name of a
  * setting and no raft option? */
 bool deployed_is_named(const struct json *json, const char *item);
-/* Is the key such a name? DEPLOYED_HINT, with the key for its %s, says where to give it. */
-bool deployed_is_setting(const struct json *json, const char *key);
-#define DEPLOYED_HINT                                                                              \
-    "this is a system's own setting: choose that system's preset, and give it with --set "         \
-    "%s=VALUE or in the file that cluster.raft.settings names"
 /* Makes such changes, which have these positions in json->settings. The system's other settings
  * keep the values that the scenario gives them. False: `error` says which is refused, and why. */
 bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count,

@@ -1,0 +1,23 @@
+#include "sim/scenario/setting_names.h"
+
+#include <string.h>
+
+#include "sim/scenario/options.h"
+
+static const char *const names[] = {
+#define SETTING(whose, name, ...) name,
+#define BROKER_SETTING(whose, name, ...) name,
+#include "sim/scenario/systems/systems.def"
+};
+
+bool is_setting_name(const char *key)
+{
+    /* A raft option wins over a setting of the same name. */
+    for (size_t i = 0; i < option_count(); i++)
+        if (strcmp(option_at(i)->name, key) == 0)
+            return false;
+    for (size_t i = 0; i < countof(names); i++)
+        if (strcmp(names[i] + strspn(names[i], "-"), key) == 0)
+            return true;
+    return false;
+}
