@@ -95,9 +95,9 @@ struct alarm {
 struct judgement {
     struct alarm alarms[ALARMS_MAX];
     uint32_t alarm_count, worse_count;
+    uint32_t look_worse; /* a bit for each subject that is far worse, significantly or not */
     uint64_t pairs;
-    bool looks_worse; /* a metric is far worse, whether or not that is significant */
-    bool same_runs;   /* every run has the hash and the metrics that it had */
+    bool same_runs; /* every run has the hash and the metrics that it had */
     struct harm_comparison harms;
     struct differences unexercised;
 };

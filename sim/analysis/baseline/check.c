@@ -181,7 +181,7 @@ static const char *doubt_of(struct baseline_check *check)
         return harms->rows[harms_leading_row(harms)].unseen
                    ? "cannot tell: the saved runs stop too early to compare with"
                    : "cannot tell: too few runs have the new harm; save more seeds";
-    if (check->judgement.looks_worse)
+    if (check->judgement.look_worse)
         return "cannot tell: far worse, but in too few runs; save more seeds";
     if (check->runs->side_count <= SAVED_AGAIN)
         return NULL;

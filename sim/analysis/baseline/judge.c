@@ -100,14 +100,12 @@ static void add_change(struct judgement *judgement, const struct comparison *c, 
     add_alarm(judgement, &alarm);
 }
 
-/* Are both the median and the mean far worse? A phase alone may be, while the whole is not. */
+/* Are both the median and the mean far worse? */
 static bool looks_worse(const struct comparison *c, double tolerance)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
-    enum extent extent;
     double medians[2], means[2], share = fmax(tolerance, SUSPECT_SHARE);
-    subject_of(c, &extent);
-    if (extent != EXTENT_WHOLE || !c->samples[0].count || !c->samples[1].count)
+    if (!c->samples[0].count || !c->samples[1].count)
         return false;
     for (int i = 0; i < 2; i++) {
         medians[i] = sample_quantile(&c->samples[i], 1, 2);
@@ -129,7 +127,11 @@ static void judge_changes(struct judgement *judgement, struct comparison *c, dou
         changed[row] = has_changed(c, row, tolerance);
         any = any || changed[row];
     }
-    judgement->looks_worse |= looks_worse(c, tolerance);
+    enum extent extent;
+    enum subject subject = subject_of(c, &extent);
+    if (extent == EXTENT_WHOLE &&
+        looks_worse(c, tolerance)) /* one phase may grow at another's cost */
+        judgement->look_worse |= 1u << subject;
     if (any)
         compare_changes(c);
     for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
@@ -193,9 +195,9 @@ static void judge_outages(struct judgement *judgement, const struct comparison *
             else
                 judgement->worse_count--;
         judgement->alarm_count = kept;
-        judgement->looks_worse = false;
+        judgement->look_worse &= ~(1u << SUBJECT_ELECTIONS);
     }
-    judgement->looks_worse |= own.looks_worse;
+    judgement->look_worse |= own.look_worse;
     for (uint32_t i = 0; i < own.alarm_count; i++)
         add_alarm(judgement, &own.alarms[i]);
     if (judgement->pairs == 0)
