@@ -114,7 +114,7 @@ static void add_states(const struct picture_page *page, uint32_t node, struct te
             node,
             records - from,
             state->at_us - (records ? page->records[records - 1].at_us : 0),
-            state->process | state->member << 2 | state->left_out << 4,
+            (uint64_t)(state->process | state->member << 2 | state->left_out << 4),
             state->role,
             state->vote,
             state->lead,
