@@ -199,3 +199,8 @@ holds "  calls no vetoed setting better" said '^  1  500 .* vetoed$'
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
 tells "  but the check objects" "ok, but" "A shorter timeout is not advised. The delays"
+expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 2 --set election-timeout=500 \
+    --junit "$folder/far.xml" --summary "$folder/far.md"
+tells "  and objects in the same words" "PASS, but" "A shorter timeout is not advised. The delays" "passed, but not advised 1"
+holds "  also in both summaries" test "$(cat "$folder/far.xml" "$folder/far.md" | grep -c 'A shorter timeout is not')" -eq 2
+holds "  and in the summary's title" grep -q '^## .*; a shorter timeout is not advised in 1$' "$folder/far.md"

@@ -123,6 +123,7 @@ struct baseline_check {
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */
     bool model_changed;
+    struct text veto; /* what forbids a timeout that is shorter than the saved one; or empty */
 };
 
 /* Is there a baseline beside this scenario? */
@@ -130,11 +131,13 @@ bool baseline_exists(const char *scenario);
 /* Reads the baseline and prepares `runs`, which the caller then executes. False: `error` says why
  * it cannot be compared with the scenario. baseline_check_close in any case. */
 bool baseline_check_open(struct baseline_check *check, struct error *error);
-/* All runs are over: judges them. */
+/* All runs are over: judges them, and asks the veto on shorter timeouts. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
 /* Harms, settings that were not judged, and a finding for each subject that changed; indented by
  * 4. In findings.c. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
+/* Adds the sentences of the veto, if there is one. It changes no exit status. */
+void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);
 
 /* Compares side 1 with `side` in all harms and all gated metrics. */

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/batch/shorter.h"
 #include "sim/base/json.h"
 
 bool baseline_exists(const char *scenario)
@@ -116,6 +117,7 @@ void baseline_check_close(struct baseline_check *check)
     differences_close(&check->judgement.unexercised);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
+    text_close(&check->veto);
     free(check->path);
     *check = (struct baseline_check){0};
 }
@@ -205,6 +207,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                                                                          runs->sides[NOW].hash};
     /* Where the scenario and its runs are as they were, only this version's measures can differ. */
     baseline_compare(check, same && before == SAVED_VALUES ? NOW : before, tolerance);
+    if (before == SAVED_AGAIN)
+        shorter_is_vetoed(&check->saved, check->now, &check->veto);
     check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
@@ -219,4 +223,10 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = doubt_of(check);
     if (check->why)
         check->verdict = VERDICT_UNDECIDED;
+}
+
+void baseline_veto_text(const struct baseline_check *check, struct text *text)
+{
+    if (check->veto.count)
+        text_add(text, "A shorter timeout is not advised. %s", text_of(&check->veto));
 }

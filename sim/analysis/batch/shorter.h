@@ -1,4 +1,4 @@
-/* The one veto on shorter timeouts, for `explain`, `tune`, `compare` and `baseline check`. A
+/* The one veto on shorter timeouts, for `explain`, `tune`, `compare` and baselines. A
  * shorter timeout always shortens the failover after a crash, and its price, the healthy leaders
  * that it replaces, is too rare to show in the few seconds of most scenarios. */
 #ifndef SIM_ANALYSIS_BATCH_SHORTER_H

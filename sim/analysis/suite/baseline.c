@@ -92,6 +92,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         baseline_check_judge(check, suite->tolerance);
     else
         check->verdict = VERDICT_PASS;
+    baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
         enum suite_kind kind =

@@ -20,6 +20,7 @@
     X(CHANGED, "behaviour changed", 1, "failure")                                                  \
     X(UNDECIDED, "undecided", 6, "error")                                                          \
     X(AMBER, "passed, but with a harm", 0, NULL)                                                   \
+    X(VETOED, "passed, but not advised", 0, NULL)                                                  \
     X(AS_EXPECTED, "fails as expected", 0, NULL)                                                   \
     X(PASSED, "passed", 0, NULL)                                                                   \
     X(SKIPPED, "skipped", 0, "skipped")                                                            \
@@ -77,9 +78,10 @@ struct suite_case {
     uint64_t seeds;                  /* of the sweep; 0: none */
     struct baseline_check *baseline; /* NULL: there is none, or it is over */
     struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
-    struct columns columns;          /* of the sweep, if there is one, while it is run */
-    struct store *store;             /* of its results, while they come in */
-    struct suite_failure *failures;  /* once it has ended: the most serious first */
+    struct text veto;               /* on a timeout that is shorter than its baseline's; or empty */
+    struct columns columns;         /* of the sweep, if there is one, while it is run */
+    struct store *store;            /* of its results, while they come in */
+    struct suite_failure *failures; /* once it has ended: the most serious first */
     uint32_t failure_count;
     size_t failure_room;
     /* Sets, without the harms that only follow from a graver one. */

@@ -80,7 +80,7 @@ static void add_all_details(const struct suite *suite, struct text *text)
 {
     uint32_t *order = suite_gravest_first(suite);
     for (uint32_t i = 0; i < suite->count && text->count < DETAILS_SIZE_MAX; i++)
-        if (suite_kind_fails(suite->cases[order[i]].kind))
+        if (suite_kind_fails(suite->cases[order[i]].kind) || suite->cases[order[i]].veto.count)
             add_details(suite, &suite->cases[order[i]], text);
     free(order);
     if (text->count >= DETAILS_SIZE_MAX)
@@ -123,7 +123,8 @@ static void add_results(const struct suite *suite, struct doc *doc)
 static void add_title(const struct suite *suite, struct doc *doc)
 {
     uint32_t failed = suite_failed(suite), amber = suite_count(suite, SUITE_AMBER);
-    uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
+    uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED),
+             vetoed = suite_count(suite, SUITE_VETOED);
     bool any = false;
     doc_print(doc, "## raftsim: %s%u of %u scenarios %s",
               suite_count(suite, SUITE_SAFETY)    ? "SAFETY BROKEN; "
@@ -135,6 +136,8 @@ static void add_title(const struct suite *suite, struct doc *doc)
                   amber == 1 ? "has" : "have");
     else if (expected && !failed)
         doc_print(doc, ", but %u fail%s as expected", expected, expected == 1 ? "s" : "");
+    if (vetoed)
+        doc_print(doc, "; a shorter timeout is not advised in %u", vetoed);
     doc_print(doc, "\n");
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         uint32_t count = suite_count_harm(suite, id);
@@ -168,7 +171,7 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
     add_misnamed(suite, &doc);
-    add_table(suite, SUITE_REFUSED, SUITE_AMBER, &doc);
+    add_table(suite, SUITE_REFUSED, SUITE_VETOED, &doc);
     add_results(suite, &doc);
     add_expected(suite, &doc);
     add_all_details(suite, doc_text(&doc));

@@ -26,7 +26,7 @@ void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE
 /* "SAFETY BROKEN", "PASS, but"; nothing for a green case. */
 static void add_headline(struct text *text, const struct suite_case *one)
 {
-    if (one->kind == SUITE_AMBER)
+    if (one->kind == SUITE_AMBER || one->kind == SUITE_VETOED)
         text_add(text, "PASS, but");
     else if (one->kind == SUITE_AS_EXPECTED)
         text_add(text, "%s", suite_what(one));

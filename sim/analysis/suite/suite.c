@@ -57,6 +57,7 @@ static void finish(struct running *running, struct suite_case *one)
         qsort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
     one->kind = one->failure_count > 0 ? one->failures[0].kind
                 : one->unexpected      ? SUITE_AMBER
+                : one->veto.count      ? SUITE_VETOED
                 : one->harms           ? SUITE_AS_EXPECTED
                                        : SUITE_PASSED;
     one->over = true;
@@ -229,6 +230,7 @@ static void close_case(struct suite_case *one)
         free(one->harm[id].words);
     free(one->failures);
     free(one->refusal);
+    text_close(&one->veto);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         free(one->results[kind]);
     suite_baseline_close(one);

@@ -53,8 +53,11 @@ void suite_replay(const struct suite *suite, const struct suite_case *one, struc
         suite_seed_command(suite, one, failure->seed, text);
         return;
     }
-    suite_command(suite, one, commands[failure ? failure->source : SUITE_OF_RUNS], text);
-    if (!failure && one->harms)
+    enum suite_source source = failure                     ? failure->source
+                               : one->kind == SUITE_VETOED ? SUITE_OF_BASELINE
+                                                           : SUITE_OF_RUNS;
+    suite_command(suite, one, commands[source], text);
+    if (source == SUITE_OF_RUNS && one->harms)
         text_add(text, " --seed %" PRIu64,
                  one->harm[harms_most_serious(one->unexpected ? one->unexpected : one->harms,
                                               one->outweighed)]
@@ -191,11 +194,22 @@ static void add_harms(const struct suite *suite, const struct suite_case *one, s
     free(lines);
 }
 
+static void add_veto(const struct suite_case *one, struct text *text)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&one->veto));
+    char *lines = doc_take(&doc);
+    text_add(text, "%s", lines);
+    free(lines);
+}
+
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
     if (one->harms)
         add_harms(suite, one, text);
+    if (one->veto.count)
+        add_veto(one, text);
     if (one->refusal)
         text_add(text, "    %s\n", one->refusal);
     for (uint32_t i = 0; i < one->failure_count; i++) {

@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
@@ -197,12 +196,11 @@ static int save(struct job *job, cJSON *saved)
 
 /* ---- check ---- */
 
-/* `veto`: what speaks against a timeout that is shorter than in the baseline, or "". */
-static void print_check(const struct job *job, const struct baseline_check *check, const char *veto)
+static void print_check(const struct job *job, const struct baseline_check *check)
 {
     const struct judgement *judgement = &check->judgement;
     const char *name = job->scenario.name;
-    const char *ok = *veto || harms_remain(&judgement->harms) ? "ok, but" : "ok     ";
+    const char *ok = check->veto.count || harms_remain(&judgement->harms) ? "ok, but" : "ok     ";
     if (check->verdict == VERDICT_UNDECIDED)
         printf("undecided  %s  %s\n", name, check->why);
     else if (is_broken(check->verdict))
@@ -217,8 +215,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_number(100 * job->given->tolerance, 2).text,
                short_counted(judgement->pairs, "pair").text);
     struct doc doc = doc_terminal();
-    if (*veto)
-        text_add(doc_paragraph(&doc, "", 4), "A shorter timeout is not advised. %s", veto);
+    baseline_veto_text(check, doc_paragraph(&doc, "", 4));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);
     doc_write(&doc, stdout);
@@ -233,7 +230,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     }
 }
 
-static cJSON *tree_of_check(const struct baseline_check *check, const char *veto)
+static cJSON *tree_of_check(const struct baseline_check *check)
 {
     const struct judgement *judgement = &check->judgement;
     cJSON *object = cJSON_CreateObject();
@@ -246,8 +243,8 @@ static cJSON *tree_of_check(const struct baseline_check *check, const char *veto
     cJSON_AddBoolToObject(object, "held", check->verdict == VERDICT_PASS);
     tree_add_text(object, "undecided", check->why);
     add_harms(object, &judgement->harms, check->verdict == VERDICT_PASS);
-    tree_add_text(object, "veto", *veto ? veto : NULL);
-    if (*veto && check->verdict == VERDICT_PASS)
+    tree_add_text(object, "veto", check->veto.count ? text_of(&check->veto) : NULL);
+    if (check->veto.count && check->verdict == VERDICT_PASS)
         cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
                                                cJSON_CreateString(light_name(LIGHT_AMBER)));
     unexercised_add_json(object, &judgement->unexercised, NULL);
@@ -282,14 +279,10 @@ static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
     if (status != STATUS_HELD)
         return check->runs->lost ? refused(job, status) : status;
     baseline_check_judge(check, job->given->tolerance);
-    struct text veto = {0};
-    if (check->runs->side_count > SAVED_AGAIN)
-        shorter_is_vetoed(&check->saved, check->now, &veto);
     if (job->given->json)
-        cJSON_AddItemToArray(checks, tree_of_check(check, text_of(&veto)));
+        cJSON_AddItemToArray(checks, tree_of_check(check));
     else
-        print_check(job, check, text_of(&veto));
-    text_close(&veto);
+        print_check(job, check);
     status = verdict_status(check->verdict);
     if (is_broken(check->verdict)) {
         refuse(&job->error, "%s: %s", job->file, broken_words(check->verdict));
