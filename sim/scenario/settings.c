@@ -381,6 +381,14 @@ bool settings_change_runs(const struct settings *settings)
     return false;
 }
 
+bool settings_are_strict(const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
+            return true;
+    return false;
+}
+
 bool settings_have_backend(const struct settings *settings)
 {
     for (uint32_t i = 0; i < settings->count; i++)

@@ -29,6 +29,8 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
 /* The change that --strict made. */
 #define SETTING_STRICT "strict=true"
 
+/* Is --strict among the changes? */
+bool settings_are_strict(const struct settings *settings);
 /* Is there a change other than --strict, which only judges the same run more strictly? */
 bool settings_change_runs(const struct settings *settings);
 /* Does one of the changes name a library or program? */

@@ -112,6 +112,8 @@ tells "  says which names they need" "suite/bad.yaml looks like a scenario" "ren
     "rename it to broken.scenario.yaml" "rename it to noted.json" "2 passed, 0 failed, 3 skipped"
 holds "  also in both summaries" test "$(cat suite.xml suite.md | grep -c 'rename it to')" -eq 6
 expect "  but runs one that is named too" 1 "$program" test suite suite/bad.yaml
+expect "  with --strict, they are errors" 2 "$program" test suite --strict
+tells "  and the others still run" "rename it to bad.scenario.yaml" "2 passed, 3 failed"
 expect "baseline save of that folder" 0 "$program" baseline save suite --runs 20
 holds "  names them too" complained "rename it to bad.scenario.yaml"
 expect "a quick test of it" 0 "$program" test suite --quick --set sweep.seeds=1..5 --junit suite.xml --summary suite.md

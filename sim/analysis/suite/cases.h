@@ -70,7 +70,7 @@ struct suite_harm {
 struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
     bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
-    bool misnamed;            /* skipped, because a folder yields no file with its ending */
+    bool misnamed;            /* no folder yields its ending: skipped, or with --strict refused */
     bool has_baseline, over;
     enum suite_kind kind;
     char *refusal;                   /* why it is refused or skipped; NULL: it was read */

@@ -9,6 +9,7 @@
 #include "sim/analysis/suite/suite.h"
 #include "sim/analysis/suite/swarm.h"
 #include "sim/scenario/find.h"
+#include "sim/scenario/settings.h"
 
 static struct suite_case *case_of(const struct suite *suite, const char *path)
 {
@@ -100,7 +101,8 @@ static void add_misnamed(struct suite *suite, const char *path)
     if (case_of(suite, path))
         return;
     struct suite_case *one = add_case(suite);
-    set_aside(one, path, SUITE_SKIPPED, scenario_renaming(path).text);
+    set_aside(one, path, settings_are_strict(suite->settings) ? SUITE_REFUSED : SUITE_SKIPPED,
+              scenario_renaming(path).text);
     one->misnamed = true;
 }
 

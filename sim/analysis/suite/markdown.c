@@ -48,7 +48,7 @@ static void add_misnamed(const struct suite *suite, struct doc *doc)
     static const struct doc_column columns[] = {{.title = "skipped"}, {0}};
     doc_table(doc, columns);
     for (uint32_t i = 0; i < suite->count; i++)
-        if (suite->cases[i].misnamed)
+        if (suite->cases[i].misnamed && suite->cases[i].kind == SUITE_SKIPPED)
             doc_row(doc, suite->cases[i].refusal);
 }
 

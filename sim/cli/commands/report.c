@@ -169,10 +169,7 @@ static int take_store(struct request *request, struct error *error)
     const struct report_flags *given = request->given;
     struct source *own = &request->study.own;
     const struct settings *settings = &given->settings.settings;
-    const char *change = "set";
-    for (uint32_t i = 0; i < settings->count; i++)
-        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
-            change = "strict";
+    const char *change = settings_are_strict(settings) ? "strict" : "set";
     if (settings->count > given->settings.backend_count || given->store) {
         refuse(error, "%s: is a store, whose runs are made: --%s is for scenarios", request->file,
                given->store ? "store" : change);
