@@ -542,18 +542,19 @@ static bool take_timers(struct deployment *deployment, const char *item, struct 
                   item, preset);
 }
 
+/* No setting of a system stands for "timeout_grain", so it stays unless the new timers tick. */
+static void drop_timers(cJSON *raft, const struct raft_options *wanted)
+{
+    for (size_t i = 0; i < option_count(); i++) {
+        const char *key = option_at(i)->name;
+        if (option_is_timer(key) && (wanted->tick_ns || strcmp(key, "timeout_grain") != 0))
+            cJSON_DeleteItemFromObjectCaseSensitive(raft, key);
+    }
+}
+
 /* Puts the options of the values into the scenario; the timers only if `timers`. */
 static bool put_values(struct deployment *deployment, bool timers, struct error *error)
 {
-    static const char *const timer_keys[] = {"tick",
-                                             "election_ticks",
-                                             "min_election_ticks",
-                                             "max_election_ticks",
-                                             "heartbeat_ticks",
-                                             "election_timeout",
-                                             "heartbeat",
-                                             "candidate_timeout",
-                                             "quorum_timeout"};
     const char *item = deployment->json->settings[deployment->mark.setting - 1];
     struct system_setup setup;
     struct option_text unused[TIMER_OPTIONS_MAX];
@@ -566,8 +567,8 @@ static bool put_values(struct deployment *deployment, bool timers, struct error 
                       "--set %.200s: this stands for no option of the simulation: set one of "
                       "cluster.raft (see raftsim list options)",
                       item);
-    for (size_t i = 0; timers && i < countof(timer_keys); i++)
-        cJSON_DeleteItemFromObjectCaseSensitive(deployment->raft, timer_keys[i]);
+    if (timers)
+        drop_timers(deployment->raft, &setup.options.raft);
     for (uint32_t i = first; i < setup.count; i++)
         set_option(deployment, &setup.texts[i]);
     return true;

@@ -7,8 +7,9 @@
 
 #include "sim/base/quantity.h"
 
-/* Timers are given in ticks or as ranges of time, never both ways at once. */
-enum way { WAY_ANY, WAY_TICKS, WAY_RANGES };
+/* Timers are given in ticks or as ranges of time, never both ways at once. WAY_EITHER is a timer
+ * that suits both ways, WAY_ANY an option that is no timer. */
+enum way { WAY_ANY, WAY_EITHER, WAY_TICKS, WAY_RANGES };
 
 struct option {
     struct field field;
@@ -215,7 +216,7 @@ static const struct option options_table[] = {
           "[min, max], both included; leases and quorum checks last min", .exercise = &leader_loss),
     VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
           "time between a leader's heartbeats"),
-    VALUE("candidate_timeout", FIELD_RANGE, WAY_ANY, APPLY(apply_candidate_timeout),
+    VALUE("candidate_timeout", FIELD_RANGE, WAY_EITHER, APPLY(apply_candidate_timeout),
           "[min, max] for candidates, instead of the election timeout; whole ticks, if any",
           .exercise = &leader_loss),
     CHOICE(
@@ -239,7 +240,7 @@ static const struct option options_table[] = {
     SWITCH("check_quorum", MEMBER(raft.check_quorum),
            "leaders that reach no quorum step down; voters that hear a leader refuse others",
            .exercise = &leader_cut_off),
-    VALUE("quorum_timeout", FIELD_DURATION, WAY_ANY, APPLY(apply_quorum_timeout),
+    VALUE("quorum_timeout", FIELD_DURATION, WAY_EITHER, APPLY(apply_quorum_timeout),
           "a leader steps down once no quorum has answered it for this long; unlike check_quorum, "
           "this makes no voter refuse candidates; default: never",
           .exercise = &leader_cut_off),
@@ -409,6 +410,14 @@ const struct field *option_at(size_t index)
     return &options_table[index].field;
 }
 
+bool option_is_timer(const char *key)
+{
+    for (size_t i = 0; i < countof(options_table); i++)
+        if (strcmp(options_table[i].field.name, key) == 0)
+            return options_table[i].way != WAY_ANY;
+    return false;
+}
+
 bool option_is_built_in_only(size_t index)
 {
     static const size_t passed[] = {offsetof(struct raft_options, tick_ns),
@@ -511,7 +520,7 @@ static bool are_ticks(const struct node_options *options, const struct option_ch
 {
     for (uint32_t i = changes->count; i-- > 0;) {
         enum way way = option_of(&changes->items[i])->way;
-        if (way != WAY_ANY)
+        if (way == WAY_TICKS || way == WAY_RANGES)
             return way == WAY_TICKS;
     }
     return options->raft.tick_ns > 0;
@@ -520,7 +529,7 @@ static bool are_ticks(const struct node_options *options, const struct option_ch
 static bool check_one_way(const struct option_changes *changes, struct error *error)
 {
     const struct option_change *by_way[] = {
-        [WAY_ANY] = NULL, [WAY_TICKS] = NULL, [WAY_RANGES] = NULL};
+        [WAY_ANY] = NULL, [WAY_EITHER] = NULL, [WAY_TICKS] = NULL, [WAY_RANGES] = NULL};
     for (uint32_t i = changes->preset_count; i < changes->count; i++)
         by_way[option_of(&changes->items[i])->way] = &changes->items[i];
     if (by_way[WAY_TICKS] && by_way[WAY_RANGES])

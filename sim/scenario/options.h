@@ -137,6 +137,8 @@ struct option_changes {
 size_t option_count(void);
 const struct field *option_at(size_t index);
 
+/* Is this key one of the timers, which make sense only together? */
+bool option_is_timer(const char *key);
 /* Is it an option of the protocol that raftsim_node.h does not pass on to any library? */
 bool option_is_built_in_only(size_t index);
 

@@ -125,3 +125,7 @@ holds "an option that wins over the scenario's own file is named" said 'overridd
 cp scenarios/kraft-broker-crash.json "$folder/kafka.json"
 "$program" baseline save "$folder/kafka.json" --runs 40 >"$folder/out"
 expect "a baseline sees the outages of partitions too" 1 "$program" baseline check "$folder/kafka.json" --set elector.timeout=14s
+plan grain '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"preset": "consul", "timeout_grain": "500ms"}}}'
+trace() { "$program" run "$folder/grain.json" --format golden "$@" | head -n 1; }
+holds "a system's timers keep the scenario's timeout_grain" \
+    test "$(trace --set raft_multiplier=1)" != "$(trace --set cluster.raft.timeout_grain=null --set raft_multiplier=1)"

@@ -23,28 +23,10 @@ static bool is_option(const char *key)
     return false;
 }
 
-static bool is_timer(const char *key)
-{
-    static const char *const timers[] = {"tick",
-                                         "election_ticks",
-                                         "min_election_ticks",
-                                         "max_election_ticks",
-                                         "heartbeat_ticks",
-                                         "election_timeout",
-                                         "heartbeat",
-                                         "candidate_timeout",
-                                         "quorum_timeout",
-                                         "timeout_grain"};
-    for (size_t i = 0; i < countof(timers); i++)
-        if (strcmp(timers[i], key) == 0)
-            return true;
-    return false;
-}
-
 /* Timers make sense only together, so one that does not fit takes the others along. */
 static bool goes_with(const char *key, const char *other)
 {
-    return strcmp(key, other) == 0 || (is_timer(key) && is_timer(other));
+    return strcmp(key, other) == 0 || (option_is_timer(key) && option_is_timer(other));
 }
 
 /* A switch of the whole cluster is turned; any other value is removed, so that the preset's holds.

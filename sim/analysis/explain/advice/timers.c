@@ -172,14 +172,9 @@ static void add_heartbeat(struct cures *cures)
 
 static void drop_timers(struct cure *cure, const cJSON *options, const char *path)
 {
-    static const char *const timers[] = {"preset",           "tick",
-                                         "election_ticks",   "min_election_ticks",
-                                         "heartbeat_ticks",  "max_election_ticks",
-                                         "election_timeout", "heartbeat",
-                                         "quorum_timeout",   "candidate_timeout"};
-    for (size_t i = 0; i < countof(timers); i++)
-        if (json_member(options, timers[i]))
-            cure_set(cure, "%s.%s=null", path, timers[i]);
+    for (const cJSON *option = options ? options->child : NULL; option; option = option->next)
+        if (strcmp(option->string, "preset") == 0 || option_is_timer(option->string))
+            cure_set(cure, "%s.%s=null", path, option->string);
 }
 
 /* All nodes get these timers, also when they restart. */
