@@ -153,28 +153,31 @@ static bool is_any(const char *text, const char *lower, const char *capital, con
     return strcmp(text, lower) == 0 || strcmp(text, capital) == 0 || strcmp(text, upper) == 0;
 }
 
-static bool take_digits(const char **at)
+static int count_digits(const char *at)
 {
-    size_t count = strspn(*at, "0123456789");
-    *at += count;
-    return count > 0;
+    return (int)strspn(at, "0123456789");
 }
 
-/* A number of JSON, or one with leading zeros: 010 is 8 in YAML 1.1 and 10 in 1.2, and the scanner
- * refuses it. */
-static bool is_number(const char *at)
+/* Adds a decimal number of YAML 1.2 as JSON writes it: +1 and 1. as 1, .5 as 0.5. False: it is no
+ * number. Leading zeros stay for the scanner to refuse: 010 is 8 in YAML 1.1 and 10 in 1.2. */
+static bool add_number(const char *at, struct text *json)
 {
-    at += *at == '-';
-    bool digits = take_digits(&at);
-    if (digits && *at == '.') {
-        at++;
-        digits = take_digits(&at);
+    const char *sign = *at == '-' ? "-" : "", *whole = at + (*at == '-' || *at == '+');
+    int wholes = count_digits(whole);
+    const char *fraction = whole + wholes + (whole[wholes] == '.');
+    int fractions = count_digits(fraction);
+    const char *exponent = fraction + fractions, *end = exponent;
+    if (*end == 'e' || *end == 'E') {
+        end += 1 + (end[1] == '+' || end[1] == '-');
+        if (!count_digits(end))
+            return false;
+        end += count_digits(end);
     }
-    if (digits && (*at == 'e' || *at == 'E')) {
-        at += 1 + (at[1] == '+' || at[1] == '-');
-        digits = take_digits(&at);
-    }
-    return digits && !*at;
+    if (*end || (!wholes && !fractions))
+        return false;
+    text_add(json, "%s%s%.*s%s%.*s%s", sign, wholes ? "" : "0", wholes, whole, fractions ? "." : "",
+             fractions, fraction, exponent);
+    return true;
 }
 
 static cJSON *number_of(const struct loader *loader, const char *text)
@@ -216,7 +219,11 @@ static cJSON *scalar_of(const struct loader *loader)
         return cJSON_CreateTrue();
     if (is_any(text, "false", "False", "FALSE"))
         return cJSON_CreateFalse();
-    return is_number(text) ? number_of(loader, text) : cJSON_CreateString(text);
+    struct text number = {0};
+    cJSON *node =
+        add_number(text, &number) ? number_of(loader, text_of(&number)) : cJSON_CreateString(text);
+    text_close(&number);
+    return node;
 }
 
 /* ---- aliases and merge keys ---- */
@@ -384,21 +391,34 @@ static cJSON *load(struct loader *loader, unsigned depth)
 
 /* ---- the document ---- */
 
+/* The value of a document that has only its marks and comments. */
+static bool is_blank(const yaml_event_t *event)
+{
+    return event->type == YAML_SCALAR_EVENT && event->start_mark.index == event->end_mark.index;
+}
+
+/* The one document that is not empty. */
 static bool load_document(struct loader *loader, cJSON **root)
 {
-    do {
+    const yaml_event_t *event = &loader->event;
+    while (next_event(loader)) {
+        if (event->type == YAML_STREAM_END_EVENT)
+            return *root || refuse_spot(loader, (struct spot){1, 1}, "the file is empty");
+        if (event->type != YAML_DOCUMENT_START_EVENT)
+            continue;
+        struct spot spot = spot_of(event->start_mark);
         if (!next_event(loader))
             return false;
-    } while (loader->event.type == YAML_STREAM_START_EVENT);
-    if (loader->event.type == YAML_STREAM_END_EVENT)
-        return refuse_spot(loader, (struct spot){1, 1}, "the file is empty");
-    *root = next_event(loader) ? load(loader, 0) : NULL;
-    if (!*root || !next_event(loader))
-        return false;
-    must(loader->event.type == YAML_DOCUMENT_END_EVENT);
-    return next_event(loader) &&
-           (loader->event.type == YAML_STREAM_END_EVENT ||
-            refuse_event(loader, "a second document begins here: expected one in a file"));
+        if (is_blank(event))
+            continue;
+        if (*root)
+            return refuse_spot(loader, spot,
+                               "a second document begins here: expected one in a file");
+        *root = load(loader, 0);
+        if (!*root)
+            return false;
+    }
+    return false;
 }
 
 /* Gives each node a mark of its own, as json_open does. */

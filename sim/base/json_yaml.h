@@ -5,9 +5,9 @@
 #include "sim/base/json.h"
 
 /* json_open for one document of YAML in UTF-8: the same tree, places and limits. Aliases and merge
- * keys are expanded, and count against the limits; tags are refused. Without quotes, true, false
- * and null are those of YAML 1.2, numbers are those of JSON, and all else is text: no, 0x10, 1:30.
- * Keys are always text. */
+ * keys are expanded, and count against the limits; tags are refused. Without quotes, true, false,
+ * null and decimal numbers are those of YAML 1.2, and all else is text: no, 0x10, .inf, 1:30. Keys
+ * are always text. Empty documents are ignored. */
 bool json_open_yaml(struct json *json, const char *file, const char *text, size_t size,
                     struct error *error);
 

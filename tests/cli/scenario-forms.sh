@@ -81,6 +81,21 @@ spread='network.latency={"uniform": ["2ms", "6ms"]}'
 holds "--set of rtt replaces a latency" same_run etcd.json --set "$spread" --set network.rtt=100ms -- \
     etcd.json --set network.latency=50ms
 holds "  and the other way round" same_run etcd.json --set network.rtt=100ms --set "$spread" -- etcd.json --set "$spread"
+lossy() { printf 'duration: 2s\ncluster: {nodes: %s}\nnetwork: {loss: %s}\n%b' "$2" "$3" "${4-}" >"$1.yaml"; }
+lossy plain 3 0.25
+for pair in '+3 .25' '3. +.25' '3 25.e-2' '+3. .025E+1'; do
+    lossy other "${pair% *}" "${pair#* }"
+    holds "the numbers $pair are read as YAML 1.2 reads them" same_run plain.yaml -- other.yaml
+done
+for end in '---' '--- # no more\n...\n' '...\n...\n---\n---\n'; do
+    lossy other 3 0.25 "$end"
+    holds "the ending $end is no second document" same_run plain.yaml -- other.yaml
+done
+holds "nor is an empty first one" same_run plain.yaml -- - < <(printf -- '---\n# licence\n---\n' && cat plain.yaml)
+for word in . + +. .e1 1e 1.2.3 +-1; do
+    not_read "$word is no number" yaml "${three}strict: $word" "got \"$word\""
+done
+not_read "a document after an empty one is still the second" yaml "$three---\n--- ''" 'x.yaml:4:1: a second document'
 not_read "a second document is refused" yaml "$three---\n$three" 'x.yaml:3:1: a second document begins here'
 not_read "a zero byte does not cut a text short" yaml "${three}name: \"a\\\\0b\"" 'x.yaml:3:7: expected text without \0'
 not_read "bytes that are not UTF-8 are refused where they stand" yaml "${three}name: a\xff" 'x.yaml:3:8: not YAML'
