@@ -135,6 +135,13 @@ long "with the items in another order, other names and other seeds" 0 --format j
     --set cluster.raft.tick=70ms --spurious 1s --set 'cluster.nodes=["z", "y", "x"]' --seeds 50..69
 holds "the veto is the same" test "$first" = "$(vetoes)"
 
+plan lossy '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+  "network": {"latency": {"uniform": ["1ms", "2ms"]}}, "disk": {"fsync": "1ms"},
+  "timeline": [{"at": "3s", "do": "loss", "probability": 0.9, "for": "500ms"}]}'
+tune "half a second of heavy loss, which the present leader outlasts" 0 "$folder/lossy.json" "${quick[@]}" --format json
+holds "forbids the timeouts that would depose it" json "best['timeout_ms'] >= 500 and \
+    'lost more running leaders than the present one' in page['why_not_shorter']"
+
 # ---- how far it searches ----
 
 long "a stall of 20 s" 0 --stall 20s --set duration=10m

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/deposed.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
@@ -283,6 +284,7 @@ static void take_episode(struct runs *runs, struct side *side, uint64_t job, uin
     struct source source = {side->columns.episode, side->columns.episode_count, one.values};
     struct episode episode = {.cause = one.cause};
     side->facts[job].unplanned += is_unplanned_election(one.cause, one.outcome);
+    side->facts[job].deposed += position > 0 && is_deposed(one.cause, one.outcome);
     side->facts[job].leaderless |= one.outcome == OUTCOME_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;
@@ -300,6 +302,7 @@ static void take_partition(struct runs *runs, struct side *side, uint64_t job)
     struct episode_result one = unpack_partition(&runs->unpacking);
     struct source source = {side->columns.partition, side->columns.partition_count, one.values};
     struct partition_episode episode = {.cause = (uint8_t)one.cause};
+    side->facts[job].deposed += is_deposed_in_partition(one.cause);
     side->facts[job].leaderless |= one.outcome == PARTITION_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;

@@ -64,6 +64,7 @@ struct run_facts {
     bool leaderless;  /* it ended in an outage, of the cluster or of a partition */
     uint32_t verdict; /* enum verdict */
     uint32_t unplanned;
+    uint32_t deposed;      /* see deposed.h */
     uint32_t failed_terms; /* that elected no leader */
     uint64_t hash, simulated_ns;
     uint64_t fingerprint;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/batch/tails.h"
@@ -153,8 +154,39 @@ static uint64_t whole_seeds(const struct tune *tune, const struct scenario *plan
     return (uint64_t)fmin(fmax(seeds, WHOLE_LEAST), WHOLE_MOST);
 }
 
+/* The seeds may be too few for significance, so one run with a new harm is enough. */
+static uint32_t added_harms(const struct harm_comparison *harms)
+{
+    uint32_t added = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        const struct harm_change *change = &harms->rows[id];
+        bool is_new =
+            !change->runs[0] && change->against[1] && change->against[1] >= change->against[0];
+        bool doubtful = change->worth == WORTH_UNSURE && change->runs[1] > change->runs[0];
+        if (is_new || doubtful || (change->worth == WORTH_WORSE && change->runs[1]))
+            added |= 1U << id;
+    }
+    return added;
+}
+
+/* The runs are those of the whole scenario, under the present timers and the candidate's. */
+static void veto_deposing(const struct runs *runs, struct candidate *candidate)
+{
+    struct deposals deposals = {0};
+    for (uint64_t i = 0; i <= runs->last - runs->first; i++)
+        if (runs_has(runs, runs->first + i))
+            deposals_add(&deposals, runs->sides[0].facts[i].deposed,
+                         runs->sides[1].facts[i].deposed);
+    if (deposals_forbid(&deposals))
+        snprintf(candidate->veto, sizeof candidate->veto,
+                 "The scenario's faults forbid a timeout of %s: it lost more running leaders than "
+                 "the present one in %s of %s.",
+                 short_duration(least_timeout_ns(&candidate->timers)).text,
+                 short_count(deposals.more).text, short_counted(runs->done, "run").text);
+}
+
 /* Runs the scenario as it is, and with the candidate's timers unless these are the present ones. */
-static struct harm_comparison run_whole(struct tune *tune, const struct candidate *candidate)
+static struct harm_comparison run_whole(struct tune *tune, struct candidate *candidate)
 {
     struct scenario plan;
     struct runs runs;
@@ -172,25 +204,12 @@ static struct harm_comparison run_whole(struct tune *tune, const struct candidat
         tune->whole_runs = harms.seeds;
         tune->outweighed = harms.outweighed;
         memcpy(tune->harms, harms.rows, sizeof tune->harms);
+    } else if (shortens_timeouts(tune->scenario, &plan) && !added_harms(&harms)) {
+        veto_deposing(&runs, candidate);
     }
     runs_close(&runs);
     scenario_close(&plan);
     return harms;
-}
-
-/* The seeds may be too few for significance, so one run with a new harm is enough. */
-static uint32_t added_harms(const struct harm_comparison *harms)
-{
-    uint32_t added = 0;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        const struct harm_change *change = &harms->rows[id];
-        bool is_new =
-            !change->runs[0] && change->against[1] && change->against[1] >= change->against[0];
-        bool doubtful = change->worth == WORTH_UNSURE && change->runs[1] > change->runs[0];
-        if (is_new || doubtful || (change->worth == WORTH_WORSE && change->runs[1]))
-            added |= 1U << id;
-    }
-    return added;
 }
 
 /* Keeps the sentence of one of the vetoes of shorter.h. */

@@ -13,7 +13,7 @@ enum { CRASH_TIMEOUTS = 50 };
 /* Why a setting is not recommended, the most serious first. X(id, name, mark): of the page's table.
  */
 #define FLAWS(X)                                                                                   \
-    X(VETOED, "vetoed", "v")       /* it is shorter, and batch/shorter.h forbids that */           \
+    X(VETOED, "vetoed", "v")       /* it is shorter, and a veto of batch/ forbids that */          \
     X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/base/quantity.h"
@@ -332,10 +333,10 @@ static bool helps(struct advice *advice, const struct cure *cure)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
     if (!judgement->seeds && (!gone || cure->traits & TIMERS))
         return false;
+    struct deposals deposals = {0};
     for (uint32_t i = 0; cure->shortens && i < cure->variant.tried; i++)
-        if (after[i].deposed > before[i].deposed)
-            return false;
-    return !is_vetoed(advice, cure, false);
+        deposals_add(&deposals, before[i].deposed, after[i].deposed);
+    return !deposals_forbid(&deposals) && !is_vetoed(advice, cure, false);
 }
 
 /* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the

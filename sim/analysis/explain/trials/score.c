@@ -1,4 +1,5 @@
 /* What a run has lost, in the terms that advice is judged by. */
+#include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/snapshots.h"
@@ -61,7 +62,7 @@ static void count_losses(const struct run *run, const struct aim *aim, struct sc
         score->changes += episode->outcome == OUTCOME_ELECTED;
         if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
             continue;
-        score->deposed += !(gone >> episode->cause & 1);
+        score->deposed += is_deposed(episode->cause, episode->outcome);
         score->ordinary &= episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
                            (gone >> episode->cause & 1 ||
                             (own >> episode->cause & 1 && episode->outcome == OUTCOME_ELECTED &&
@@ -75,7 +76,7 @@ static void count_fenced(const struct run *run, struct score *score)
         1U << PARTITION_LOST_PAUSE | 1U << PARTITION_LOST_SESSION | 1U << PARTITION_LOST_SPURIOUS;
     const struct partition_episode *episodes;
     for (uint32_t i = measures_partitions(run->measures, &episodes); i-- > 0;) {
-        score->deposed += (needless | 1U << PARTITION_LOST_ISOLATE) >> episodes[i].cause & 1;
+        score->deposed += is_deposed_in_partition(episodes[i].cause);
         score->ordinary &= !(needless >> episodes[i].cause & 1);
     }
 }
