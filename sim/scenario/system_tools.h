@@ -20,9 +20,10 @@ struct system_commands system_commands(const char *preset);
 
 /* Which system wrote the logs that sim/logs has recognised. */
 struct system_logs {
-    const char *system;
+    const char *system;           /* NULL: raftsim has no commands for the program */
     const char *format, *program; /* the names of a log_format and of one of its programs */
     const char *preset;           /* for logs that do not say their version */
+    bool lacks_flags;             /* the flags that the log_format names are not this program's */
 };
 /* A program without a row gets the Raft paper, which has no remedies of its own. */
 const struct system_logs *system_logs(const char *format, const char *program);

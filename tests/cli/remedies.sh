@@ -150,7 +150,22 @@ done <<'END'
 k3s k3s server --cluster-reset
 rke2 rke2 server --cluster-reset
 dockerd docker swarm init --force-new-cluster
+pd-server pd-recover --from-old-member
+k0s raftsim has no commands for k0s
+microshift raftsim has no commands for MicroShift
+dgraph raftsim has no commands for Dgraph
+cockroach raftsim has no commands for CockroachDB
 END
+pingcap() # fields after the text
+{
+    survivor 3.4.21 06 | sed -E 's/^2026-03-04 (.{12})... I . [a-z]+: (.*)/[2026\/03\/04 \1 +08:00] [INFO] [server.go:7] ["\2"]'"$1/"
+}
+pingcap '' >"$folder/a.log"
+holds "PD is recognised by the format of its lines" \
+    steps 'tostring | contains("pd-ctl -u URL member") and contains("pd-recover") and (test("etcd[cu]tl") | not)' --gone
+pingcap ' [component="embed etcd"]' >"$folder/a.log"
+holds "DM, which has the same format, gets neither PD's commands nor etcd's" \
+    steps "$harmless"' and (tostring | contains("no commands for DM") and (test("pd-|etcd[cu]tl") | not))' --gone
 
 crash='[{"at": "15s", "do": "crash", "node": "n1"}, {"at": "15s", "do": "crash", "node": "n2"},
     {"at": "15s", "do": "crash", "node": "n3"}]'

@@ -65,8 +65,9 @@ START_TEST(every_row_is_for_systems_that_have_a_preset)
 {
     ck_assert(are_systems("etcd nomad-1.8") && !are_systems("etcd nomads") && !are_systems("etc"));
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_msg(are_systems(rows[i].systems), "%s:%d: unknown system in \"%s\"", rows[i].file,
-                      rows[i].line, rows[i].systems);
+        ck_assert_msg(!rows[i].systems || are_systems(rows[i].systems),
+                      "%s:%d: unknown system in \"%s\"", rows[i].file, rows[i].line,
+                      rows[i].systems);
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         ck_assert_msg(!style->versions || are_systems(style->versions_of),
@@ -176,7 +177,7 @@ START_TEST(a_program_does_not_inherit_the_interface_of_its_library)
 {
     ck_assert_ptr_null(system_commands("rqlite").hand_over);
     ck_assert_ptr_null(system_commands("chronik-2.2.3").hand_over);
-    ck_assert_ptr_null(system_remedy("pd", "", HOW_STATUS));
+    ck_assert_ptr_null(system_remedy("pd", "", HOW_RESTORE));
     ck_assert(system_preset("hashicorp").host.refuses && !system_preset("nomad").host.refuses);
 }
 END_TEST

@@ -4,6 +4,7 @@
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/analysis/explain/explain.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/scenario/system_tools.h"
 
 enum { EVENTS_BUDGET = 2000000 }; /* so a long scenario gets fewer seeds */
 
@@ -120,16 +121,17 @@ static void add_advice(const struct incident *incident, enum lost_cause cause, u
                        struct text *text)
 {
     const struct logs *logs = incident->logs;
+    bool has_flags = !system_logs(logs->format->name, logs->program->name)->lacks_flags;
     switch (cause) {
     case LOST_REJOIN:
-        if (logs->format->prevote && !logs->prevote)
+        if (has_flags && logs->format->prevote && !logs->prevote)
             add_flag(try_change(incident, cause, seeds), logs->format->prevote,
                      "a member that is cut off then keeps its term, and deposes nobody when it "
                      "comes back",
                      text);
         break;
     case LOST_STARTER:
-        if (logs->format->full_timeout)
+        if (has_flags && logs->format->full_timeout)
             add_flag(try_change(incident, cause, seeds), logs->format->full_timeout,
                      "a member that starts then waits a whole election timeout before it campaigns",
                      text);

@@ -141,6 +141,7 @@ static void ladder_of(const struct incident *incident, struct ladder *ladder)
     struct trouble trouble = {
         .system = system_logs(logs->format->name, logs->program->name)->system,
         .version = logs->version,
+        .product = logs->program->name,
         .has_leader = incident->end.leading == LEADING_YES,
         .reason = obstacle.reason,
         .majority = majority_of(incident, obstacle.reason),

@@ -304,6 +304,10 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
     if (!trouble->is_simulated && !is_well && words.says[HOW_STATUS])
         text_add(ladder_add(ladder, RUNG_LOOK, "look"), "See who leads now: %s",
                  words.says[HOW_STATUS]);
+    else if (!is_well && trouble->product && !trouble->system)
+        text_add(ladder_add(ladder, RUNG_LOOK, "look"),
+                 "raftsim has no commands for %s: take them from that product's manual.",
+                 trouble->product);
     if (trouble->erased_count)
         add_erased(ladder, trouble);
     else

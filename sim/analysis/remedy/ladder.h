@@ -35,6 +35,7 @@ enum majority {
 
 struct trouble {
     const char *system, *version; /* a preset or NULL; "3.4.23" or "" */
+    const char *product;          /* that wrote the logs, or NULL */
     bool is_simulated;            /* then nobody needs to look who leads */
     bool has_leader;
     enum reason reason; /* why members fail to reach each other, or why one exited */

@@ -163,6 +163,15 @@ static const struct log_program programs[] = {
     {"/rancher/rke2/", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S},
     /* Not the tag "dockerd": any container may log under it. */
     {" module=raft", "Docker Swarm", NS_PER_S, 10 * NS_PER_S},
+    /* DM and PD share PingCAP's format: [TIME] [INFO] [raft.go:923] ["TEXT"] [KEY=VALUE]. */
+    {"[component=\"embed etcd\"]", "DM's etcd", 100 * NS_PER_MS, NS_PER_S},
+    {"] [\"", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
+    {"] [raft.go:", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
+    {"pd-server[", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
+    {"k0s[", "k0s", 100 * NS_PER_MS, NS_PER_S},
+    {"microshift[", "MicroShift", 100 * NS_PER_MS, NS_PER_S},
+    {"dgraph[", "Dgraph", 100 * NS_PER_MS, NS_PER_S},
+    {"cockroach[", "CockroachDB", 500 * NS_PER_MS, 2 * NS_PER_S},
     {NULL, "etcd", 100 * NS_PER_MS, NS_PER_S},
 };
 
