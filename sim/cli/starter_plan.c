@@ -99,7 +99,8 @@ static void add_begin(struct text *text, const char *when, uint64_t first_ns, ui
              duration_write(first_ns + spread_ns).text, when ? "\n     " : " ");
 }
 
-/* Ends that item with the fault. `node` is the target of a crash or a partition. */
+/* Writes the fault's action and closes the item that add_begin opened. `node` is the target of a
+ * crash or a partition. */
 static void add_fault(struct text *text, const struct starter *given, const char *node,
                       uint64_t for_ns)
 {

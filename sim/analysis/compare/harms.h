@@ -45,8 +45,8 @@ const char *harm_row_title(uint32_t row);
 bool harms_remain(const struct harm_comparison *comparison);
 /* The row at that place, from 0, if the most serious comes first. */
 uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place);
-/* The most serious row that decided the verdict; if that is SAME, the one that B has. HARM_ROWS:
- * there is none. */
+/* The row to name in a headline: the most serious one whose result equals the verdict. If the
+ * verdict is SAME, the most serious harm that B has. HARM_ROWS: there is no such row. */
 uint32_t harms_leading_row(const struct harm_comparison *comparison);
 /* Adds "acknowledged data lost in 16 of 200 runs, under A in none"; `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,

@@ -259,7 +259,8 @@ static void print_legend(const struct tune *tune, struct doc *doc)
              tune->candidates[tune->chosen].present ? "best, and in use now"
                                                     : "best, * in use now");
     if (flaws[FLAW_VETOED])
-        text_add(legend_line(doc, "v"), "too short for the scenario's disks, links or hosts");
+        text_add(legend_line(doc, "v"),
+                 "too short for the scenario's disks, links, hosts or faults");
     if (flaws[FLAW_HARM])
         text_add(legend_line(doc, "h"),
                  "adds a harm to the whole scenario, or leaves it undecided");
