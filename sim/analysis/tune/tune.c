@@ -294,7 +294,7 @@ static void open_quiet(struct quiet *quiet, const struct tune *tune)
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *candidate = &tune->candidates[i];
         double least_ns = QUIET_TIMEOUTS * longest_ns(&candidate->timers);
-        double ns = fmin(fmax(events / candidate->events_a_ns, least_ns), (double)(NS_MAX / 16));
+        double ns = fmin(fmax(events / candidate->events_a_ns, least_ns), (double)NS_MAX / 16);
         bool ok = experiment_plan(tune->scenario, candidate, QUIET, (uint64_t)ns, &quiet->plans[i]);
         must(ok);
         quiet->events[i] = ns * candidate->events_a_ns;
