@@ -8,6 +8,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/analysis/suite/swarm.h"
+#include "sim/backends/library.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
@@ -50,7 +51,7 @@ static void add_swarm(struct suite *suite, bool may_skip)
     if (case_of(suite, SUITE_SWARM))
         return;
     struct suite_case *one = add_case(suite);
-    if (!suite_swarm_read(suite->settings, 1, &one->scenario, &error)) {
+    if (!suite_swarm_read(suite->settings, 1, false, &one->scenario, &error)) {
         set_aside(one, SUITE_SWARM, may_skip ? SUITE_SKIPPED : SUITE_REFUSED, error.text);
         return;
     }
@@ -59,6 +60,25 @@ static void add_swarm(struct suite *suite, bool may_skip)
     one->swarm = true;
     one->seeds = suite->quick ? 0 : suite->runs ? suite->runs : suite_swarm_size(&one->scenario);
     one->weight = weigh(&one->scenario);
+}
+
+/* Is the file in the folder of the tests for libraries? */
+static bool is_library_test(const char *file)
+{
+    char *whole = realpath(file, NULL);
+    bool inside = whole && strstr(whole, "/scenarios/library/");
+    free(whole);
+    return inside;
+}
+
+/* A program is slow, and the swarm makes better use of its time than many seeds of one scenario. */
+static void limit_seeds(struct scenario *scenario)
+{
+    enum { PROGRAM_SEEDS = 4 };
+    const struct raft_backend *backend = &scenario->nodes[1].backend;
+    if (backend->build && !library_shares_process(backend) && is_library_test(scenario->file))
+        scenario->sweep_last =
+            min_u64(scenario->sweep_last, scenario->sweep_first + PROGRAM_SEEDS - 1);
 }
 
 static void add_file(struct suite *suite, const char *path, bool may_skip)
@@ -86,6 +106,8 @@ static void add_file(struct suite *suite, const char *path, bool may_skip)
         scenario->seeds_given = true;
         scenario->sweep_first = 1;
         scenario->sweep_last = suite->runs;
+    } else if (may_skip) {
+        limit_seeds(scenario);
     }
     if (suite->quick)
         one->seeds = 0;
@@ -140,15 +162,6 @@ bool suite_files_add(struct paths *files, struct paths *misnamed, const char *na
 {
     bool folder;
     return add_paths(files, misnamed, name, &folder, error);
-}
-
-/* Is the file in the folder of the tests for libraries? */
-static bool is_library_test(const char *file)
-{
-    char *whole = realpath(file, NULL);
-    bool inside = whole && strstr(whole, "/scenarios/library/");
-    free(whole);
-    return inside;
 }
 
 bool suite_add(struct suite *suite, const char *path, struct error *error)

@@ -7,6 +7,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/explore/swarm.h"
 #include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/suite/storm.h"
 #include "sim/backends/ability.h"
 #include "sim/backends/library.h"
 #include "sim/base/file.h"
@@ -15,110 +16,43 @@
 #include "sim/show/json/tree.h"
 
 enum {
-    LIBRARY_SCHEDULES = 2000,
-    PROGRAM_SCHEDULES = 200, /* a call of a program takes some 50 times as long */
-    ATTEMPTS = 50,           /* to draw a cluster that fits the changes by --set */
-    QUICK_ATTEMPTS = 10,     /* of those: also one whose links and disks suit its timeouts */
-    RARELY = 1000,           /* entries between snapshots: more than most schedules write */
-    CHOICES_MAX = 8
+    LIBRARY_SCHEDULES = 6000,
+    PROGRAM_SCHEDULES = 1500, /* a call of a program takes some 50 times as long */
+    ATTEMPTS = 50,            /* to draw a cluster that fits the changes by --set */
+    QUICK_ATTEMPTS = 10,      /* of those: also one whose links and disks suit its timeouts */
+    WIDE_EVERY = 4,           /* seeds, after a program's: a cluster as `explore` draws it */
+    FULL_EVERY = 32           /* seeds: no brief run comes first, for some failures begin late */
 };
 
-/* In greatest election timeouts. */
-enum { STORM_TIMEOUTS = 10, CALM_TIMEOUTS = 33, JUDGED_TIMEOUTS = 6 };
+/* In greatest election timeouts: a storm, the calm after it, and the end of that, which is judged.
+ */
+enum {
+    STORM_TIMEOUTS = 10,
+    CALM_TIMEOUTS = 33,
+    JUDGED_TIMEOUTS = 6,
+    BRIEF_CALM_TIMEOUTS = 5,
+    BRIEF_JUDGED_TIMEOUTS = 2
+};
 
 #define NEEDS(ability) (1u << (ability))
 
+/* A plan that is being drawn for the draft's cluster. */
+struct schedule {
+    struct draft *draft;
+    cJSON *plan;
+    uint64_t seed;
+    bool brief;         /* see suite_swarm_read */
+    bool strict;        /* --strict was given */
+    bool small;         /* the cluster is one of storm.h */
+    uint64_t faults_ns; /* when the faults end */
+    bool storms;
+    uint32_t anchors; /* so many nodes stay voters, and are a quorum of any members; 0: none */
+    bool stopped;     /* the other nodes are down after the storm */
+    bool loses;       /* some nodes are lost after the storm */
+    bool writes, reads, joins, transfers; /* requests that follow the storm */
+};
+
 /* ---- storms ---- */
-
-/* One of the choices is drawn if the library has what the row needs. They are items of "chaos" with
- * ' for ", and @N for N % of the greatest election timeout; "" adds none. */
-struct row {
-    uint32_t needs; /* bits of raft_backend.lacks */
-    const char *choices[CHOICES_MAX + 1];
-};
-
-#define EVERY(percent, rest) "{'every': {'exponential': @" #percent "}, " rest "}"
-#define FAULT(percent, rest, longest)                                                              \
-    EVERY(percent, rest ", 'for': {'uniform': [@3, @" #longest "]}")
-#define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
-
-#define LOSS FAULT(100, "'do': 'loss', 'probability': 0.2", 300)
-#define LOST_REPLIES FAULT(70, "'do': 'loss', 'from': 'follower', 'probability': 0.7", 200)
-#define DISORDER                                                                                   \
-    FAULT(100, "'do': 'reorder', 'probability': 0.3, 'add': {'uniform': [@0, @50]}", 300)          \
-    ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
-#define ADD CHANGE(50, "'do': 'add-node', 'node': 'random'")
-#define REMOVE(node) CHANGE(130, "'do': 'remove-node', 'node': '" node "'")
-#define DEMOTE(node) CHANGE(130, "'do': 'add-node', 'node': '" node "', 'as': 'learner'")
-#define SWAP(node) CHANGE(100, "'do': 'replace-node', 'node': '" node "', 'demote': true")
-
-/* Faults that come again and again: logs diverge only after several changes of the leader, and a
- * change of members is over so soon that only one of many meets a fault. */
-static const struct row storm[] = {
-    {0,
-     {"", FAULT(130, "'do': 'isolate', 'node': 'leader'", 230),
-      FAULT(270, "'do': 'isolate', 'node': 'leader'", 330),
-      FAULT(200, "'do': 'crash', 'node': 'leader'", 170)}},
-    {0, {"", FAULT(270, "'do': 'crash', 'node': 'random'", 200)}},
-    {0, {"", "", FAULT(330, "'do': 'isolate', 'node': 'random'", 330)}},
-    {0, {"", "", LOSS, LOST_REPLIES, DISORDER, LOSS ", " DISORDER}},
-    {0, {"", "", EVERY(15, "'do': 'propose', 'node': 'leader', 'count': 2")}},
-    {NEEDS(RAFT_TRANSFER), {"", "", "", EVERY(170, "'do': 'transfer', 'to': 'follower'")}},
-    {NEEDS(RAFT_CONFIGURE),
-     {"", "", "", ADD ", " REMOVE("random"), ADD ", " REMOVE("leader"), ADD ", " DEMOTE("random"),
-      ADD ", " DEMOTE("leader"), ADD ", " DEMOTE("random") ", " REMOVE("random")}},
-    {NEEDS(RAFT_CONFIGURE) | NEEDS(ABILITY_JOINT_CHANGES),
-     {"", "", "", "", SWAP("leader"), SWAP("random")}},
-};
-
-static void add_choice(const char *choice, uint64_t timeout_ns, struct text *text)
-{
-    for (const char *at = choice; *at;) {
-        char *end = NULL;
-        if (*at != '@') {
-            text_bytes(text, *at == '\'' ? "\"" : at, 1);
-            at++;
-            continue;
-        }
-        uint64_t ns = timeout_ns * strtoull(at + 1, &end, 10) / 100;
-        text_add(text, "\"%s\"", duration_write(round_down(ns, 2)).text);
-        at = end;
-    }
-}
-
-/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
- * snapshot's joint configuration, so nodes that compact get no joint changes in a storm. */
-static uint32_t lacked_by(const struct node_plan *node)
-{
-    bool compacts = node->host.snapshot.every > 0 && node->host.snapshot.every <= RARELY;
-    return node->backend.lacks | (compacts ? NEEDS(ABILITY_JOINT_CHANGES) : 0);
-}
-
-/* A row that the library lacks takes its draw too. */
-static cJSON *draw_storm(struct draft *draft)
-{
-    struct json json;
-    struct error error;
-    struct text text = {0};
-    text_add(&text, "[");
-    for (const struct row *row = storm; row < storm + countof(storm); row++) {
-        size_t count = 1;
-        while (row->choices[count])
-            count++;
-        const char *choice = row->choices[dice_between(&draft->dice, 0, count - 1)];
-        if (!*choice || lacked_by(&draft->cluster.nodes[1]) & row->needs)
-            continue;
-        text_add(&text, "%s", text.count > 1 ? ", " : "");
-        add_choice(choice, swarm_timeout_ns(&draft->cluster), &text);
-    }
-    text_add(&text, "]");
-    bool read = json_open(&json, SUITE_SWARM, text.data, text.count, &error);
-    must(read);
-    cJSON *items = cJSON_Duplicate(json.root, true);
-    json_close(&json);
-    text_close(&text);
-    return items;
-}
 
 static void put(cJSON *object, const char *name, cJSON *value)
 {
@@ -143,39 +77,156 @@ static bool plan_does(const cJSON *plan, uint64_t effects)
     return false;
 }
 
-/* A library without heartbeats may tell a learner that has restarted what is committed only with
- * the next entry. So where there may be learners, a few commands follow the storm. */
-static void add_late_commands(const struct scenario *cluster, cJSON *plan, uint64_t storm_end_ns)
+static bool has_ability(const struct scenario *cluster, enum ability ability)
 {
-    uint64_t timeout_ns = swarm_timeout_ns(cluster);
-    if (!raft_set_next(&cluster->members.learners, 0) && !plan_does(plan, EFFECT(ADDS_MEMBER)))
-        return;
-    cJSON *item = cJSON_CreateObject();
-    put_time(item, "every", 4 * timeout_ns);
-    put_time(item, "from", storm_end_ns + 4 * timeout_ns);
-    put_time(item, "until", storm_end_ns + 20 * timeout_ns);
-    cJSON_AddStringToObject(item, "do", "propose");
-    cJSON_AddStringToObject(item, "node", "leader");
-    cJSON_AddItemToArray(json_member(plan, "chaos"), item);
+    return !(cluster->nodes[1].backend.lacks & NEEDS(ability));
 }
 
-/* Heals everything, and goes on with faults that end by themselves. An item that waits for a
- * record might begin at any later time, so it is left out; a change of members is given up. */
-static void add_storm(struct draft *draft, cJSON *plan, uint64_t until_ns)
+static bool has_pre_vote(const struct scenario *cluster)
 {
-    cJSON *timeline = json_member(plan, "timeline"), *chaos = draw_storm(draft);
-    cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(plan), "node");
+    return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
+}
+
+static void add(const struct schedule *schedule, const char *list, const char *text, uint32_t node)
+{
+    storm_add(schedule->draft, schedule->plan, list,
+              (struct phrase){text, schedule->faults_ns, node});
+}
+
+/* The first nodes that are a majority of all, if they are voters; otherwise 0. */
+static uint32_t anchors_of(const struct scenario *cluster)
+{
+    uint32_t count = (cluster->node_count - (storm_newcomer(cluster) != 0)) / 2 + 1;
+    for (uint32_t id = 1; id <= count; id++)
+        if (!raft_set_has(&cluster->members.voters, id))
+            return 0;
+    return count;
+}
+
+/* Heals everything before the storm goes on. An item that waits for any record might begin at any
+ * later time, so it is left out; a change of members is given up. */
+static void end_timeline(const struct schedule *schedule)
+{
+    cJSON *timeline = json_member(schedule->plan, "timeline");
+    cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(schedule->plan), "node");
     for (cJSON *item = timeline->child, *next; item; item = next) {
+        bool changes = item_does(item, EFFECTS_ON_MEMBERS);
         next = item->next;
-        if (json_member(item, "when"))
+        if (json_member(item, "when") || (changes && schedule->anchors))
             cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
-        else if (item_does(item, EFFECTS_ON_MEMBERS) && !json_member(item, "for"))
-            put_time(item, "for", STORM_TIMEOUTS * swarm_timeout_ns(&draft->cluster));
+        else if (changes && !json_member(item, "for"))
+            put_time(item, "for", 2 * swarm_timeout_ns(&schedule->draft->cluster));
     }
-    for (cJSON *item = chaos->child; item; item = item->next)
-        put_time(item, "until", until_ns);
-    put(plan, "chaos", chaos);
-    add_late_commands(&draft->cluster, plan, until_ns);
+}
+
+/* Without pre-vote a removed node may disrupt the rest, so an operator stops the nodes that may
+ * have been removed. The anchors are a quorum without them. */
+static void stop_removed(struct schedule *schedule)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    schedule->stopped = !has_pre_vote(cluster) && plan_does(schedule->plan, EFFECT(REMOVES_MEMBER));
+    for (uint32_t id = schedule->anchors + 1; schedule->stopped && id <= cluster->node_count; id++)
+        if (id != storm_newcomer(cluster))
+            add(schedule, "timeline", "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
+}
+
+/* Then each voter that is left may be needed, so one that is stuck shows. */
+static void add_loss(struct schedule *schedule, uint64_t at_ns)
+{
+    struct draft *draft = schedule->draft;
+    bool may_bear = raft_set_count(&draft->cluster.members.voters) > 2 ||
+                    plan_does(schedule->plan, EFFECT(ADDS_MEMBER));
+    schedule->loses = may_bear && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
+                      !storm_newcomer(&draft->cluster) && draft->cluster.node_count > 2;
+    if (schedule->loses)
+        storm_add_loss(draft, schedule->plan, at_ns);
+}
+
+/* All faults end at once, so that nodes are lost while they still disagree. Or one more request
+ * follows, which nothing but the library's own retries can complete. */
+static void end_storm(struct schedule *schedule)
+{
+    struct draft *draft = schedule->draft;
+    uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster), loss_ns = schedule->faults_ns;
+    add(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
+    if (schedule->anchors)
+        stop_removed(schedule);
+    if (dice_once_in(&draft->dice, 3)) {
+        uint64_t request_ns = schedule->faults_ns + 3 * timeout_ns / 2;
+        bool changes = !schedule->anchors && !storm_newcomer(&draft->cluster) &&
+                       !dice_once_in(&draft->dice, 4);
+        storm_add_last_request(draft, schedule->plan, request_ns, changes);
+        if (!dice_once_in(&draft->dice, 4))
+            loss_ns = request_ns + timeout_ns * dice_between(&draft->dice, 2, 25) / 100;
+        schedule->faults_ns += 2 * timeout_ns;
+    }
+    add_loss(schedule, loss_ns);
+}
+
+/* The members stay, or change around anchors, or change at will. A node that is stuck shows only
+ * after a storm, so many storms are short. */
+static void add_storm(struct schedule *schedule)
+{
+    static const uint64_t lengths[] = {2, 4, 6, STORM_TIMEOUTS};
+    struct draft *draft = schedule->draft;
+    uint64_t length = lengths[dice_between(&draft->dice, 0, countof(lengths) - 1)];
+    bool changes = dice_once_in(&draft->dice, 2), anchored = dice_once_in(&draft->dice, 2);
+    bool newcomer = storm_newcomer(&draft->cluster) != 0;
+    if (schedule->small && (anchored || newcomer))
+        schedule->anchors = anchors_of(&draft->cluster);
+    schedule->faults_ns +=
+        (schedule->small ? length : STORM_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
+    end_timeline(schedule);
+    cJSON_AddArrayToObject(schedule->plan, "chaos");
+    storm_add_faults(draft, schedule->plan, schedule->faults_ns);
+    if (changes && schedule->anchors)
+        storm_add_changes_after(draft, schedule->plan, schedule->faults_ns, schedule->anchors);
+    else if (changes)
+        storm_add_changes(draft, schedule->plan, schedule->faults_ns);
+    if (schedule->small)
+        end_storm(schedule);
+}
+
+/* ---- requests after a storm ---- */
+
+/* Every kind of request must be served again. A library may refuse learners, or voters that were no
+ * learners, so the newcomer is offered as both. */
+static void add_requests(struct schedule *schedule, bool silent)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    uint64_t kind = dice_between(&schedule->draft->dice, 0, 3);
+    schedule->writes = !silent;
+    schedule->joins = schedule->anchors && storm_newcomer(cluster);
+    schedule->reads = kind <= 1 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_READ));
+    schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
+                          schedule->anchors > 1 && !schedule->loses && !schedule->joins;
+    if (schedule->writes)
+        add(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}", 0);
+    if (schedule->reads)
+        add(schedule, "clients",
+            "{'read': {'every': @70, 'from': +200}},"
+            "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
+            0);
+    if (schedule->transfers)
+        add(schedule, "timeline", "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}",
+            0);
+    if (schedule->transfers)
+        add(schedule, "chaos",
+            "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}", 0);
+    if (schedule->joins)
+        add(schedule, "timeline",
+            "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
+            "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
+            storm_newcomer(cluster));
+}
+
+/* A library without heartbeats may tell a learner that has restarted what is committed only with
+ * the next entry. So where there may be learners, a few commands follow the storm. */
+static void add_late_commands(const struct schedule *schedule)
+{
+    if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
+        plan_does(schedule->plan, EFFECT(ADDS_MEMBER)))
+        add(schedule, "chaos", "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
 
 /* ---- clusters ---- */
@@ -184,7 +235,7 @@ static void add_storm(struct draft *draft, cJSON *plan, uint64_t until_ns)
  * own snapshot. A node that keeps its whole log repairs no follower by a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
-    static const uint64_t intervals[] = {1, 1, 3, 10, RARELY}, kept[] = {0, 0, RARELY};
+    static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARELY}, kept[] = {0, 0, STORM_RARELY};
     cJSON *cluster = json_member(draft->plan, "cluster");
     const cJSON *before = json_member(cluster, "overrides");
     cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
@@ -233,14 +284,14 @@ static bool apply_raft_settings(struct draft *draft, const struct settings *sett
     return fits;
 }
 
-static bool draw_cluster(struct draft *draft, const char *library, const struct settings *settings,
-                         struct error *error)
+static bool draw_cluster(struct draft *draft, const char *library, bool small,
+                         const struct settings *settings, struct error *error)
 {
-    swarm_cluster_begin(draft, library);
+    (small ? storm_cluster_begin : swarm_cluster_begin)(draft, library);
     if (!apply_raft_settings(draft, settings, error))
         return false;
-    swarm_cluster_finish(draft);
-    if (dice_once_in(&draft->dice, 3))
+    (small ? storm_cluster_finish : swarm_cluster_finish)(draft);
+    if (dice_once_in(&draft->dice, 4))
         vary_snapshots(draft);
     cJSON_AddStringToObject(draft->plan, "continue_after", "until-loss");
     return apply_settings(draft, settings, error);
@@ -253,30 +304,58 @@ static bool host_removes(const struct scenario *cluster)
     return cluster->nodes[1].host.leaves || cluster->nodes[1].host.dead_after_ns;
 }
 
-static bool has_pre_vote(const struct node_plan *node)
+static bool has_spare(const struct scenario *cluster)
 {
-    return node->options.pre_vote && !(node->backend.lacks & NEEDS(ABILITY_PRE_VOTE));
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (!members_have(&cluster->members, id))
+            return true;
+    return false;
 }
 
 /* A spare node that has logged an addition which is never committed campaigns for ever, as a
  * removed node does. */
-static bool spare_may_disrupt(const struct scenario *cluster, const cJSON *plan)
+static bool spare_may_disrupt(const struct schedule *schedule)
 {
-    bool any_spare = false;
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        any_spare |= !members_have(&cluster->members, id);
-    return any_spare && plan_does(plan, EFFECT(ADDS_MEMBER)) && !has_pre_vote(&cluster->nodes[1]);
+    const struct scenario *cluster = &schedule->draft->cluster;
+    return has_spare(cluster) && plan_does(schedule->plan, EFFECT(ADDS_MEMBER)) &&
+           !has_pre_vote(cluster) && !schedule->stopped;
+}
+
+static bool removes(const struct schedule *schedule)
+{
+    return plan_does(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
+           host_removes(&schedule->draft->cluster);
+}
+
+/* Timeouts without a spread, such as KRaft's, may split the votes for ever. */
+static bool can_elect(const struct draft *draft)
+{
+    const struct raft_options *options = &draft->cluster.nodes[1].options;
+    return draft_is_quick(draft) && options->election_max * 4 >= options->election_min * 5;
 }
 
 /* A removed node that does not know it disrupts the rest, unless it must win a pre-vote first
- * (thesis section 4.2.3). One that exits may take with it a vote that the others still need.
- * Timeouts without a spread, such as KRaft's, may split the votes for ever. */
-static bool must_recover(const struct scenario *cluster, const cJSON *plan)
+ * (thesis section 4.2.3). One that exits may take with it a vote that the others still need. */
+static bool must_recover(const struct schedule *schedule)
 {
-    const struct node_plan *node = &cluster->nodes[1];
-    bool removes = plan_does(plan, EFFECT(REMOVES_MEMBER)) || host_removes(cluster);
-    bool breaks_ties = node->options.election_max * 4 >= node->options.election_min * 5;
-    return breaks_ties && (!removes || (has_pre_vote(node) && !node->host.exits));
+    const struct scenario *cluster = &schedule->draft->cluster;
+    return schedule->storms && can_elect(schedule->draft) &&
+           (!removes(schedule) || schedule->stopped ||
+            (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
+}
+
+/* After other changes of members only the judge of liveness knows whether a leader is required:
+ * where a change counts once it is applied, the last of two voters may never learn that it is
+ * (etcd's raft says so). */
+static bool must_lead(const struct schedule *schedule)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    bool changes = plan_does(schedule->plan, EFFECTS_ON_MEMBERS);
+    if (host_removes(cluster) || spare_may_disrupt(schedule))
+        return false;
+    if (schedule->loses)
+        return !changes && raft_set_count(&cluster->members.voters) > 2;
+    return !changes || schedule->anchors;
 }
 
 static cJSON *exact_time(uint64_t ns)
@@ -284,30 +363,66 @@ static cJSON *exact_time(uint64_t ns)
     return cJSON_CreateString(duration_write(ns).text);
 }
 
-/* Safety and liveness are judged in any run; recovery in the last `judged_ns`, if any. After
- * changes of members only the judge of liveness knows whether a leader is required: where a change
- * counts once it is applied, the last of two voters may never learn that it is (etcd's raft says
- * so). */
-static void expect(const struct scenario *cluster, cJSON *plan, uint64_t end_ns, uint64_t judged_ns)
+static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint64_t to_ns)
+{
+    cJSON *window = cJSON_AddArrayToObject(windows, name);
+    cJSON_AddItemToArray(window, exact_time(from_ns));
+    cJSON_AddItemToArray(window, exact_time(to_ns));
+}
+
+static void expect_recovery(const struct schedule *schedule, cJSON *expected)
+{
+    const struct scenario *cluster = &schedule->draft->cluster;
+    bool all_answer = !schedule->loses && !removes(schedule) && !has_spare(cluster);
+    cJSON_AddStringToObject(expected, "followers.behind", "== 0");
+    if (!spare_may_disrupt(schedule))
+        cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
+    if (cluster->nodes[1].options.check_quorum && has_ability(cluster, ABILITY_CHECK_QUORUM) &&
+        must_lead(schedule))
+        cJSON_AddStringToObject(expected, "two_leaders_ms@calm", "== 0");
+    if (!must_lead(schedule))
+        return;
+    if (schedule->writes)
+        cJSON_AddStringToObject(expected, "entries.committed@calm", ">= 1");
+    if (schedule->reads)
+        cJSON_AddStringToObject(expected, "read.count@calm", ">= 1");
+    if (schedule->reads && all_answer)
+        cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
+    if (schedule->transfers)
+        cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
+    if (schedule->joins)
+        cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
+}
+
+/* Safety and liveness are judged in any run, and recovery in the window "calm". A brief run is too
+ * short for the judge of liveness, so it must always end with a leader. */
+static void expect(const struct schedule *schedule, uint64_t end_ns)
 {
     static const char *const harms[] = {"clients-unserved", "followers-behind", "long-outage",
                                         "term-churn"};
-    cJSON *expected = cJSON_CreateObject();
+    uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
+    uint64_t judged_ns = (schedule->brief ? BRIEF_JUDGED_TIMEOUTS : JUDGED_TIMEOUTS) * timeout_ns;
+    bool recovers = must_recover(schedule);
+    cJSON *expected = cJSON_CreateObject(), *windows = cJSON_CreateObject();
+    add_window(windows, "calm", end_ns - judged_ns, end_ns);
+    if (schedule->joins || schedule->transfers)
+        add_window(windows, "after", schedule->faults_ns + 19 * timeout_ns / 10, end_ns);
     cJSON_AddStringToObject(expected, "safety", "holds");
-    if (judged_ns) {
-        cJSON *calm = cJSON_AddArrayToObject(cJSON_AddObjectToObject(plan, "windows"), "calm");
-        cJSON_AddItemToArray(calm, exact_time(end_ns - judged_ns));
-        cJSON_AddItemToArray(calm, exact_time(end_ns));
-        cJSON_AddStringToObject(expected, "followers.behind", "== 0");
-        if (!spare_may_disrupt(cluster, plan))
-            cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
-        if (!plan_does(plan, EFFECTS_ON_MEMBERS) && !host_removes(cluster))
-            cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
-    }
-    put(plan, "expect", expected);
-    put(plan, "expected_harms", cJSON_CreateStringArray(harms, countof(harms)));
-    if (!judged_ns) /* otherwise a run that ends without a leader goes on until it can be judged */
-        cJSON_AddItemToArray(json_member(plan, "expected_harms"), cJSON_CreateString("no-leader"));
+    if (recovers)
+        expect_recovery(schedule, expected);
+    if (schedule->brief || (recovers && must_lead(schedule)))
+        cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
+    put(schedule->plan, "windows", windows);
+    put(schedule->plan, "expect", expected);
+    /* Unless "no-leader" is expected, a run that ends so goes on until it can be judged. But
+     * --strict would then fail it although no leader is required. */
+    bool goes_on = recovers && !schedule->brief && (must_lead(schedule) || !schedule->strict);
+    cJSON *admitted = cJSON_CreateStringArray(harms, countof(harms));
+    if (!goes_on)
+        cJSON_AddItemToArray(admitted, cJSON_CreateString("no-leader"));
+    if (schedule->loses && !must_lead(schedule)) /* the last voters may be among the lost nodes */
+        cJSON_AddItemToArray(admitted, cJSON_CreateString("data-lost"));
+    put(schedule->plan, "expected_harms", admitted);
 }
 
 /* ---- a schedule ---- */
@@ -329,6 +444,28 @@ static uint64_t calm_ns(const struct scenario *cluster)
     uint64_t round_trips = options->entries_max ? 200 : 50;
     return cluster->connections.recovery_ns + CALM_TIMEOUTS * swarm_timeout_ns(cluster) +
            round_trips * (2 * swarm_latency_ns(cluster) + distribution_high(&cluster->fsync));
+}
+
+/* 0: the item has no such key. */
+static uint64_t time_of(const cJSON *item, const char *key)
+{
+    uint64_t ns = 0;
+    if (json_member(item, key))
+        duration_parse(json_member(item, key)->valuestring, &ns);
+    return ns;
+}
+
+/* The reader refuses an item that ends after the run, so such an item gets no end. */
+static void put_duration(cJSON *plan, uint64_t end_ns)
+{
+    const cJSON *chaos = json_member(plan, "chaos");
+    put(plan, "duration", exact_time(end_ns));
+    for (cJSON *item = json_member(plan, "timeline")->child; item; item = item->next)
+        if (time_of(item, "at") + time_of(item, "for") > end_ns)
+            cJSON_DeleteItemFromObjectCaseSensitive(item, "for");
+    for (cJSON *item = chaos ? chaos->child : NULL; item; item = item->next)
+        if (time_of(item, "until") > end_ns)
+            cJSON_DeleteItemFromObjectCaseSensitive(item, "until");
 }
 
 /* Ends a flood of messages. A sound library may wake ten times a heartbeat, and connections to a
@@ -357,29 +494,36 @@ static void describe(cJSON *plan, uint64_t seed)
     free(cluster);
 }
 
-/* A third of the schedules leave a minority broken, as those of `explore` do; the rest have a
- * storm. In half of all the clients stop before the faults do: a later command, or the snapshot
- * that it causes, often frees a follower that is stuck. */
-static void add_schedule(struct draft *draft, uint64_t seed, struct text *text)
+/* Some schedules leave a minority broken, as those of `explore` do; the rest have a storm. In half
+ * of all the clients stop before the faults do: a later command, or the snapshot that it causes,
+ * often frees a follower that is stuck. */
+static void write_schedule(struct schedule *schedule, struct text *text)
 {
+    struct draft *draft = schedule->draft;
     const struct scenario *cluster = &draft->cluster;
-    cJSON *plan = swarm_draw(&(struct swarm){.file = SUITE_SWARM, .base = draft->plan}, seed);
-    bool storms = !dice_once_in(&draft->dice, 3), silent = dice_once_in(&draft->dice, 2);
-    uint64_t timeout_ns = swarm_timeout_ns(cluster), faults_ns = 0;
-    duration_parse(json_member(swarm_heal(plan), "at")->valuestring, &faults_ns);
-    if (storms) {
-        faults_ns += STORM_TIMEOUTS * timeout_ns;
-        add_storm(draft, plan, faults_ns);
-    }
-    uint64_t end_ns = round_down(faults_ns + calm_ns(cluster), 5);
-    put(plan, "duration", exact_time(end_ns));
+    cJSON *plan = schedule->plan =
+        swarm_draw(&(struct swarm){.file = SUITE_SWARM, .base = draft->plan}, schedule->seed);
+    uint64_t timeout_ns = swarm_timeout_ns(cluster);
+    schedule->faults_ns = time_of(swarm_heal(plan), "at");
+    schedule->storms = !dice_once_in(&draft->dice, schedule->small ? 10 : 3);
+    bool silent = dice_once_in(&draft->dice, 2), asks = schedule->storms && schedule->small;
+    if (schedule->storms)
+        add_storm(schedule);
+    end_clients(plan, silent || asks ? schedule->faults_ns - timeout_ns / 2
+                                     : schedule->faults_ns + 3 * timeout_ns);
+    if (asks)
+        add_requests(schedule, silent);
+    if (schedule->storms && !schedule->writes)
+        add_late_commands(schedule);
+    uint64_t full_ns = round_down(schedule->faults_ns + calm_ns(cluster), 5);
+    uint64_t end_ns =
+        schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
+    put_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
-        tree_add_count(plan, "max_events", most_events(cluster, end_ns));
-    end_clients(plan, silent ? faults_ns - timeout_ns / 2 : faults_ns + 3 * timeout_ns);
-    bool recovers = storms && draft_is_quick(draft) && must_recover(cluster, plan);
-    expect(cluster, plan, end_ns, recovers ? JUDGED_TIMEOUTS * timeout_ns : 0);
+        tree_add_count(plan, "max_events", most_events(cluster, full_ns));
+    expect(schedule, end_ns);
     cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
-    describe(plan, seed);
+    describe(plan, schedule->seed);
     tree_write_plan(plan, text);
     text_add(text, "\n");
     cJSON_Delete(plan);
@@ -396,20 +540,33 @@ static const char *library_name(const struct settings *settings)
     return name;
 }
 
-static bool draw(const struct settings *settings, uint64_t seed, struct text *text,
+static bool is_strict(const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
+            return true;
+    return false;
+}
+
+static bool draw(const struct settings *settings, uint64_t seed, bool brief, struct text *text,
                  struct error *error)
 {
     const char *library = library_name(settings);
-    bool fits = false;
+    bool fits = false, small = seed <= PROGRAM_SCHEDULES || seed % WIDE_EVERY != 0;
     if (!library)
         return refuse(error, "the swarm tests a library: give --backend FILE");
     for (uint64_t attempt = 0; !fits && attempt < ATTEMPTS; attempt++) {
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = SUITE_SWARM};
-        fits = draw_cluster(&draft, library, settings, error) &&
+        fits = draw_cluster(&draft, library, small, settings, error) &&
                (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft));
         if (fits)
-            add_schedule(&draft, seed, text);
+            write_schedule(&(struct schedule){.draft = &draft,
+                                              .seed = seed,
+                                              .brief = brief,
+                                              .strict = is_strict(settings),
+                                              .small = small},
+                           text);
         scenario_close(&draft.cluster);
         cJSON_Delete(draft.plan);
     }
@@ -429,6 +586,11 @@ uint64_t suite_swarm_size(const struct scenario *first)
     return library_shares_process(&first->nodes[1].backend) ? LIBRARY_SCHEDULES : PROGRAM_SCHEDULES;
 }
 
+bool suite_swarm_tries_brief(uint64_t seed)
+{
+    return seed % FULL_EVERY != 0;
+}
+
 struct short_text suite_swarm_file(uint64_t seed)
 {
     struct short_text file;
@@ -436,12 +598,12 @@ struct short_text suite_swarm_file(uint64_t seed)
     return file;
 }
 
-bool suite_swarm_read(const struct settings *settings, uint64_t seed, struct scenario *scenario,
-                      struct error *error)
+bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
+                      struct scenario *scenario, struct error *error)
 {
     struct text text = {0};
     *scenario = (struct scenario){0};
-    bool read = draw(settings, seed, &text, error) &&
+    bool read = draw(settings, seed, brief, &text, error) &&
                 variant_read(scenario, suite_swarm_file(seed).text, text.data, settings, error);
     text_close(&text);
     return read;
@@ -451,7 +613,7 @@ bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct er
 {
     struct text text = {0};
     struct file_out file = {0};
-    bool opened = draw(settings, seed, &text, error) &&
+    bool opened = draw(settings, seed, false, &text, error) &&
                   file_out_open(&file, suite_swarm_file(seed).text, error);
     if (opened)
         fputs(text_of(&text), file.stream);

@@ -1,0 +1,320 @@
+#include "sim/analysis/suite/storm.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/explore/swarm.h"
+#include "sim/backends/ability.h"
+#include "sim/backends/backend.h"
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+#include "sim/show/json/tree.h"
+
+enum { CHOICES_MAX = 16, TRIGGERS_MAX = 4 };
+
+/* One of the choices is drawn; "" adds nothing. */
+struct row {
+    const char *choices[CHOICES_MAX + 1];
+};
+
+/* ---- phrases ---- */
+
+static const char *choose(struct draft *draft, const struct row *row)
+{
+    size_t count = 1;
+    while (row->choices[count])
+        count++;
+    return row->choices[dice_between(&draft->dice, 0, count - 1)];
+}
+
+/* The list of the phrase's values. Besides what storm.h names, ?N is drawn from 1 to N. */
+static cJSON *expand(struct draft *draft, struct phrase phrase)
+{
+    struct json json;
+    struct error error;
+    struct text text = {0};
+    text_add(&text, "[");
+    for (const char *at = phrase.text; *at;) {
+        char mark = *at++, *end = NULL;
+        if (mark == '$') {
+            text_add(&text, "\"%s\"", draft->cluster.nodes[phrase.node].name);
+        } else if (mark == '?') {
+            text_add(&text, "%" PRIu64, dice_between(&draft->dice, 1, strtoull(at, &end, 10)));
+        } else if (mark == '@' || mark == '+') {
+            uint64_t ns = swarm_timeout_ns(&draft->cluster) * strtoull(at, &end, 10) / 100;
+            ns = round_down(ns, 2) + (mark == '+' ? phrase.from_ns : 0);
+            text_add(&text, "\"%s\"", duration_write(ns).text);
+        } else {
+            text_bytes(&text, mark == '\'' ? "\"" : &mark, 1);
+        }
+        at = end ? end : at;
+    }
+    text_add(&text, "]");
+    bool read = json_open(&json, draft->file, text.data, text.count, &error);
+    must(read);
+    cJSON *values = cJSON_Duplicate(json.root, true);
+    json_close(&json);
+    text_close(&text);
+    return values;
+}
+
+/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
+ * snapshot's joint configuration, so nodes that compact get no such change. */
+static bool library_takes(const struct scenario *cluster, const cJSON *item)
+{
+    const cJSON *what = json_member(item, "do");
+    for (uint32_t id = 1; what && id <= cluster->node_count; id++) {
+        const struct node_plan *node = &cluster->nodes[id];
+        bool compacts = node->host.snapshot.every > 0 && node->host.snapshot.every <= STORM_RARELY;
+        if (node->backend.lacks & action_find(what->valuestring)->inputs ||
+            (compacts && json_member(item, "demote")))
+            return false;
+    }
+    return true;
+}
+
+void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
+{
+    cJSON *items = expand(draft, phrase), *all = json_member(plan, list);
+    all = all ? all : cJSON_AddArrayToObject(plan, list);
+    for (const cJSON *item = items->child; item; item = item->next)
+        if (library_takes(&draft->cluster, item))
+            cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
+    cJSON_Delete(items);
+}
+
+static uint32_t any_node(struct draft *draft)
+{
+    uint32_t count = draft->cluster.node_count - (storm_newcomer(&draft->cluster) != 0);
+    return (uint32_t)dice_between(&draft->dice, 1, max_u64(count, 1));
+}
+
+/* ---- small clusters ---- */
+
+/* Offers a choice of the row as the value of that key. */
+static void offer(struct draft *draft, cJSON *object, const char *key, const struct row *row)
+{
+    cJSON *values = expand(draft, (struct phrase){.text = choose(draft, row)});
+    if (values->child)
+        draft_offer(draft, object, key, cJSON_DetachItemViaPointer(values, values->child));
+    cJSON_Delete(values);
+}
+
+#define OFFER(object, key, ...) offer(draft, object, key, &(struct row){{__VA_ARGS__}})
+
+uint32_t storm_newcomer(const struct scenario *cluster)
+{
+    uint32_t last = cluster->node_count;
+    return cluster->nodes[last].start == NODE_NEVER && !members_have(&cluster->members, last) ? last
+                                                                                              : 0;
+}
+
+static void put_members(struct draft *draft, cJSON *cluster, bool may_change)
+{
+    static const struct size {
+        uint8_t voters, learners, spares;
+    } sizes[] = {{1, 0, 0}, {2, 0, 0}, {3, 0, 0}, {3, 0, 0}, {3, 0, 0}, {3, 0, 0}, {3, 0, 0},
+                 {3, 0, 0}, {3, 0, 0}, {4, 0, 0}, {5, 0, 0}, {5, 0, 0}, {1, 1, 0}, {1, 0, 2},
+                 {2, 1, 0}, {2, 0, 1}, {3, 1, 0}, {3, 0, 1}, {3, 2, 0}, {3, 0, 2}};
+    struct size size = sizes[dice_between(&draft->dice, 0, countof(sizes) - 1)];
+    bool newcomer = dice_once_in(&draft->dice, 6) && may_change && !size.learners;
+    uint64_t learners = may_change ? size.learners : 0, spares = may_change ? size.spares : 0;
+    uint64_t count = size.voters + learners + spares + newcomer;
+    tree_add_count(cluster, "nodes", count);
+    if (count > size.voters)
+        tree_add_count(cluster, learners ? "learners" : "voters",
+                       learners ? learners : size.voters);
+    if (!newcomer)
+        return;
+    struct text name = {0};
+    text_add(&name, "n%" PRIu64, count);
+    cJSON *overrides = cJSON_AddObjectToObject(cluster, "overrides");
+    cJSON_AddStringToObject(cJSON_AddObjectToObject(overrides, text_of(&name)), "start", "never");
+    text_close(&name);
+}
+
+/* Most calls of a library are ticks and heartbeats, so a timeout has only 5 to 9 of each. */
+void storm_cluster_begin(struct draft *draft, const char *backend)
+{
+    draft->plan = cJSON_CreateObject();
+    cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
+    put_members(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
+    cJSON_AddStringToObject(cluster, "backend", backend);
+    cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
+    cJSON_AddStringToObject(raft, "preset", "paper");
+    cJSON_AddStringToObject(raft, "tick", "100ms");
+    tree_add_count(raft, "election_ticks", 5);
+    tree_add_count(raft, "heartbeat_ticks", 1);
+    cJSON_AddTrueToObject(raft, "step_down_on_removal");
+    swarm_read(draft->file, draft->plan, &draft->cluster);
+    OFFER(raft, "pre_vote", "", "true");
+    OFFER(raft, "check_quorum", "", "true");
+    OFFER(raft, "max_entries", "", "", "", "1", "1", "2");
+    OFFER(raft, "max_inflight", "", "", "", "1", "?3");
+}
+
+#define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
+#define CLIENT(what, percent, rest)                                                                \
+    "{'" what "': {'every': {'exponential': @" #percent "}" rest "}}"
+
+/* Slow links and disks keep elections and changes open for long enough that faults meet them. */
+void storm_cluster_finish(struct draft *draft)
+{
+    cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
+    cJSON *network = cJSON_AddObjectToObject(plan, "network");
+    OFFER(network, "latency", UP_TO(2), UP_TO(4), UP_TO(7));
+    OFFER(network, "order", "", "", "'fifo'");
+    OFFER(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
+    OFFER(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
+          "{'every': ?10, 'keep': ?2}");
+    OFFER(plan, "clients", "", "[" CLIENT("propose", 100, "") "]",
+          "[" CLIENT("propose", 50, "") "]", "[" CLIENT("propose", 25, "") "]");
+    OFFER(plan, "clients", "", "", "", "",
+          "[" CLIENT("propose", 40, "") ", " CLIENT("read", 15, ", 'ask': 'any'") "]",
+          "[" CLIENT("propose", 40,
+                     "") ", " CLIENT("read", 40, "") ", " CLIENT("read", 30, ", 'ask': 'any'") "]");
+}
+
+/* ---- storms ---- */
+
+#define EVERY(percent, rest) "{'every': {'exponential': @" #percent "}, 'until': +0, " rest "}"
+#define FAULT(percent, rest, longest)                                                              \
+    EVERY(percent, rest ", 'for': {'uniform': [@3, @" #longest "]}")
+#define ON(action, node) "'do': '" action "', 'node': " node
+#define LATE(action, probability, longest)                                                         \
+    "'do': '" action "', 'probability': " #probability ", 'add': {'uniform': [@0, @" #longest "]}"
+
+#define LOSS FAULT(100, "'do': 'loss', 'probability': 0.2", 300)
+#define DISORDER                                                                                   \
+    FAULT(100, LATE("reorder", 0.3, 50), 300)                                                      \
+    ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
+#define DROP(kinds) FAULT(150, "'do': 'drop', 'kinds': [" kinds "], 'to': 'random'", 300)
+#define DELAY(kinds) FAULT(200, LATE("delay", 0.5, 200) ", 'kinds': [" kinds "]", 300)
+#define REPEAT(kinds) FAULT(100, LATE("duplicate", 0.7, 300) ", 'kinds': [" kinds "]", 300)
+
+/* Faults that come again and again: logs diverge only after several changes of the leader, and a
+ * change of members is over so soon that only one of many meets a fault. */
+static const struct row faults[] = {
+    /* The leader. */
+    {{"", "", FAULT(130, ON("isolate", "'leader'"), 230),
+      FAULT(270, ON("isolate", "'leader'"), 330), FAULT(200, ON("crash", "'leader'"), 170),
+      FAULT(250, ON("pause", "'leader'"), 250), FAULT(250, ON("isolate", "['leader', $]"), 330),
+      FAULT(250, "'do': 'cut', 'from': 'leader'", 250)}},
+    /* Processes and disks. */
+    {{"", "", "", FAULT(270, ON("crash", "'random'"), 200), FAULT(100, ON("crash", "'random'"), 20),
+      EVERY(400, ON("restart", "'all'")),
+      FAULT(150, ON("disk-stall", "'random'"), 150) ", " FAULT(270, ON("crash", "'random'"), 50)}},
+    /* Nodes that fall behind, or reach only some of the others. */
+    {{"", "", "", FAULT(330, ON("isolate", "'random'"), 330), FAULT(400, ON("isolate", "$"), 600),
+      FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 400),
+      FAULT(200, "'do': 'hold', 'from': 'random'", 300)}},
+    /* All messages. */
+    {{"", "", "", "", LOSS, DISORDER, LOSS ", " DISORDER,
+      FAULT(70, "'do': 'loss', 'from': 'follower', 'probability': 0.7", 200),
+      FAULT(150, LATE("duplicate", 0.15, 300), 300), FAULT(150, LATE("reorder", 0.15, 300), 300)}},
+    /* Some kinds of message, while the others keep the leader in office. */
+    {{"", "", "", "", "", DROP("'append'"), DROP("'append_reply', 'snapshot_reply'"),
+      FAULT(150, "'do': 'drop', 'kinds': ['append']", 150),
+      FAULT(100, "'do': 'drop', 'kinds': ['vote']", 200), DROP("'snapshot', 'timeout_now'"),
+      DELAY("'append', 'snapshot'"), DELAY("'append_reply', 'heartbeat_reply'"),
+      DELAY("'vote_reply', 'prevote_reply', 'timeout_now'"),
+      REPEAT("'vote', 'vote_reply', 'prevote_reply', 'timeout_now'"),
+      REPEAT("'snapshot', 'snapshot_reply', 'append_reply'")}},
+    /* Requests. */
+    {{"", "", "", EVERY(50, ON("propose", "'leader'") ", 'count': ?4"),
+      EVERY(100, ON("propose", "'random'") ", 'count': ?8")}},
+    {{"", "", "", "", EVERY(170, "'do': 'transfer', 'to': 'follower'"),
+      EVERY(70, "'do': 'transfer', 'to': 'random'")}},
+};
+
+#define WHEN(record, most, rest)                                                                   \
+    "{'when': {'record': '" record "', 'node': $, 'count': ?" #most "}, 'optional': true, " rest "}"
+
+/* Faults at the instants that matter, which a drawn time would seldom hit. */
+static const struct row triggers = {{
+    WHEN("voted", 4, "'after': @7, " ON("restart", "$")),
+    WHEN("became_leader", 2, ON("isolate", "$") ", 'for': @150"),
+    WHEN("became_leader", 2, "'after': @8, " ON("isolate", "$") ", 'for': @150"),
+    WHEN("became_leader", 2, "'after': @15, " ON("crash", "$") ", 'for': @100"),
+    WHEN("became_candidate", 3, "'do': 'hold', 'to': $, 'for': @100"),
+    WHEN("became_candidate", 2, "'do': 'drop', 'kinds': ['vote'], 'from': $, 'for': @150"),
+    WHEN("became_candidate", 2, ON("isolate", "$") ", 'for': @200"),
+    WHEN("members", 4, ON("isolate", "$") ", 'for': @200"),
+    WHEN("members", 4, ON("isolate", "'leader'") ", 'for': @200"),
+    WHEN("members", 4, "'after': @7, " ON("restart", "$")),
+}};
+
+void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
+{
+    for (const struct row *row = faults; row < faults + countof(faults); row++) {
+        const char *choice = choose(draft, row);
+        storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
+    }
+    for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
+        const char *choice = choose(draft, &triggers);
+        storm_add(draft, plan, "timeline", (struct phrase){choice, 0, any_node(draft)});
+    }
+}
+
+#define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
+#define ADD(percent, node) CHANGE(percent, ON("add-node", node))
+#define REMOVE(node) CHANGE(130, ON("remove-node", node))
+#define DEMOTE(node) CHANGE(130, ON("add-node", node) ", 'as': 'learner'")
+#define SWAP(node) CHANGE(100, ON("replace-node", node) ", 'demote': true")
+#define REPLACE(node) CHANGE(100, ON("replace-node", node))
+#define ADD_ANY ADD(50, "'random'") ", "
+
+void storm_add_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
+{
+    static const struct row changes[] = {
+        {{"", ADD_ANY REMOVE("'random'"), ADD_ANY REMOVE("'leader'"), ADD_ANY DEMOTE("'random'"),
+          ADD_ANY DEMOTE("'leader'"), ADD_ANY DEMOTE("'random'") ", " REMOVE("'random'")}},
+        {{"", "", "", "", SWAP("'leader'"), SWAP("'random'"), REPLACE("'leader'"),
+          REPLACE("'random'")}}};
+    for (const struct row *row = changes; row < changes + countof(changes); row++)
+        storm_add(draft, plan, "chaos", (struct phrase){choose(draft, row), until_ns, 0});
+}
+
+void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns, uint32_t anchors)
+{
+    static const struct row changes = {
+        {ADD(130, "$") ", " REMOVE("$"), ADD(130, "$") ", " DEMOTE("$"),
+         ADD(130, "$") ", " DEMOTE("$") ", " REMOVE("$"), ADD(500, "$")}};
+    const char *choice = choose(draft, &changes);
+    for (uint32_t id = anchors + 1; id <= draft->cluster.node_count; id++)
+        if (id != storm_newcomer(&draft->cluster))
+            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
+}
+
+#define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"
+#define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
+#define ASK(rest) AT(1, rest ", 'for': @50") ", " WRITE(5)
+
+void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes)
+{
+    static const struct row requests = {{WRITE(1), AT(1, "'do': 'transfer', 'to': 'follower'"),
+                                         AT(1, "'do': 'transfer', 'to': $"),
+                                         WRITE(1) ", " AT(1, "'do': 'transfer', 'to': $")}};
+    static const struct row members = {
+        {ASK(ON("remove-node", "'leader'")), ASK(ON("remove-node", "$")), ASK(ON("add-node", "$")),
+         ASK(ON("add-node", "'leader'") ", 'as': 'learner'"), ASK(ON("replace-node", "'leader'")),
+         ASK(ON("replace-node", "$"))}};
+    static const struct row mishaps = {{"", AT(0, "'do': 'loss', 'probability': 0.5, 'for': @35"),
+                                        AT(0, "'do': 'cut', 'from': 'leader', 'for': @20"),
+                                        AT(0, "'do': 'cut', 'to': 'leader', 'for': @20"),
+                                        AT(0, ON("isolate", "$") ", 'for': @35"),
+                                        AT(6, ON("restart", "$"))}};
+    uint32_t node = any_node(draft);
+    storm_add(draft, plan, "timeline", (struct phrase){choose(draft, &mishaps), at_ns, node});
+    storm_add(draft, plan, "timeline",
+              (struct phrase){choose(draft, changes ? &members : &requests), at_ns, node});
+}
+
+void storm_add_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
+{
+    static const struct row losses = {{AT(0, ON("crash", "'leader'")),
+                                       AT(0, ON("isolate", "'leader'")),
+                                       AT(0, ON("isolate", "'minority'"))}};
+    storm_add(draft, plan, "timeline", (struct phrase){choose(draft, &losses), at_ns, 0});
+}
