@@ -155,8 +155,9 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
 }
 
 #define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
-#define CLIENT(what, percent, rest)                                                                \
-    "{'" what "': {'every': {'exponential': @" #percent "}" rest "}}"
+#define WRITER(percent) "{'propose': {'every': {'exponential': @" #percent "}}}"
+#define READER(ask, percent)                                                                       \
+    "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
 /* Slow links and disks keep elections and changes open for long enough that faults meet them. */
 void storm_cluster_finish(struct draft *draft)
@@ -168,12 +169,9 @@ void storm_cluster_finish(struct draft *draft)
     OFFER(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
     OFFER(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
           "{'every': ?10, 'keep': ?2}");
-    OFFER(plan, "clients", "", "[" CLIENT("propose", 100, "") "]",
-          "[" CLIENT("propose", 50, "") "]", "[" CLIENT("propose", 25, "") "]");
-    OFFER(plan, "clients", "", "", "", "",
-          "[" CLIENT("propose", 40, "") ", " CLIENT("read", 15, ", 'ask': 'any'") "]",
-          "[" CLIENT("propose", 40,
-                     "") ", " CLIENT("read", 40, "") ", " CLIENT("read", 30, ", 'ask': 'any'") "]");
+    OFFER(plan, "clients", "", "[" WRITER(100) "]", "[" WRITER(50) "]", "[" WRITER(25) "]");
+    OFFER(plan, "clients", "", "", "", "", "[" WRITER(40) ", " READER("any", 12) "]",
+          "[" WRITER(40) ", " READER("leader", 25) ", " READER("any", 25) "]");
 }
 
 /* ---- storms ---- */
@@ -245,8 +243,30 @@ static const struct row triggers = {{
     WHEN("members", 4, "'after': @7, " ON("restart", "$")),
 }};
 
+#define LONG_FAULT(rest) EVERY(250, rest ", 'for': {'uniform': [@150, @300]}")
+
+/* A read is stale only if a deposed leader still hears something: old replies, or a last node that
+ * may be no voter. A follower must not commit by a read while its log is wrong. */
+static const struct row faults_for_reads = {
+    {"", LONG_FAULT("'do': 'hold', 'from': 'leader', 'both': true"),
+     LONG_FAULT(ON("isolate", "['leader', $]")),
+     LONG_FAULT(ON("isolate", "'leader'")) ", " LONG_FAULT(
+         "'do': 'drop', 'kinds': ['append'], 'to': 'random'")}};
+
+static bool has_reader(const struct scenario *cluster)
+{
+    for (uint32_t i = 0; i < cluster->client_count; i++)
+        if (cluster->clients[i].read.given)
+            return true;
+    return false;
+}
+
 void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
+    if (has_reader(&draft->cluster))
+        storm_add(
+            draft, plan, "chaos",
+            (struct phrase){choose(draft, &faults_for_reads), until_ns, draft->cluster.node_count});
     for (const struct row *row = faults; row < faults + countof(faults); row++) {
         const char *choice = choose(draft, row);
         storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
