@@ -71,14 +71,15 @@ static bool is_library_test(const char *file)
     return inside;
 }
 
-/* A program is slow, and the swarm makes better use of its time than many seeds of one scenario. */
+/* The swarm makes better use of a library's time than many seeds of one scenario do. */
 static void limit_seeds(struct scenario *scenario)
 {
-    enum { PROGRAM_SEEDS = 4 };
+    enum { LIBRARY_SEEDS = 50, PROGRAM_SEEDS = 4 };
     const struct raft_backend *backend = &scenario->nodes[1].backend;
-    if (backend->build && !library_shares_process(backend) && is_library_test(scenario->file))
-        scenario->sweep_last =
-            min_u64(scenario->sweep_last, scenario->sweep_first + PROGRAM_SEEDS - 1);
+    if (!backend->build || !is_library_test(scenario->file))
+        return;
+    uint64_t most = library_shares_process(backend) ? LIBRARY_SEEDS : PROGRAM_SEEDS;
+    scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
 static void add_file(struct suite *suite, const char *path, bool may_skip)

@@ -155,7 +155,8 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
 }
 
 #define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
-#define WRITER(percent) "{'propose': {'every': {'exponential': @" #percent "}}}"
+#define WRITER(ask, percent)                                                                       \
+    "{'propose': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}}"
 #define READER(ask, percent)                                                                       \
     "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
@@ -169,9 +170,11 @@ void storm_cluster_finish(struct draft *draft)
     OFFER(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
     OFFER(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
           "{'every': ?10, 'keep': ?2}");
-    OFFER(plan, "clients", "", "[" WRITER(100) "]", "[" WRITER(50) "]", "[" WRITER(25) "]");
-    OFFER(plan, "clients", "", "", "", "", "[" WRITER(40) ", " READER("any", 12) "]",
-          "[" WRITER(40) ", " READER("leader", 25) ", " READER("any", 25) "]");
+    OFFER(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",
+          "[" WRITER("any", 25) "]");
+    /* A writer that stayed with a deposed leader would give its reads nothing to miss. */
+    OFFER(plan, "clients", "", "", "", "", "[" WRITER("any", 20) ", " READER("any", 12) "]",
+          "[" WRITER("any", 20) ", " READER("leader", 25) ", " READER("any", 25) "]");
 }
 
 /* ---- storms ---- */
@@ -243,15 +246,17 @@ static const struct row triggers = {{
     WHEN("members", 4, "'after': @7, " ON("restart", "$")),
 }};
 
-#define LONG_FAULT(rest) EVERY(250, rest ", 'for': {'uniform': [@150, @300]}")
+#define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"
+#define DEPOSE(node) AT(0, ON("isolate", node) ", 'for': @250")
 
-/* A read is stale only if a deposed leader still hears something: old replies, or a last node that
- * may be no voter. A follower must not commit by a read while its log is wrong. */
+/* A read is stale only if a deposed leader still hears something: old replies, or nodes that may
+ * be no voters. A follower must not commit by a read while its log is wrong. */
 static const struct row faults_for_reads = {
-    {"", LONG_FAULT("'do': 'hold', 'from': 'leader', 'both': true"),
-     LONG_FAULT(ON("isolate", "['leader', $]")),
-     LONG_FAULT(ON("isolate", "'leader'")) ", " LONG_FAULT(
-         "'do': 'drop', 'kinds': ['append'], 'to': 'random'")}};
+    {"",
+     AT(0, "'do': 'hold', 'to': 'leader', 'for': @220") ", " AT(
+         25, "'do': 'cut', 'from': 'leader', 'for': @230"),
+     DEPOSE("['leader', $]"),
+     DEPOSE("'leader'") ", " AT(200, "'do': 'drop', 'kinds': ['append'], 'for': @100")}};
 
 static bool has_reader(const struct scenario *cluster)
 {
@@ -263,13 +268,20 @@ static bool has_reader(const struct scenario *cluster)
 
 void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
-    if (has_reader(&draft->cluster))
-        storm_add(
-            draft, plan, "chaos",
-            (struct phrase){choose(draft, &faults_for_reads), until_ns, draft->cluster.node_count});
+    const struct scenario *cluster = &draft->cluster;
+    uint64_t late_ns = until_ns - min_u64(until_ns, 3 * swarm_timeout_ns(cluster));
+    bool reads = has_reader(cluster);
+    /* Too many faults leave no leader that could go wrong, so some storms are light. */
+    uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
+    for (int i = 0; reads && i < 2; i++) {
+        const char *choice = choose(draft, &faults_for_reads);
+        storm_add(draft, plan, "timeline",
+                  (struct phrase){choice, late_ns >> i, cluster->node_count});
+    }
     for (const struct row *row = faults; row < faults + countof(faults); row++) {
         const char *choice = choose(draft, row);
-        storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
+        if (dice_between(&draft->dice, 1, countof(faults)) <= kept)
+            storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
     }
     for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
         const char *choice = choose(draft, &triggers);
@@ -307,7 +319,6 @@ void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns
             storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
 }
 
-#define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"
 #define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
 #define ASK(rest) AT(1, rest ", 'for': @50") ", " WRITE(5)
 

@@ -1,5 +1,41 @@
+#include <string.h>
+
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
+
+/* A library may report its commit index late, so an entry that another node holds counts too. */
+static bool may_have_committed_in_term(const struct cluster_state *cluster, uint32_t leader)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        const struct node_state *node = cluster->nodes[id];
+        if (node->running &&
+            node_entry(node, id == leader ? node->view->commit : node->view->last).term >=
+                cluster->nodes[leader]->term)
+            return true;
+    }
+    return false;
+}
+
+/* Another node may hold an uncommitted change of an earlier leader, which only a commit in the new
+ * term rules out (raft-dev, 2015: "bug in single-server membership changes"). That matters where a
+ * change of one voter counts as soon as it is appended. */
+static void judge_first_change(const struct cluster_state *cluster, const struct record *record)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    uint64_t index = node->view->configured;
+    if (index < record->index || index <= node->view->commit || members_joint(node->view->members))
+        return;
+    const struct raft_members *before = members_at(cluster, record->node, index - 1);
+    if (members_joint(before) || raft_set_count(&before->voters) < 2 ||
+        memcmp(&before->voters, &node->view->members->voters, sizeof before->voters) == 0 ||
+        may_have_committed_in_term(cluster, record->node))
+        return;
+    cluster_break(cluster, invariant_one_change_at_a_time.name, record->node, 0,
+                  "%s, leader of term %llu, changed the voters at index %llu before it had "
+                  "committed an entry of its term",
+                  node_name(cluster, record->node), (unsigned long long)node->term,
+                  (unsigned long long)index);
+}
 
 /* A new leader may find several uncommitted changes in its log; only what it appends is judged. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
@@ -17,6 +53,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                           node_name(cluster, record->node), (unsigned long long)node->term,
                           (unsigned long long)log->changes[i].index,
                           (unsigned long long)log->changes[i - 1].index);
+    if (log->change_count > 0 && node->backend.build)
+        judge_first_change(cluster, record);
 }
 
 const struct invariant invariant_one_change_at_a_time = {
