@@ -59,19 +59,23 @@ static cJSON *expand(struct draft *draft, struct phrase phrase)
     return values;
 }
 
+bool storm_compacts(const struct scenario *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        uint64_t every = cluster->nodes[id].host.snapshot.every;
+        if (every > 0 && every <= STORM_RARELY)
+            return true;
+    }
+    return false;
+}
+
 /* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
  * snapshot's joint configuration, so nodes that compact get no such change. */
 static bool library_takes(const struct scenario *cluster, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");
-    for (uint32_t id = 1; what && id <= cluster->node_count; id++) {
-        const struct node_plan *node = &cluster->nodes[id];
-        bool compacts = node->host.snapshot.every > 0 && node->host.snapshot.every <= STORM_RARELY;
-        if (node->backend.lacks & action_find(what->valuestring)->inputs ||
-            (compacts && json_member(item, "demote")))
-            return false;
-    }
-    return true;
+    return !(what && cluster->nodes[1].backend.lacks & action_find(what->valuestring)->inputs) &&
+           !(json_member(item, "demote") && storm_compacts(cluster));
 }
 
 void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)

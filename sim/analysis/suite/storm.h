@@ -10,6 +10,8 @@ enum { STORM_RARELY = 1000 }; /* entries between snapshots: more than most sched
 void storm_cluster_begin(struct draft *draft, const char *backend);
 /* Adds its network, disks, snapshots and clients, with times that suit the draft's timeouts. */
 void storm_cluster_finish(struct draft *draft);
+/* Does some node make snapshots within a schedule? */
+bool storm_compacts(const struct scenario *cluster);
 /* The last node, if it starts only when it is added; otherwise 0. */
 uint32_t storm_newcomer(const struct scenario *cluster);
 
