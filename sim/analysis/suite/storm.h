@@ -17,6 +17,8 @@ uint32_t storm_newcomer(const struct scenario *cluster);
 
 /* Adds faults that recur until that time, and some that wait for an election or a change. */
 void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns);
+/* A node runs without pre-vote, and alone, for the three timeouts before that time. */
+void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns);
 /* Adds membership changes of any nodes that recur until that time, or none. */
 void storm_add_changes(struct draft *draft, cJSON *plan, uint64_t until_ns);
 /* The same for the nodes after the first `anchors`, which stay voters. */

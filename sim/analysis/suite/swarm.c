@@ -17,7 +17,7 @@
 
 enum {
     LIBRARY_SCHEDULES = 6000,
-    PROGRAM_SCHEDULES = 1500, /* a call of a program takes some 50 times as long */
+    PROGRAM_SCHEDULES = 2000, /* a call of a program takes some 50 times as long */
     ATTEMPTS = 50,            /* to draw a cluster that fits the changes by --set */
     QUICK_ATTEMPTS = 10,      /* of those: also one whose links and disks suit its timeouts */
     WIDE_EVERY = 4,           /* seeds, after a program's: a cluster as `explore` draws it */
@@ -149,6 +149,9 @@ static void end_storm(struct schedule *schedule)
     struct draft *draft = schedule->draft;
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster), loss_ns = schedule->faults_ns;
     add(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
+    if (dice_once_in(&draft->dice, 5) && has_pre_vote(&draft->cluster) &&
+        schedule->faults_ns > 3 * timeout_ns)
+        storm_add_upgrade(draft, schedule->plan, schedule->faults_ns);
     if (schedule->anchors)
         stop_removed(schedule);
     if (dice_once_in(&draft->dice, 3)) {
