@@ -35,6 +35,18 @@ expect "  so does the one that shrinks it" 0 inside sh -c "$(command_of small) -
 expect "  its command replays it" 3 inside sh -c "$(command_of again)"
 holds "  to the same instant" said "$(grep -m 1 '^    rule ' "$folder/page")"
 
+library deaf 's/return take_read\(/return node->state.term > 1 || take_read(/'
+expect "a library that drops reads after its first term is found" 1 swarm deaf 30
+holds "  by the reads that follow a storm" said 'read.count@calm'
+
+library settled 's/if \(node->changed_at > node->state.commit \|\| node->members.joint/& || node->state.term > 1/'
+expect "so is one that takes no member any more" 1 swarm settled 100
+holds "  by the node that should join" said 'members.changed@after'
+
+library early '/^static int take_change/,/^}/s/at\(node, node->state.commit\)->term != node->state.term/0/'
+expect "so is a leader that changes the voters before it has committed in its term" 3 swarm early 30
+holds "  as soon as it does" said 'changed the voters at index'
+
 library joint 's/^    change_members\(&next, &entry\);/    if (input->change_count == 1) {\n        entry.data.changes[1] = entry.data.changes[0];\n        entry.size *= 2;\n    }\n&/'
 expect "a library may make a single change through a joint configuration" 0 "$program" test members-one-by-one \
     leader-demoted --runs 10 --backend "$folder/libjoint.so"

@@ -192,15 +192,6 @@ static void add_storm(struct schedule *schedule)
 
 /* ---- requests after a storm ---- */
 
-/* A snapshot is durable at once. So a crash can keep one of a joint configuration and lose the
- * entry that ends it, which the library's own server would have stored first. */
-static bool may_stay_joint(const struct schedule *schedule)
-{
-    const struct scenario *cluster = &schedule->draft->cluster;
-    return has_ability(cluster, ABILITY_JOINT_CHANGES) && storm_compacts(cluster) &&
-           plan_does(schedule->plan, EFFECTS_ON_MEMBERS);
-}
-
 /* Every kind of request must be served again. A library may refuse learners, or voters that were no
  * learners, so the newcomer is offered as both. */
 static void add_requests(struct schedule *schedule, bool silent)
@@ -208,7 +199,7 @@ static void add_requests(struct schedule *schedule, bool silent)
     const struct scenario *cluster = &schedule->draft->cluster;
     uint64_t kind = dice_between(&schedule->draft->dice, 0, 3);
     schedule->writes = !silent;
-    schedule->joins = schedule->anchors && storm_newcomer(cluster) && !may_stay_joint(schedule);
+    schedule->joins = schedule->anchors && storm_newcomer(cluster);
     schedule->reads = kind <= 1 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_READ));
     schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
                           schedule->anchors > 1 && !schedule->loses && !schedule->joins;
@@ -382,6 +373,13 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
     cJSON_AddItemToArray(window, exact_time(to_ns));
 }
 
+/* A snapshot is durable at once. So a crash can keep one of a joint configuration and lose the
+ * entry that ends it, which the library's own server would have stored first. */
+static bool may_stay_joint(const struct scenario *cluster)
+{
+    return has_ability(cluster, ABILITY_JOINT_CHANGES) && storm_compacts(cluster);
+}
+
 static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -402,7 +400,7 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
     if (schedule->transfers)
         cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
-    if (schedule->joins)
+    if (schedule->joins && !may_stay_joint(cluster))
         cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
 }
 
