@@ -63,6 +63,9 @@ static inline uint64_t times_power(uint64_t value, int64_t exponent)
 {
     const int64_t one = INT64_C(1) << EXPONENT_POINT;
     const uint64_t fraction = (uint64_t)exponent & (uint64_t)(one - 1);
+    if (value <= UINT32_MAX && exponent >= -31 * one && exponent < 29 * one) /* no overflow */
+        return chance_high(value << 31, exp2_of(fraction)) >>
+               (61 - ((uint64_t)(exponent + 31 * one) >> EXPONENT_POINT));
     if (exponent >= 62 * one)
         return value > 0 ? NS_MAX : 0;
     if (exponent < -63 * one)
@@ -102,7 +105,9 @@ static uint64_t normal_of(uint64_t mean, uint64_t sd, uint64_t bits)
 /* `floor` is sigma / ln 2, 2^48 = 1: made when the distribution was prepared. */
 static uint64_t lognormal_of(const struct distribution *distribution, uint64_t bits)
 {
-    int64_t exponent = (int64_t)scaled(distribution->floor, deviation(bits), QUANTILE_POINT);
+    /* Both shifts lose nothing: `floor` is below 2^53, and a deviation below 2^32. */
+    int64_t exponent =
+        (int64_t)chance_high(distribution->floor << (32 - QUANTILE_POINT), deviation(bits) << 32);
     return times_power(distribution->a, bits >> 63 ? exponent : -exponent);
 }
 
@@ -166,17 +171,17 @@ static uint64_t empirical_of(const struct distribution *distribution, uint64_t b
     return samples[at] + chance_high(bits * gaps, samples[at + 1] - samples[at]);
 }
 
-uint64_t distribution_invert(const struct distribution *distribution, uint64_t bits)
+__attribute__((noinline)) static uint64_t sample_of(const struct distribution *distribution,
+                                                    uint64_t bits)
 {
     uint64_t a = distribution->a, b = distribution->b;
     switch (distribution->kind) {
     case DISTRIBUTION_CONSTANT:
     case DISTRIBUTION_UNIFORM:
+    case DISTRIBUTION_LOGNORMAL:
         break;
     case DISTRIBUTION_NORMAL:
         return normal_of(a, b, chance_between(bits, distribution->floor, UINT64_MAX));
-    case DISTRIBUTION_LOGNORMAL:
-        return lognormal_of(distribution, bits);
     case DISTRIBUTION_EXPONENTIAL:
         return exponential_of(a, bits);
     case DISTRIBUTION_PARETO:
@@ -188,6 +193,13 @@ uint64_t distribution_invert(const struct distribution *distribution, uint64_t b
         return empirical_of(distribution, bits);
     }
     must(false);
+}
+
+/* Most networks have lognormal latencies, and those should not pay for the others' registers. */
+uint64_t distribution_invert(const struct distribution *distribution, uint64_t bits)
+{
+    return distribution->kind == DISTRIBUTION_LOGNORMAL ? lognormal_of(distribution, bits)
+                                                        : sample_of(distribution, bits);
 }
 
 /* The least bits for which a normal sample is above 0: one draw then suffices, from there up. */

@@ -348,17 +348,9 @@ __attribute__((noinline)) static void send_through_faults(struct world *world,
 
 /* Where nothing but the latency befalls a message, as it does most, that is all there is. The
  * other cases are not inlined, which keeps this one short. */
-void net_send(struct world *world, const struct raft_message *label, const void *body)
+__attribute__((noinline)) static void
+send_whole(struct world *world, const struct raft_message *restrict label, const void *body)
 {
-    must(label->to - 1 < world->state.node_count && label->to != label->from);
-    if (world->any_retries && backs_off(world, label)) {
-        net_never_sent(world, label, LOSS_BACKOFF);
-        return;
-    }
-    if (world->state.tcp) {
-        send_over_tcp(world, label, body);
-        return;
-    }
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
     uint64_t number = count_sent(world, link, label->kind);
@@ -372,6 +364,32 @@ void net_send(struct world *world, const struct raft_message *label, const void 
     struct packet *packet = take_packet(world, label, body);
     packet->id = id;
     launch(world, packet, latency_ns(world, class, label, number), false);
+}
+
+static inline void send_now(struct world *world, const struct raft_message *label, const void *body)
+{
+    if (world->state.tcp)
+        send_over_tcp(world, label, body);
+    else
+        send_whole(world, label, body);
+}
+
+__attribute__((noinline)) static void
+send_or_back_off(struct world *world, const struct raft_message *label, const void *body)
+{
+    if (backs_off(world, label))
+        net_never_sent(world, label, LOSS_BACKOFF);
+    else
+        send_now(world, label, body);
+}
+
+void net_send(struct world *world, const struct raft_message *label, const void *body)
+{
+    must(label->to - 1 < world->state.node_count && label->to != label->from);
+    if (world->any_retries)
+        send_or_back_off(world, label, body);
+    else
+        send_now(world, label, body);
 }
 
 /* ---- clients ---- */
@@ -574,6 +592,18 @@ static inline void emit_delivered(struct world *world, const struct packet *pack
                       });
 }
 
+static inline void step_raft(struct world *world, struct node *node, const struct packet *packet)
+{
+    struct raft_input input; /* not cleared as a whole: node_step sets the clocks and the key */
+    input.kind = RAFT_RECEIVE;
+    input.node = RAFT_NONE;
+    input.value = 0;
+    input.message = &packet->label;
+    input.body = packet->body;
+    input.write = NULL;
+    node_step(world, node, &input);
+}
+
 /* Always inline, so that a run without TCP pays for none of its tests. */
 __attribute__((always_inline)) static inline void deliver(struct world *world, struct event *event,
                                                           bool tcp)
@@ -598,17 +628,10 @@ __attribute__((always_inline)) static inline void deliver(struct world *world, s
     emit_delivered(world, packet);
     if (connected)
         transport_handling(world, packet);
-    struct raft_input input; /* not cleared as a whole: node_step sets the clocks and the key */
-    input.kind = RAFT_RECEIVE;
-    input.node = RAFT_NONE;
-    input.value = 0;
-    input.message = label;
-    input.body = packet->body;
-    input.write = NULL;
     if (raft_message_of_brokers(label->kind))
         world->broker_hooks->receive(world, node, packet);
     else
-        node_step(world, node, &input);
+        step_raft(world, node, packet);
     if (connected)
         transport_handled(world, packet);
     packet_free(world, packet);

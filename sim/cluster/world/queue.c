@@ -78,6 +78,7 @@ static void become_list(struct queue *queue)
     for (size_t i = 1; i < queue->count; i++)
         queue_list_insert(queue->keys, i, queue->keys[i]);
     queue->is_heap = false;
+    queue->far_ns = 0;
     queue->list_room = list_room(queue);
 }
 
@@ -131,6 +132,7 @@ __attribute__((noinline)) static void insert_far(struct queue *queue, struct que
     if (!queue->is_heap && queue->count == QUEUE_LIST_MAX)
         become_heap(queue);
     if (queue->is_heap) {
+        queue->far_ns = min_u64(queue->far_ns, key.at_ns);
         heap_insert(queue, key);
         return;
     }
@@ -169,13 +171,15 @@ static inline struct queue_key take_near(struct queue *queue, size_t bucket)
 }
 
 /* The earlier of the first near event and the first of all others. */
-static bool take_of_many(struct queue *queue, struct queue_key *key)
+__attribute__((noinline)) static bool take_earlier(struct queue *queue, struct queue_key *key)
 {
     if (queue->open_root)
         close_root(queue);
     size_t bucket = queue->near_count > 0 ? first_near(queue) : 0;
     const struct queue_key *far =
         queue->count > 0 ? &queue->keys[queue->is_heap ? 0 : queue->count - 1] : NULL;
+    if (queue->is_heap)
+        queue->far_ns = far ? far->at_ns : UINT64_MAX;
     if (queue->near_count > 0 && (!far || queue_before(&first_of(queue, bucket)->key, far))) {
         *key = take_near(queue, bucket);
     } else if (far) {
@@ -187,6 +191,19 @@ static bool take_of_many(struct queue *queue, struct queue_key *key)
     }
     if (key->at_ns >> QUEUE_BUCKET_BITS > queue->bucket) /* never back: the ring would be torn */
         queue->bucket = key->at_ns >> QUEUE_BUCKET_BITS;
+    return true;
+}
+
+/* Most often the first near event is due before far_ns, and the heap need not be looked at. */
+static inline bool take_of_many(struct queue *queue, struct queue_key *key)
+{
+    if (queue->near_count == 0)
+        return take_earlier(queue, key);
+    size_t bucket = first_near(queue);
+    if (first_of(queue, bucket)->key.at_ns >= queue->far_ns)
+        return take_earlier(queue, key);
+    *key = take_near(queue, bucket);
+    queue->bucket = key->at_ns >> QUEUE_BUCKET_BITS;
     return true;
 }
 
@@ -254,7 +271,7 @@ void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *
         struct queue_key key = take_near(queue, first_near(queue));
         drop(context, &queue->slots[key.order_slot & SLOT_MASK]);
     }
-    queue->bucket = 0;
+    queue->bucket = queue->far_ns = 0;
     queue->count = queue->slots_used = queue->free_count = 0;
     queue->is_heap = queue->open_root = false;
     queue->list_room = list_room(queue);

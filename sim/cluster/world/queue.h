@@ -82,6 +82,7 @@ struct queue_link {
 struct queue {
     uint64_t bucket;          /* of the last event taken out: the ring begins there */
     size_t near_count;        /* events in the ring */
+    uint64_t far_ns;          /* no event of the heap is due before; 0 for a list */
     struct queue_link *links; /* of each slot */
     struct queue_key *keys;
     struct event *slots;
