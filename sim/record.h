@@ -298,7 +298,7 @@ static inline void trace_hash_add(struct trace_hash *hash, const struct record *
     words[2] =
         trace_word(record->term ^ trace_turn(record->index, 24) ^ trace_turn(record->value, 44));
     hash->count += TRACE_WORDS;
-    if (hash->count == TRACE_ROOM)
+    if (__builtin_expect(hash->count == TRACE_ROOM, 0))
         trace_hash_fold(hash);
 }
 

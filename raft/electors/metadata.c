@@ -62,7 +62,8 @@ static uint64_t partition_digest(const struct metadata_partition *is, uint32_t p
     uint64_t key = partition | (uint64_t)is->last_leader << 32;
     uint64_t moves =
         (uint64_t)is->replicas << 32 | (uint64_t)is->adding << 16 | (uint64_t)is->reassignment;
-    return chance_draw(chance_draw(key, epochs), rest) + (is->reassignment ? chance_mix(moves) : 0);
+    uint64_t digest = chance_mix(chance_mix(key * UINT64_C(0x9e3779b97f4a7c15) + epochs) + rest);
+    return is->reassignment ? chance_mix(digest + moves) : digest;
 }
 
 static uint64_t broker_digest(const struct metadata_broker *is, uint32_t broker)

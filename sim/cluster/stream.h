@@ -88,7 +88,8 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
     if (record.kind < MESSAGE_RECORDS) /* counted here, for most messages have no observer */
         stream->fates[record.message * MESSAGE_RECORDS + record.kind]++;
     unanswered_add(&stream->unanswered, &record);
-    if (stream->first.audience[audience_of(record.kind, record.message)] != 0) {
+    bool wanted = stream->first.audience[audience_of(record.kind, record.message)] != 0;
+    if (__builtin_expect(wanted, record.kind >= MESSAGE_RECORDS)) {
         struct record kept = record; /* a copy: else the record itself would have to be in memory */
         stream_notify(cluster, &kept);
     }

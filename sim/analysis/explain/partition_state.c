@@ -8,10 +8,10 @@ uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
 {
     if (!cluster->brokers || !cluster->nodes[id]->running)
         return 0;
-    const struct partition_list *held = &cluster->brokers->items[id].held;
+    const struct replica_list *held = &cluster->brokers->items[id].held;
     uint32_t count = 0;
     for (size_t i = 0; i < held->count; i++)
-        count += broker_replica(cluster, id, held->items[i])->leads;
+        count += held->items[i]->leads;
     return count;
 }
 

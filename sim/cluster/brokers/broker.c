@@ -65,9 +65,8 @@ static void list_held(struct brokers *brokers)
             uint32_t id = metadata_replica(layout, partition, position);
             if (!id)
                 break;
-            struct partition_list *held = &brokers->items[id].held;
-            held->items = make_room(held->items, &held->room, held->count + 1, sizeof *held->items);
-            held->items[held->count++] = partition;
+            struct replica_list *held = &brokers->items[id].held;
+            replica_list_add(held, replica_at(brokers, partition, position));
             brokers->items[id].positions[partition] = (uint8_t)(position + 1);
             replica_at(brokers, partition, position)->partition = partition;
             replica_at(brokers, partition, position)->position = (uint8_t)position;
@@ -91,11 +90,7 @@ static struct brokers *new_brokers(const struct world *world)
         .records = {.at_hand = records_at_hand(&scenario->layout)},
         .stopped = allocate(scenario->layout.partition_count, sizeof *brokers->stopped),
     };
-    for (uint32_t id = 1; id <= world->state.node_count; id++) {
-        struct broker *broker = &brokers->items[id];
-        broker->fetchers = allocate(world->state.node_count + 1, sizeof *broker->fetchers);
-        broker->sessions = allocate(world->state.node_count + 1, sizeof *broker->sessions);
-    }
+    fetch_open(brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;
     list_held(brokers);
@@ -218,9 +213,9 @@ static void broker_stop(struct world *world, struct node *node)
     broker->clean = closed && (broker->clean || self->incarnation == node->state.incarnation);
     for (size_t i = 0; i < broker->held.count; i++) {
         struct replica *replica =
-            broker_replica(&world->state, node->state.id, broker->held.items[i]);
+            broker->held.items[i];
         if (replica->leads)
-            replica_resign(world, node, broker->held.items[i]);
+            replica_resign(world, node, broker->held.items[i]->partition);
         replica->source = RAFT_NONE;
         if (closed)
             replica->cache.synced = replica->cache.aged = replica->end;
@@ -235,7 +230,7 @@ static void broker_wipe(struct world *world, uint32_t id)
     struct broker *broker = broker_of(world, id);
     broker->clean = false;
     for (size_t i = 0; i < broker->held.count; i++)
-        replica_reset(broker_replica(&world->state, id, broker->held.items[i]));
+        replica_reset(broker->held.items[i]);
 }
 
 /* Kafka lets a broker that led partitions go once the heartbeats of all brokers show that they know
@@ -244,9 +239,9 @@ static void broker_wipe(struct world *world, uint32_t id)
 static uint64_t leave_wait_ns(struct world *world, const struct node *node)
 {
     const struct brokers *brokers = world->state.brokers;
-    const struct partition_list *held = &broker_of(world, node->state.id)->held;
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; brokers->rules == &elector_kraft && i < held->count; i++)
-        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
+        if (held->items[i]->leads)
             return 50 * NS_PER_MS + brokers->options.heartbeat_ns;
     return 0;
 }
@@ -381,16 +376,17 @@ static void hear(struct world *world, struct node *node, const struct packet *pa
 
 static void broker_receive(struct world *world, struct node *node, const struct packet *packet)
 {
+    static void (*const receivers[RAFT_MSG_KINDS])(struct world *, struct node *,
+                                                   const struct packet *) = {
+        [RAFT_MSG_BROKER_HEARTBEAT] = hear,
+        [RAFT_MSG_ALTER_PARTITION] = hear,
+        [RAFT_MSG_ALTER_PARTITION_REPLY] = in_sync_answered,
+        [RAFT_MSG_FETCH] = fetch_serve,
+        [RAFT_MSG_FETCH_REPLY] = fetch_answered,
+        [RAFT_MSG_REPLICATE] = replicate_receive,
+        [RAFT_MSG_REPLICATE_REPLY] = replicate_receive};
     world->state.events++;
-    uint8_t kind = packet->label.kind;
-    if (kind == RAFT_MSG_BROKER_HEARTBEAT || kind == RAFT_MSG_ALTER_PARTITION)
-        hear(world, node, packet);
-    else if (kind == RAFT_MSG_ALTER_PARTITION_REPLY)
-        in_sync_answered(world, node, packet);
-    else if (kind == RAFT_MSG_FETCH || kind == RAFT_MSG_FETCH_REPLY)
-        fetch_receive(world, node, packet);
-    else
-        replicate_receive(world, node, packet);
+    receivers[packet->label.kind](world, node, packet);
 }
 
 /* ---- what is so, and what actions do ---- */

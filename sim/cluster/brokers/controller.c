@@ -277,19 +277,19 @@ static bool restore_snapshot(struct world *world, struct node *node, uint64_t fr
 /* Followers that are no longer fenced may join. */
 static void list_all(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->state.id)->held;
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
-        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
-            replicate_list(world, node, held->items[i]);
+        if (held->items[i]->leads)
+            replicate_list(world, node, held->items[i]->partition);
 }
 
 /* A broker that is registered as it now runs, or fenced, leads what it may and nothing else. */
 static void see_own_state(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->state.id)->held;
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
-        if (partition_known(world, node->state.id, held->items[i])->assigned)
-            replica_follow_metadata(world, node, held->items[i]);
+        if (partition_known(world, node->state.id, held->items[i]->partition)->assigned)
+            replica_follow_metadata(world, node, held->items[i]->partition);
 }
 
 /* What a broker does follows from the state at the end of what is applied at once: a broker that

@@ -154,7 +154,8 @@ void page_cache_store(struct replica *replica, uint64_t now_ns)
 
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition)
 {
-    if (metadata_topic(world->state.brokers->layout, partition)->flushes)
+    const struct brokers *brokers = world->state.brokers;
+    if (brokers->flushes && metadata_topic(brokers->layout, partition)->flushes)
         replica->cache.synced = replica->cache.aged = replica->end;
 }
 
@@ -173,10 +174,10 @@ static uint64_t what_remains(const struct world *world, const struct node *node,
 void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
 {
     struct node *node = &world->nodes[id];
-    const struct partition_list *held = &broker_of(world, id)->held;
+    const struct replica_list *held = &broker_of(world, id)->held;
     for (size_t i = 0; world->state.brokers->rules->epochs && i < held->count; i++) {
-        uint32_t partition = held->items[i];
-        struct replica *replica = broker_replica(&world->state, id, partition);
+        struct replica *replica = held->items[i];
+        uint32_t partition = replica->partition;
         write_back(replica, world->state.now_ns);
         uint64_t was = replica->end, end = what_remains(world, node, partition, loss);
         if (end == was)

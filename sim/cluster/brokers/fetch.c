@@ -44,13 +44,7 @@ struct fetched {
     uint32_t position; /* of the follower among the replicas */
 };
 
-/* ---- lists and messages ---- */
-
-static inline void list_add(struct replica_list *list, struct replica *replica)
-{
-    list->items = make_room(list->items, &list->room, list->count + 1, sizeof(struct replica *));
-    list->items[list->count++] = replica;
-}
+/* ---- messages ---- */
 
 /* Returns where to write so many more bytes of the message, a multiple of 8. */
 static inline void *extend_message(struct brokers *brokers, size_t size)
@@ -61,11 +55,11 @@ static inline void *extend_message(struct brokers *brokers, size_t size)
     return brokers->message + at;
 }
 
+/* There is always room for the head: see fetch_open. */
 static inline void begin_message(struct brokers *brokers)
 {
-    brokers->message_size = 0;
+    brokers->message_size = sizeof(struct fetch_head);
     brokers->message_payload = 0;
-    extend_message(brokers, sizeof(struct fetch_head));
 }
 
 static inline void send_message(struct world *world, struct node *node, uint32_t to,
@@ -91,14 +85,13 @@ static inline void mention(struct fetcher *fetcher, struct replica *replica)
     if (replica->mention)
         return;
     replica->mention = true;
-    list_add(&fetcher->mention, replica);
+    replica_list_add(&fetcher->mention, replica);
 }
 
 /* A partition whose last fetch failed waits; the others are fetched without it. */
-static void fetch(struct world *world, struct node *node, uint32_t leader)
+static void fetch(struct world *world, struct node *node, uint32_t leader, struct fetcher *fetcher)
 {
     struct brokers *brokers = world->state.brokers;
-    struct fetcher *fetcher = fetcher_of(world, node, leader);
     size_t kept = 0;
     uint32_t count = 0;
     if (fetcher->following == 0)
@@ -145,7 +138,7 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
         return;
     struct fetcher *fetcher = fetcher_of(world, node, source);
     fetcher->following++;
-    list_add(&fetcher->followed, replica);
+    replica_list_add(&fetcher->followed, replica);
     mention(fetcher, replica);
     broker_of(world, node->state.id)->fetches_more = true;
 }
@@ -155,7 +148,7 @@ void fetch_begin(struct world *world, struct node *node)
     struct broker *broker = broker_of(world, node->state.id);
     for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
         if (!broker->fetchers[id].waiting && broker->fetchers[id].following > 0)
-            fetch(world, node, id);
+            fetch(world, node, id, &broker->fetchers[id]);
     broker->fetches_more = false;
 }
 
@@ -178,7 +171,7 @@ static void begin_anew(struct world *world, struct node *node, uint32_t leader)
     }
     fetcher->followed.count = kept;
     fetcher->waiting = false;
-    fetch(world, node, leader);
+    fetch(world, node, leader, fetcher);
 }
 
 /* Over TCP a fetch fails only with its connection. */
@@ -227,21 +220,17 @@ static void cut_back(struct world *world, struct node *node, const struct fetche
         replica_truncate(world, node, fetched->partition, end);
 }
 
-static void take_fetched(struct world *world, struct node *node, uint32_t leader,
+/* Returns true if the next fetch has to tell the replica's offset. */
+static bool take_fetched(struct world *world, struct node *node, struct replica *replica,
                          const struct fetched *fetched)
 {
-    struct replica *replica =
-        replica_at(world->state.brokers, fetched->partition, fetched->position);
-    if (replica->source != leader || replica->epoch != fetched->leader_epoch)
-        return;
     if (fetched->kind == FETCHED_NOT_LEADER)
         replica->retry_ns = world->state.now_ns + BACKOFF_NS;
     else if (fetched->kind == FETCHED_DIVERGED)
         cut_back(world, node, fetched);
     else if (fetched->offset == replica->end)
         take_records(world, replica, fetched);
-    if (fetched->kind != FETCHED_RECORDS || fetched->count > 0)
-        mention(fetcher_of(world, node, leader), replica);
+    return fetched->kind != FETCHED_RECORDS || fetched->count > 0;
 }
 
 void fetch_take(struct world *world, struct node *node, const struct packet *packet)
@@ -250,13 +239,17 @@ void fetch_take(struct world *world, struct node *node, const struct packet *pac
     const unsigned char *at = (const void *)(head + 1);
     uint32_t leader = packet->label.from;
     struct fetcher *fetcher = fetcher_of(world, node, leader);
-    for (uint32_t i = 0; i < head->count; i++) {
+    for (uint32_t left = head->count; left > 0; left--) {
         const struct fetched *fetched = (const void *)at;
-        take_fetched(world, node, leader, fetched);
+        struct replica *replica =
+            replica_at(world->state.brokers, fetched->partition, fetched->position);
+        if (replica->source == leader && replica->epoch == fetched->leader_epoch &&
+            take_fetched(world, node, replica, fetched))
+            mention(fetcher, replica);
         at += sizeof *fetched + fetched->count * sizeof(struct replica_record);
     }
     fetcher->waiting = false;
-    fetch(world, node, leader);
+    fetch(world, node, leader, fetcher);
 }
 
 /* ---- a leader ---- */
@@ -308,7 +301,7 @@ static bool add_partition(struct world *world, const struct fetch_session *sessi
     if (!replica->leads || !follower->news || !follower->known)
         return false;
     follower->news = false;
-    uint32_t position = (uint32_t)(follower - replica->leadership->followers);
+    uint32_t position = follower->position;
     prefetch_bytes(replica - replica->position + position, sizeof *replica); /* the follower's */
     if (follower->fetched_ns != session->received_ns)
         update_fetch_state(follower, follower->end, session->received_ns,
@@ -332,10 +325,10 @@ static bool add_partition(struct world *world, const struct fetch_session *sessi
 }
 
 /* Ends the answer that was begun, in which `count` partitions have been told of. */
-static void answer(struct world *world, struct node *node, uint32_t follower, uint32_t count)
+static void answer(struct world *world, struct node *node, uint32_t follower,
+                   struct fetch_session *session, uint32_t count)
 {
-    struct fetch_session *session = session_of(world, node, follower);
-    for (size_t i = 0; i < session->news_count; i++)
+    for (size_t i = 0, end = session->news_count; i < end; i++)
         count += add_partition(world, session, session->news[i]);
     session->news_count = 0;
     session->due = session->parked = false;
@@ -343,10 +336,11 @@ static void answer(struct world *world, struct node *node, uint32_t follower, ui
                  (struct fetch_head){session->number, session->incarnation, count, 0});
 }
 
-static void answer_parked(struct world *world, struct node *node, uint32_t follower)
+static void answer_parked(struct world *world, struct node *node, uint32_t follower,
+                          struct fetch_session *session)
 {
     begin_message(world->state.brokers);
-    answer(world, node, follower, 0);
+    answer(world, node, follower, session, 0);
 }
 
 /* Does it still wait, and since then? Records, a later fetch or the leader's end make it void. */
@@ -373,7 +367,6 @@ static void plan_next_parked(struct world *world)
 static void park(struct world *world, struct node *node, uint32_t follower)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    session_of(world, node, follower)->parked = true;
     if (all->first > 0 && all->first >= all->count) {
         memcpy(all->items, all->items + all->first, all->count * sizeof *all->items);
         all->first = 0;
@@ -400,9 +393,9 @@ void fetch_take_parked(struct world *world, struct event *event)
 
 void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 {
-    const struct fetch_session *session = session_of(world, node, follower);
+    struct fetch_session *session = session_of(world, node, follower);
     if (session->parked && session->received_ns + WAIT_MAX_NS <= world->state.now_ns)
-        answer_parked(world, node, follower);
+        answer_parked(world, node, follower, session);
 }
 
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
@@ -419,8 +412,15 @@ void fetch_tell(struct world *world, struct node *node, const struct replica *re
         struct fetch_session *session = &sessions[ids[position]];
         add_news(session, (struct news){replica, follower}, records);
         if (records && session->parked)
-            answer_parked(world, node, ids[position]);
+            answer_parked(world, node, ids[position], session);
     }
+}
+
+/* Does the leader's log hold the follower's last record in the same epoch? Most often it does. */
+static inline bool continues(const struct replica *replica, const struct fetch_offset *asked)
+{
+    return asked->end == replica->end &&
+           replica_epoch_before(replica, asked->end) == asked->last_epoch;
 }
 
 /* Tells the follower what is wrong with its fetch of a partition; false: nothing is. A follower
@@ -436,7 +436,7 @@ static bool reject(struct world *world, const struct node *node, const struct re
     if (!replica->leads || replica->epoch != asked->leader_epoch ||
         !(replicas & metadata_at(asked->position))) {
         fetched.kind = FETCHED_NOT_LEADER;
-    } else if (asked->end > 0) {
+    } else if (asked->end > 0 && !continues(replica, asked)) {
         fetched.offset = replica_epoch_end(replica, asked->last_epoch);
         fetched.epoch = replica_epoch_before(replica, fetched.offset);
         if (fetched.epoch != asked->last_epoch || fetched.offset < asked->end)
@@ -466,7 +466,7 @@ static bool take_offset(struct world *world, struct node *node, uint32_t from,
     return true;
 }
 
-static void serve(struct world *world, struct node *node, const struct packet *packet)
+void fetch_serve(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
     const struct fetch_offset *asked = (const void *)(head + 1);
@@ -481,15 +481,16 @@ static void serve(struct world *world, struct node *node, const struct packet *p
     begin_message(world->state.brokers);
     for (uint32_t i = 0; i < head->count; i++)
         rejected += !take_offset(world, node, from, &asked[i]);
-    if (rejected > 0 || session->due)
-        answer(world, node, from, rejected);
-    else
+    session->parked = rejected == 0 && !session->due;
+    if (session->parked)
         park(world, node, from);
+    else
+        answer(world, node, from, session, rejected);
 }
 
 /* Of an answer that comes late or twice, nothing is stored. While the disk holds up the right one,
  * nothing is fetched again. */
-static void receive_answer(struct world *world, struct node *node, const struct packet *packet)
+void fetch_answered(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
     struct fetcher *fetcher = fetcher_of(world, node, packet->label.from);
@@ -502,15 +503,17 @@ static void receive_answer(struct world *world, struct node *node, const struct 
         fetcher->sent_ns = NS_MAX;
 }
 
-void fetch_receive(struct world *world, struct node *node, const struct packet *packet)
-{
-    if (packet->label.kind == RAFT_MSG_FETCH)
-        serve(world, node, packet);
-    else
-        receive_answer(world, node, packet);
-}
-
 /* ---- their memory ---- */
+
+void fetch_open(struct brokers *brokers)
+{
+    for (uint32_t id = 1; id <= brokers->broker_room; id++) {
+        struct broker *broker = &brokers->items[id];
+        broker->fetchers = allocate(brokers->broker_room + 1, sizeof *broker->fetchers);
+        broker->sessions = allocate(brokers->broker_room + 1, sizeof *broker->sessions);
+    }
+    extend_message(brokers, sizeof(struct fetch_head));
+}
 
 void fetch_forget(struct brokers *brokers, uint32_t id)
 {

@@ -87,11 +87,11 @@ void in_sync_look(struct world *world, struct node *node, uint32_t partition, bo
  * the ISR after one to one and a half of it. */
 void in_sync_lag(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &broker_of(world, node->state.id)->held;
+    const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++) {
         prefetch_held(world, node->state.id, i);
-        if (broker_replica(&world->state, node->state.id, held->items[i])->leads)
-            in_sync_look(world, node, held->items[i], true);
+        if (held->items[i]->leads)
+            in_sync_look(world, node, held->items[i]->partition, true);
     }
     broker_timer(world, node, BROKER_LAG,
                  world->state.now_ns + world->state.brokers->options.lag_ns / 2,

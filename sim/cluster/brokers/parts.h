@@ -61,6 +61,12 @@ static inline struct raft_message broker_label(const struct node *node, uint32_t
                                  .body_size = body_size};
 }
 
+static inline void replica_list_add(struct replica_list *list, struct replica *replica)
+{
+    list->items = make_room(list->items, &list->room, list->count + 1, sizeof(struct replica *));
+    list->items[list->count++] = replica;
+}
+
 static inline struct broker *broker_of(const struct world *world, uint32_t id)
 {
     return &world->state.brokers->items[id];
@@ -156,7 +162,9 @@ void fetch_begin(struct world *world, struct node *node);
 /* The next answer to each follower includes this partition; with records it is sent at once. */
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica,
                 bool records);
-void fetch_receive(struct world *world, struct node *node, const struct packet *packet);
+/* A fetch, or its answer, has arrived. */
+void fetch_serve(struct world *world, struct node *node, const struct packet *packet);
+void fetch_answered(struct world *world, struct node *node, const struct packet *packet);
 /* Stores what an answer brings, and fetches on. */
 void fetch_take(struct world *world, struct node *node, const struct packet *packet);
 /* BROKER_FETCH. */
@@ -165,6 +173,8 @@ void fetch_again(struct world *world, struct node *node);
 void fetch_take_parked(struct world *world, struct event *event);
 /* BROKER_PARKED. */
 void fetch_parked(struct world *world, struct node *node, uint32_t follower);
+/* Makes the memory of all brokers. */
+void fetch_open(struct brokers *brokers);
 /* The broker stops: what it knew of fetches is gone. */
 void fetch_forget(struct brokers *brokers, uint32_t id);
 /* Another run begins. */
@@ -209,13 +219,13 @@ void prefetch_partitions(const struct world *world, uint32_t partition);
 static inline void prefetch_held(const struct world *world, uint32_t id, size_t at)
 {
     enum { LEADERSHIPS_AHEAD = 9, REPLICAS_AHEAD = 18 };
-    const struct partition_list *held = &broker_of(world, id)->held;
+    const struct replica_list *held = &broker_of(world, id)->held;
     if (at + REPLICAS_AHEAD >= held->count || held->count < PREFETCH_MIN)
         return;
-    prefetch_bytes(broker_replica(&world->state, id, held->items[at + REPLICAS_AHEAD]),
+    prefetch_bytes(held->items[at + REPLICAS_AHEAD],
                    sizeof(struct replica));
     const struct replica *next =
-        broker_replica(&world->state, id, held->items[at + LEADERSHIPS_AHEAD]);
+        held->items[at + LEADERSHIPS_AHEAD];
     if (next->leads)
         prefetch_bytes(next->leadership,
                        sizeof(struct leadership) +

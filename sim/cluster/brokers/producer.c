@@ -301,11 +301,13 @@ void backlogs_disconnect(struct world *world, struct producer *producer, uint32_
 
 bool backlogs_take_listed(struct world *world, struct producer *producer)
 {
-    bool news = false;
-    for (uint32_t i = 0; i < producer->topic->count; i++) {
-        news |= learn(&producer->backlogs[i], producer->backlogs[i].listed);
-        if (producer->backlogs[i].oldest || producer->backlogs[i].request_count > 0)
-            drain(world, producer, &producer->backlogs[i]);
+    bool news = false, unread = producer->refresh.unread;
+    producer->refresh.unread = false;
+    for (struct backlog *backlog = producer->backlogs, *end = backlog + producer->topic->count;
+         backlog < end; backlog++) {
+        news |= unread && learn(backlog, backlog->listed);
+        if (backlog->oldest || backlog->request_count > 0)
+            drain(world, producer, backlog);
     }
     return news;
 }

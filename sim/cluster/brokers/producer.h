@@ -55,6 +55,8 @@ struct refresh {
     uint32_t to;                /* the broker that has it; 0: none is in flight */
     uint32_t failures, repeats; /* requests in a row that failed; that brought no news */
     uint32_t losses;            /* of the latest request and its answer */
+    uint64_t listed;            /* digest of the metadata that backlog.listed comes from; 0: none */
+    bool unread;                /* the producer has not yet learned from that */
     uint64_t sent_ns;
     uint64_t retry_ns; /* the end of its back-off */
     uint64_t stale_ns; /* the metadata is refreshed then, even if nothing fails */

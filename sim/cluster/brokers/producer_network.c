@@ -140,6 +140,18 @@ static bool is_starting(const struct world *world, const struct producer *produc
            !world->state.brokers->rules->local_fallback;
 }
 
+/* Equal metadata gives equal answers, unless a broker that knows no leader names itself. */
+static void list_leaders(const struct world *world, struct producer *producer, uint32_t broker)
+{
+    uint64_t digest = broker_of(world, broker)->metadata.digest;
+    if (digest == producer->refresh.listed && !world->state.brokers->rules->local_fallback)
+        return;
+    producer->refresh.listed = digest;
+    producer->refresh.unread = true;
+    for (uint32_t i = 0; i < producer->topic->count; i++)
+        producer->backlogs[i].listed = leader_told(world, broker, producer->topic->first + i);
+}
+
 /* Any broker answers from the metadata that it has applied, however old that is. */
 static void serve(struct world *world, struct producer *producer, struct event *event)
 {
@@ -156,8 +168,7 @@ static void serve(struct world *world, struct producer *producer, struct event *
         return;
     world_emit(world, message_record(RECORD_DELIVERED, producer, ANSWER_REQUEST));
     world->state.events++;
-    for (uint32_t i = 0; i < producer->topic->count; i++)
-        producer->backlogs[i].listed = leader_told(world, event->node, producer->topic->first + i);
+    list_leaders(world, producer, event->node);
     carry(world, producer, ANSWER_ACKED);
 }
 

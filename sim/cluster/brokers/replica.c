@@ -87,7 +87,7 @@ static void open_leadership(struct replica *replica, uint32_t stride, uint64_t n
                                       .listed = leadership->listed};
     for (uint32_t i = 0; i < stride; i++)
         leadership->followers[i] = (struct follower){
-            .sent = replica->end, .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0};
+            .sent = replica->end, .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0, .position = (uint8_t)i};
 }
 
 void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)

@@ -28,11 +28,7 @@ struct follower {
     uint64_t caught_up_ns; /* when it last held all that the leader held; 0: never in this epoch */
     bool known;            /* it has fetched in this leader epoch */
     bool news;             /* the next answer to it includes this partition */
-};
-
-struct partition_list {
-    uint32_t *items;
-    size_t count, room;
+    uint8_t position;      /* among the replicas */
 };
 
 struct replica_list {
@@ -143,7 +139,7 @@ struct data_disk {
 };
 
 struct broker {
-    struct partition_list held; /* partitions that it may ever replicate, ascending */
+    struct replica_list held; /* of the partitions that it may ever replicate, ascending */
     uint8_t *positions; /* [partition]: its position among the replicas, from 1; 0: it has none */
     struct metadata metadata;
     void *elector;

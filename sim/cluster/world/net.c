@@ -10,7 +10,7 @@
 #include "sim/cluster/world/snapshot.h"
 #include "sim/cluster/world/transport.h"
 
-enum { CLASS_BYTES = 160 }; /* of the smallest block: a label without a body */
+enum { CLASS_BYTES = 256 }; /* of the smallest block: a label, and the body of most messages */
 
 /* Up to 0.5 %, TCP has recovered from one loss long before the next. */
 #define RARE_LOSS (UINT64_MAX / 200)
@@ -314,18 +314,18 @@ send_over_tcp(struct world *world, const struct raft_message *restrict label, co
     if (world->state.scenario->connections.beating && label->kind == RAFT_MSG_HEARTBEAT &&
         transport_has_heartbeat(world, label))
         return;
-    size_t link = link_of(world, label);
-    const struct link_class *class = class_of(world, link);
-    uint64_t number = count_sent(world, link, label->kind);
     emit_message(world, RECORD_SENT, label, ++world->message_ids);
     struct packet *message = take_packet(world, label, body);
     message->id = world->message_ids;
     bool calm = transport_is_calm(world, label);
+    size_t link = link_of(world, label);
+    const struct link_class *class = class_of(world, link);
+    uint64_t number = count_sent(world, link, label->kind);
     bool lost = calm && is_lost_by_chance(world, class, label, number);
     if (calm && !lost) {
+        uint64_t at_ns = latency_ns(world, class, label, number) + world->state.now_ns;
         message->connection = 0;
         message->exits = world->nodes[label->to].exits;
-        uint64_t at_ns = world->state.now_ns + latency_ns(world, class, label, number);
         arrive_at(world, message, class->fifo ? in_order(world, link, at_ns) : at_ns);
     } else if (is_dropped(world, label, number)) {
         net_lose(world, message, LOSS_PLAN);

@@ -44,13 +44,10 @@ static void sift_down(struct queue_key *heap, size_t count, struct queue_key key
 
 uint32_t queue_new_slot(struct queue *queue)
 {
-    if (queue->slots_used == queue->slot_room) {
-        size_t room = queue->slot_room, links = room;
-        queue->slots = make_room(queue->slots, &queue->slot_room, room + 1, sizeof *queue->slots);
-        queue->free_slots = make_room(queue->free_slots, &room, room + 1, sizeof(uint32_t));
-        queue->links = make_room(queue->links, &links, links + 1, sizeof *queue->links);
-        must(room == queue->slot_room && room <= SLOT_MASK + 1);
-    }
+    must(queue->slots_used <= SLOT_MASK);
+    queue->slots =
+        make_room(queue->slots, &queue->slot_room, queue->slots_used + 1, sizeof *queue->slots);
+    queue->slots[queue->slots_used].next = 0;
     if (queue->slots_used == QUEUE_FULL && queue->event_limit)
         *queue->event_limit = 0;
     return (uint32_t)queue->slots_used++;
@@ -105,21 +102,22 @@ static void close_root(struct queue *queue)
 
 /* False: it is not near, or its bucket holds so many before it that the heap costs less. The ring
  * ends a word early, so that the word of the present has no bits of the ring's end. */
-static inline bool insert_near(struct queue *queue, struct queue_key key)
+static inline bool insert_near(struct queue *queue, struct queue_key key, struct queue_slot *slot)
 {
     enum { STEPS_MAX = 8 };
     uint64_t bucket = key.at_ns >> QUEUE_BUCKET_BITS;
     if (bucket - queue->bucket >= QUEUE_BUCKETS - WORD_BITS)
         return false;
-    uint32_t slot = (uint32_t)(key.order_slot & SLOT_MASK);
     uint32_t *place = &queue->near[bucket % QUEUE_BUCKETS], steps = 0;
-    for (; *place && queue_before(&queue->links[*place - 1].key, &key); steps++) {
+    for (; *place && queue_before(&queue->slots[*place - 1].key, &key); steps++) {
         if (steps == STEPS_MAX)
             return false;
-        place = &queue->links[*place - 1].next;
+        place = &queue->slots[*place - 1].next;
     }
-    queue->links[slot] = (struct queue_link){key, *place};
-    *place = slot + 1;
+    slot->key.at_ns = key.at_ns;
+    slot->next = *place;
+    slot->key.order_slot = key.order_slot;
+    *place = (uint32_t)(key.order_slot & SLOT_MASK) + 1;
     queue->filled[bucket / WORD_BITS % WORDS] |= UINT64_C(1) << bucket % WORD_BITS;
     queue->near_count++;
     return true;
@@ -140,10 +138,10 @@ __attribute__((noinline)) static void insert_far(struct queue *queue, struct que
     queue_list_insert(queue->keys, queue->count++, key);
 }
 
-void queue_insert(struct queue *queue, struct queue_key key)
+void queue_insert(struct queue *queue, struct queue_key key, struct queue_slot *slot)
 {
     must(queue->orders < ORDERS_MAX);
-    if (!queue->is_heap || !insert_near(queue, key))
+    if (!queue->is_heap || !insert_near(queue, key, slot))
         insert_far(queue, key);
 }
 
@@ -156,18 +154,18 @@ static inline size_t first_near(const struct queue *queue)
     return word * WORD_BITS + (size_t)__builtin_ctzll(queue->filled[word]);
 }
 
-static inline const struct queue_link *first_of(const struct queue *queue, size_t bucket)
+static inline const struct queue_slot *first_of(const struct queue *queue, size_t bucket)
 {
-    return &queue->links[queue->near[bucket] - 1];
+    return &queue->slots[queue->near[bucket] - 1];
 }
 
 static inline struct queue_key take_near(struct queue *queue, size_t bucket)
 {
-    const struct queue_link *link = first_of(queue, bucket);
-    queue->near[bucket] = link->next;
-    queue->filled[bucket / WORD_BITS] ^= (uint64_t)!link->next << bucket % WORD_BITS;
+    const struct queue_slot *slot = first_of(queue, bucket);
+    queue->near[bucket] = slot->next;
+    queue->filled[bucket / WORD_BITS] ^= (uint64_t)!slot->next << bucket % WORD_BITS;
     queue->near_count--;
-    return link->key;
+    return slot->key;
 }
 
 /* The earlier of the first near event and the first of all others. */
@@ -223,8 +221,9 @@ __attribute__((always_inline)) static inline bool take(struct queue *queue, stru
     }
     uint32_t slot = (uint32_t)(key.order_slot & SLOT_MASK);
     *moment = (struct moment){key.at_ns, key.order_slot >> QUEUE_SLOT_BITS};
-    *event = queue->slots[slot];
-    queue->free_slots[queue->free_count++] = slot;
+    *event = queue->slots[slot].event;
+    queue->slots[slot].next = queue->first_free;
+    queue->first_free = slot + 1;
     return true;
 }
 
@@ -266,13 +265,13 @@ void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *
                  void *context)
 {
     for (size_t i = queue->open_root ? 1 : 0; i < queue->count; i++)
-        drop(context, &queue->slots[queue->keys[i].order_slot & SLOT_MASK]);
+        drop(context, &queue->slots[queue->keys[i].order_slot & SLOT_MASK].event);
     while (queue->near_count > 0) {
         struct queue_key key = take_near(queue, first_near(queue));
-        drop(context, &queue->slots[key.order_slot & SLOT_MASK]);
+        drop(context, &queue->slots[key.order_slot & SLOT_MASK].event);
     }
     queue->bucket = queue->far_ns = 0;
-    queue->count = queue->slots_used = queue->free_count = 0;
+    queue->count = queue->slots_used = queue->first_free = 0;
     queue->is_heap = queue->open_root = false;
     queue->list_room = list_room(queue);
     queue->orders = 0;
@@ -280,9 +279,7 @@ void queue_clear(struct queue *queue, void (*drop)(void *context, struct event *
 
 void queue_close(struct queue *queue)
 {
-    free(queue->links);
     free(queue->keys);
     free(queue->slots);
-    free(queue->free_slots);
     *queue = (struct queue){0};
 }

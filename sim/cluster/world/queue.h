@@ -71,9 +71,10 @@ enum { QUEUE_FULL = 1 << (QUEUE_SLOT_BITS - 1) };
  * are on their way. What would stand far back in a long list goes to the heap instead. */
 enum { QUEUE_BUCKETS = 1024, QUEUE_BUCKET_BITS = 14 };
 
-struct queue_link {
-    struct queue_key key;
-    uint32_t next; /* 1 + slot; 0: the last */
+struct queue_slot {
+    struct event event;
+    struct queue_key key; /* only in the ring */
+    uint32_t next;        /* in its bucket, or among the free slots: 1 + slot; 0: the last */
 };
 
 /* {0} is an empty queue. Few events are kept as a sorted list, the earliest last: a message soon
@@ -83,12 +84,11 @@ struct queue {
     uint64_t bucket;          /* of the last event taken out: the ring begins there */
     size_t near_count;        /* events in the ring */
     uint64_t far_ns;          /* no event of the heap is due before; 0 for a list */
-    struct queue_link *links; /* of each slot */
     struct queue_key *keys;
-    struct event *slots;
-    uint32_t *free_slots;
+    struct queue_slot *slots;
+    uint32_t first_free; /* 1 + slot; 0: none */
     size_t count, room; /* of keys; count includes an open root */
-    size_t slot_room, slots_used, free_count;
+    size_t slot_room, slots_used;
     size_t list_room; /* a list shorter than this has room for one more; 0: a heap */
     bool is_heap, open_root;
     uint64_t orders;       /* orders given out */
@@ -101,6 +101,11 @@ struct queue {
 static inline bool queue_was_full(const struct queue *queue)
 {
     return queue->slots_used > QUEUE_FULL;
+}
+
+static inline size_t queue_waiting(const struct queue *queue)
+{
+    return queue->near_count + queue->count - queue->open_root;
 }
 
 /* Takes out the earliest event; false: there is none. */
@@ -121,7 +126,7 @@ void queue_close(struct queue *queue);
 
 /* The long way of a push: more room, or a heap. */
 uint32_t queue_new_slot(struct queue *queue);
-void queue_insert(struct queue *queue, struct queue_key key);
+void queue_insert(struct queue *queue, struct queue_key key, struct queue_slot *slot);
 
 static inline bool queue_before(const struct queue_key *a, const struct queue_key *b)
 {
@@ -157,14 +162,15 @@ static inline uint64_t queue_orders(struct queue *queue, uint64_t count)
 /* Takes a place for an event of that moment; the event is to be written there at once. */
 static inline struct event *queue_place(struct queue *queue, struct moment moment)
 {
-    uint32_t slot =
-        queue->free_count > 0 ? queue->free_slots[--queue->free_count] : queue_new_slot(queue);
+    size_t slot = queue->first_free ? queue->first_free - 1 : queue_new_slot(queue);
+    struct queue_slot *place = &queue->slots[slot];
+    queue->first_free = place->next;
     struct queue_key key = {moment.at_ns, moment.order << QUEUE_SLOT_BITS | slot};
     if (queue->count < queue->list_room)
         queue_list_insert(queue->keys, queue->count++, key);
     else
-        queue_insert(queue, key);
-    return &queue->slots[slot];
+        queue_insert(queue, key, place);
+    return &place->event;
 }
 
 /* Schedules an event at a moment whose order was taken before. */

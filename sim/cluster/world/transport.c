@@ -66,11 +66,11 @@ bool transport_is_calm(struct world *world, const struct raft_message *label)
     const struct connections *connections = &world->state.scenario->connections;
     struct route *route = route_for(world, label);
     uint32_t channel = connections->channel_of[label->kind];
+    bool reply = is_reply(world, label);
     if (!route->calm)
         route_review(world, route);
     if (!route->calm || !(route->open >> channel & 1))
         return false;
-    bool reply = is_reply(world, label);
     if (reply)
         route->calling = false;
     else if (connections->may_wait >> label->kind & 1 &&

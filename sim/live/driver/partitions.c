@@ -100,11 +100,11 @@ static void start(struct world *world, struct node *node)
 
 static void stop(struct world *world, struct node *node)
 {
-    const struct partition_list *held = &world->state.brokers->items[node->state.id].held;
+    const struct replica_list *held = &world->state.brokers->items[node->state.id].held;
     for (size_t i = 0; i < held->count; i++)
         set_leads(world, (struct record){.kind = RECORD_PARTITION_LEFT,
                                          .node = node->state.id,
-                                         .index = held->items[i]});
+                                         .index = held->items[i]->partition});
 }
 
 static void leave_to_broker(struct world *world, struct node *node)

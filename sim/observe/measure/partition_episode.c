@@ -387,9 +387,9 @@ static void cluster_changed(struct partition_episodes *episodes,
             review(episodes, cluster, partition);
         return;
     }
-    const struct partition_list *held = &brokers_of(cluster)->items[record->node].held;
+    const struct replica_list *held = &brokers_of(cluster)->items[record->node].held;
     for (size_t i = 0; i < held->count; i++)
-        review(episodes, cluster, held->items[i]);
+        review(episodes, cluster, held->items[i]->partition);
 }
 
 static void leader_changed(struct partition_episodes *episodes, const struct cluster_state *cluster,
