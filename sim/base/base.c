@@ -31,14 +31,19 @@ char *copy_text(const char *text)
     return memcpy(allocate(size, 1), text, size);
 }
 
-void *make_room(void *array, size_t *room, size_t need, size_t size)
+/* Cold, so that the callers of make_room keep no registers free for it. */
+__attribute__((cold, noinline)) static void *grow(void *array, size_t *room, size_t need,
+                                                  size_t size)
 {
-    if (need <= *room)
-        return array;
     *room = need * 2 < 16 ? 16 : need * 2;
     void *grown = realloc(array, *room * size);
     must(grown != NULL);
     return grown;
+}
+
+void *make_room(void *array, size_t *room, size_t need, size_t size)
+{
+    return need <= *room ? array : grow(array, room, need, size);
 }
 
 int compare_numbers(const void *a, const void *b)

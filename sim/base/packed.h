@@ -52,7 +52,7 @@ static inline void *packed_at(const struct packed *array, const struct row_type 
 /* Appends a row of zeros. */
 static inline void *packed_add(struct packed *array, const struct row_type *type)
 {
-    if (array->count - array->first == array->room)
+    if (__builtin_expect(array->count - array->first == array->room, 0))
         packed_make_room(array, type);
     return memset(packed_at(array, type, array->count++), 0, type->size);
 }

@@ -207,7 +207,7 @@ static struct metadata_command *command_of(const struct brokers *brokers, uint64
 }
 
 /* The first node to apply a command works out its changes and keeps the outcome for the others. */
-static void work_out(struct world *world, struct node *node, struct logged_command entry,
+__attribute__((noinline)) static void work_out(struct world *world, struct node *node, struct logged_command entry,
                      struct metadata_command *command)
 {
     struct brokers *brokers = world->state.brokers;
@@ -235,7 +235,7 @@ static void work_out(struct world *world, struct node *node, struct logged_comma
 
 /* Returns true if another broker may join ISRs, as it might not before. A leader does not copy an
  * outcome, because it answers for each change. */
-static bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
+__attribute__((always_inline)) static inline bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
                         bool discarded)
 {
     enum { OUTCOME_BYTES = 256 }; /* of a usual command */

@@ -20,12 +20,18 @@ static void sift_up(struct queue_key *heap, size_t hole, struct queue_key key)
     heap[hole] = key;
 }
 
-static size_t least_child(const struct queue_key *heap, size_t first, size_t count)
+static inline struct queue_key *earlier(struct queue_key *a, struct queue_key *b)
 {
-    size_t end = first + ARITY < count ? first + ARITY : count, least = first;
-    for (size_t child = first + 1; child < end; child++)
-        if (queue_before(&heap[child], &heap[least]))
-            least = child;
+    return queue_before(b, a) ? b : a;
+}
+
+static inline struct queue_key *least_child(struct queue_key *children, size_t count)
+{
+    if (count >= ARITY)
+        return earlier(earlier(children, children + 1), earlier(children + 2, children + 3));
+    struct queue_key *least = children;
+    while (--count > 0)
+        least = earlier(least, children + count);
     return least;
 }
 
@@ -33,11 +39,11 @@ static void sift_down(struct queue_key *heap, size_t count, struct queue_key key
 {
     size_t hole = 0;
     for (size_t first = 1; first < count; first = hole * ARITY + 1) {
-        size_t child = least_child(heap, first, count);
-        if (!queue_before(&heap[child], &key))
+        const struct queue_key *child = least_child(heap + first, count - first);
+        if (!queue_before(child, &key))
             break;
-        heap[hole] = heap[child];
-        hole = child;
+        heap[hole] = *child;
+        hole = (size_t)(child - heap);
     }
     heap[hole] = key;
 }

@@ -1,23 +1,46 @@
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/base/map.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
+/* The broker that stored the first record in a leader epoch; 0: none. */
+struct writer {
+    uint32_t epoch, broker;
+};
+
 struct writers {
-    struct map first; /* (partition, leader epoch) -> broker */
+    struct writer *earliest; /* [partition]: of the first epoch with a record, often the only one */
+    size_t room;
+    struct map others; /* (partition, leader epoch) -> broker */
 };
 
 static void open(void *state, const struct cluster_state *cluster)
 {
     struct writers *writers = state;
-    (void)cluster;
-    map_clear(&writers->first);
+    size_t count = cluster->scenario->layout.partition_count;
+    writers->earliest = make_room(writers->earliest, &writers->room, count, sizeof(struct writer));
+    if (count > 0)
+        memset(writers->earliest, 0, count * sizeof(struct writer));
+    map_clear(&writers->others);
+}
+
+static uint64_t first_writer(struct writers *writers, const struct record *record)
+{
+    struct writer *earliest = &writers->earliest[record->index];
+    if (!earliest->broker)
+        *earliest = (struct writer){(uint32_t)record->term, record->node};
+    return earliest->epoch == record->term
+               ? earliest->broker
+               : *map_put(&writers->others, record->index, record->term, record->node);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct writers *writers = state;
     uint32_t partition = (uint32_t)record->index;
-    uint64_t first = *map_put(&writers->first, partition, record->term, record->node);
+    uint64_t first = first_writer(writers, record);
     if (first != record->node)
         cluster_break(cluster, invariant_one_writer_per_epoch.name, record->node, (uint32_t)first,
                       "%s stores a client's record in %s in leader epoch %llu, in which %s did too",
@@ -29,7 +52,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 static void close(void *state)
 {
     struct writers *writers = state;
-    map_close(&writers->first);
+    free(writers->earliest);
+    map_close(&writers->others);
 }
 
 const struct invariant invariant_one_writer_per_epoch = {

@@ -101,5 +101,4 @@ void partition_publish(struct partition_episodes *episodes, const struct cluster
     episodes->queue =
         make_room(episodes->queue, &episodes->queue_room, at + 1, sizeof *episodes->queue);
     episodes->queue[at] = (struct unpublished){brokers_of(cluster)->applied, episode};
-    partition_publish_review(episodes, cluster);
 }
