@@ -31,9 +31,8 @@ char *copy_text(const char *text)
     return memcpy(allocate(size, 1), text, size);
 }
 
-/* Cold, so that the callers of make_room keep no registers free for it. */
-__attribute__((cold, noinline)) static void *grow(void *array, size_t *room, size_t need,
-                                                  size_t size)
+/* Not inlined, which keeps make_room short. */
+__attribute__((noinline)) static void *grow(void *array, size_t *room, size_t need, size_t size)
 {
     *room = need * 2 < 16 ? 16 : need * 2;
     void *grown = realloc(array, *room * size);
@@ -43,7 +42,7 @@ __attribute__((cold, noinline)) static void *grow(void *array, size_t *room, siz
 
 void *make_room(void *array, size_t *room, size_t need, size_t size)
 {
-    return need <= *room ? array : grow(array, room, need, size);
+    return __builtin_expect(need <= *room, 1) ? array : grow(array, room, need, size);
 }
 
 int compare_numbers(const void *a, const void *b)

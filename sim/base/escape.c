@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "raft/must.h"
+
 size_t utf8_decode(const char *text, uint32_t *code)
 {
     static const struct {
@@ -70,6 +72,7 @@ void escape_into(char *shown, size_t room, const char *text)
     for (;;) {
         size_t plain = escape_none(text);
         char escape[ESCAPE_SIZE] = "";
+        must(count < room);
         size_t fits = plain < room - count ? plain : room - count - 1;
         memcpy(shown + count, text, fits);
         count += fits;

@@ -31,7 +31,7 @@ static void free_brokers(struct world *world)
         free(broker->decided);
         data_disk_forget(world, id);
         free(broker->disk.items);
-        free(broker->touched);
+        free(broker->touched.items);
     }
     for (size_t i = 0; i < brokers->replica_room; i++) {
         packed_close(&brokers->replicas[i].log);
@@ -212,8 +212,7 @@ static void broker_stop(struct world *world, struct node *node)
     const struct metadata_broker *self = &broker->metadata.brokers[node->state.id];
     broker->clean = closed && (broker->clean || self->incarnation == node->state.incarnation);
     for (size_t i = 0; i < broker->held.count; i++) {
-        struct replica *replica =
-            broker->held.items[i];
+        struct replica *replica = broker->held.items[i];
         if (replica->leads)
             replica_resign(world, node, broker->held.items[i]->partition);
         replica->source = RAFT_NONE;

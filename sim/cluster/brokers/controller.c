@@ -157,11 +157,9 @@ static void answer_ask(struct world *world, const struct node *node, uint32_t pa
 
 static inline void touch(const struct world *world, uint32_t id, uint32_t partition)
 {
-    struct broker *broker = broker_of(world, id);
-    prefetch(&broker_replica(&world->state, id, partition)->leads);
-    broker->touched = make_room(broker->touched, &broker->touched_room, broker->touched_count + 1,
-                                sizeof *broker->touched);
-    broker->touched[broker->touched_count++] = partition;
+    struct replica *replica = broker_replica(&world->state, id, partition);
+    prefetch(&replica->leads);
+    replica_list_add(&broker_of(world, id)->touched, replica);
 }
 
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
@@ -206,9 +204,11 @@ static struct metadata_command *command_of(const struct brokers *brokers, uint64
     return is_metadata_command(id) ? &brokers->commands[id - COMMAND_FIRST] : NULL;
 }
 
-/* The first node to apply a command works out its changes and keeps the outcome for the others. */
-__attribute__((noinline)) static void work_out(struct world *world, struct node *node, struct logged_command entry,
-                     struct metadata_command *command)
+/* The first node to apply a command works out its changes and keeps the outcome for the others.
+ * Not inlined, which keeps apply_entry short. */
+__attribute__((noinline)) static void work_out(struct world *world, struct node *node,
+                                               struct logged_command entry,
+                                               struct metadata_command *command)
 {
     struct brokers *brokers = world->state.brokers;
     struct metadata *metadata = &broker_of(world, node->state.id)->metadata;
@@ -235,10 +235,9 @@ __attribute__((noinline)) static void work_out(struct world *world, struct node 
 
 /* Returns true if another broker may join ISRs, as it might not before. A leader does not copy an
  * outcome, because it answers for each change. */
-__attribute__((always_inline)) static inline bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
-                        bool discarded)
+static inline bool apply_entry(struct world *world, struct node *node, struct logged_command entry,
+                               bool discarded)
 {
-    enum { OUTCOME_BYTES = 256 }; /* of a usual command */
     const struct brokers *brokers = world->state.brokers;
     struct broker *broker = broker_of(world, node->state.id);
     struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
@@ -246,8 +245,8 @@ __attribute__((always_inline)) static inline bool apply_entry(struct world *worl
         metadata_repeat(&broker->metadata, command, entry.index)) {
         const struct metadata_written *at = command->outcome->written;
         const uint8_t *positions = broker->positions;
-        if (entry.id - COMMAND_FIRST + 2 < brokers->command_count && command[2].outcome)
-            prefetch_bytes(command[2].outcome, OUTCOME_BYTES);
+        if (entry.id - COMMAND_FIRST + 2 < brokers->command_count)
+            prefetch(command[2].outcome);
         for (const struct metadata_written *end = at + command->outcome->count; at < end; at++)
             if (positions[at->partition])
                 touch(world, node->state.id, at->partition);
@@ -289,7 +288,7 @@ static void see_own_state(struct world *world, struct node *node)
     const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++)
         if (partition_known(world, node->state.id, held->items[i]->partition)->assigned)
-            replica_follow_metadata(world, node, held->items[i]->partition);
+            replica_follow_metadata(world, node, held->items[i]);
 }
 
 /* What a broker does follows from the state at the end of what is applied at once: a broker that
@@ -300,7 +299,7 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     struct broker *broker = broker_of(world, node->state.id);
     struct metadata_broker before = broker->metadata.brokers[node->state.id];
     uint64_t compacted = min_u64(node->state.view->first - 1, to);
-    broker->touched_count = 0;
+    broker->touched.count = 0;
     bool others_back = from < compacted && restore_snapshot(world, node, from, compacted);
     for (uint64_t index = max_u64(from, compacted) + 1; index <= to; index++) {
         struct logged_command entry = {index, node_entry(&node->state, index).id};
@@ -312,8 +311,8 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     if (now->epoch != before.epoch || now->fenced != before.fenced)
         see_own_state(world, node);
     else
-        for (size_t i = 0; i < broker->touched_count; i++)
-            replica_follow_metadata(world, node, broker->touched[i]);
+        for (size_t i = 0; i < broker->touched.count; i++)
+            replica_follow_metadata(world, node, broker->touched.items[i]);
     if (others_back)
         list_all(world, node);
     fetch_begin(world, node);

@@ -137,7 +137,7 @@ static inline uint32_t replica_epoch_before(const struct replica *replica, uint6
     return offset > 0 ? replica_record_at(replica, offset - 1)->epoch : 0;
 }
 /* Brings the replica to what its broker knows of the partition: leads, follows, or neither. */
-void replica_follow_metadata(struct world *world, struct node *node, uint32_t partition);
+void replica_follow_metadata(struct world *world, struct node *node, struct replica *replica);
 /* Leads from now on, in this epoch. A leader that stays goes on with what clients wait for
  * (Partition.makeLeader). */
 void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch);
@@ -222,10 +222,8 @@ static inline void prefetch_held(const struct world *world, uint32_t id, size_t 
     const struct replica_list *held = &broker_of(world, id)->held;
     if (at + REPLICAS_AHEAD >= held->count || held->count < PREFETCH_MIN)
         return;
-    prefetch_bytes(held->items[at + REPLICAS_AHEAD],
-                   sizeof(struct replica));
-    const struct replica *next =
-        held->items[at + LEADERSHIPS_AHEAD];
+    prefetch_bytes(held->items[at + REPLICAS_AHEAD], sizeof(struct replica));
+    const struct replica *next = held->items[at + LEADERSHIPS_AHEAD];
     if (next->leads)
         prefetch_bytes(next->leadership,
                        sizeof(struct leadership) +

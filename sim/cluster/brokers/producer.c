@@ -31,12 +31,28 @@ static void producer_open(struct world *world, uint32_t number)
         producer->backlogs[i] = (struct backlog){.timer_ns = NS_MAX};
 }
 
+/* Sizes matter only to TCP and to limits of bandwidth. Chronik's logs may hold empty records. */
+static uint64_t common_bytes(const struct scenario *scenario)
+{
+    uint64_t least = scenario->elector->epochs ? UINT64_MAX : 0, most = 0;
+    if (!scenario->tcp && !scenario->any_bandwidth)
+        return 0;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        if (scenario->clients[i].kind != CLIENT_PRODUCES)
+            continue;
+        least = min_u64(least, scenario->clients[i].bytes);
+        most = max_u64(most, scenario->clients[i].bytes);
+    }
+    return least >= most ? most : UINT64_MAX;
+}
+
 void producers_open(struct world *world)
 {
     struct brokers *brokers = world->state.brokers;
     if (!brokers->producers) {
         brokers->producer_count = world->state.scenario->client_count;
         brokers->producers = allocate(brokers->producer_count, sizeof *brokers->producers);
+        brokers->record_bytes = common_bytes(world->state.scenario);
     }
     for (uint32_t number = 1; number <= brokers->producer_count; number++)
         if (world->state.scenario->clients[number - 1].kind == CLIENT_PRODUCES)
@@ -67,8 +83,10 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
                        uint64_t *count)
 {
     enum { BYTES_MAX = 1 << 20 }; /* replica.fetch.max.bytes; the first record may be larger */
-    uint64_t bytes = 0;
-    for (uint64_t i = 0; i < *count && (world->state.tcp || world->any_bandwidth); i++) {
+    uint64_t each = world->state.brokers->record_bytes, bytes = 0;
+    if (each <= BYTES_MAX && *count * each <= BYTES_MAX)
+        return *count * each;
+    for (uint64_t i = 0; i < *count; i++) {
         /* A follower of Chronik fills a gap in its log with empty records, and may lead later. */
         uint32_t record = replica_record_at(replica, offset + i)->record;
         uint64_t size =

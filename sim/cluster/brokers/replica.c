@@ -86,8 +86,10 @@ static void open_leadership(struct replica *replica, uint32_t stride, uint64_t n
                                       .isr = known->isr,
                                       .listed = leadership->listed};
     for (uint32_t i = 0; i < stride; i++)
-        leadership->followers[i] = (struct follower){
-            .sent = replica->end, .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0, .position = (uint8_t)i};
+        leadership->followers[i] =
+            (struct follower){.sent = replica->end,
+                              .caught_up_ns = known->isr & metadata_at(i) ? now_ns : 0,
+                              .position = (uint8_t)i};
 }
 
 void replica_lead(struct world *world, struct node *node, uint32_t partition, uint32_t epoch)
@@ -170,9 +172,9 @@ static void review_log(struct world *world, struct node *node, uint32_t partitio
     replica->stray = false;
 }
 
-void replica_follow_metadata(struct world *world, struct node *node, uint32_t partition)
+void replica_follow_metadata(struct world *world, struct node *node, struct replica *replica)
 {
-    struct replica *replica = broker_replica(&world->state, node->state.id, partition);
+    uint32_t partition = replica->partition;
     const struct metadata_partition *known = partition_known(world, node->state.id, partition);
     if (known->reassignment)
         review_log(world, node, partition);

@@ -143,13 +143,12 @@ struct broker {
     uint8_t *positions; /* [partition]: its position among the replicas, from 1; 0: it has none */
     struct metadata metadata;
     void *elector;
-    uint64_t deadline_own_ns; /* of its elector, by the node's clock; UINT64_MAX: none */
-    uint64_t timer;           /* number of the live elector timer: older ones are stale */
-    uint64_t beat, sweep;     /* the same for its heartbeats and its retries */
-    bool sweeping;            /* a retry is planned */
-    uint32_t *touched;        /* partitions that what is being applied changes, and it replicates */
-    size_t touched_count, touched_room;
-    uint32_t *busy; /* partitions that it leads with unfinished work */
+    uint64_t deadline_own_ns;    /* of its elector, by the node's clock; UINT64_MAX: none */
+    uint64_t timer;              /* number of the live elector timer: older ones are stale */
+    uint64_t beat, sweep;        /* the same for its heartbeats and its retries */
+    bool sweeping;               /* a retry is planned */
+    struct replica_list touched; /* whose partitions the entries that it is applying change */
+    uint32_t *busy;              /* partitions that it leads with unfinished work */
     size_t busy_count, busy_room;
     bool fetches_more;              /* it follows partitions that no fetch has told of */
     struct fetcher *fetchers;       /* [broker fetched from] */
@@ -204,8 +203,9 @@ struct brokers {
     struct logged_command *logged; /* those that some node has applied, in the order of the log */
     size_t logged_count, logged_room;
     struct parked_fetches parked;
-    bool flushes;     /* some topic does, so writes to partition logs take disk.fsync */
-    uint64_t applied; /* the highest index that any node has applied, in this run */
+    uint64_t record_bytes; /* the size of every record; UINT64_MAX: they differ */
+    bool flushes;          /* some topic does, so writes to partition logs take disk.fsync */
+    uint64_t applied;      /* the highest index that any node has applied, in this run */
     struct elector_output output;
     unsigned char *message; /* the body of a fetch or its answer while it is written */
     size_t message_size, message_room;

@@ -50,13 +50,14 @@ static void sift_down(struct queue_key *heap, size_t count, struct queue_key key
 
 uint32_t queue_new_slot(struct queue *queue)
 {
-    must(queue->slots_used <= SLOT_MASK);
-    queue->slots =
-        make_room(queue->slots, &queue->slot_room, queue->slots_used + 1, sizeof *queue->slots);
-    queue->slots[queue->slots_used].next = 0;
+    size_t slot = queue->slots_used + 1;
+    must(slot <= SLOT_MASK);
+    queue->slots = make_room(queue->slots, &queue->slot_room, slot + 1, sizeof *queue->slots);
+    queue->slots[slot].next = 0;
     if (queue->slots_used == QUEUE_FULL && queue->event_limit)
         *queue->event_limit = 0;
-    return (uint32_t)queue->slots_used++;
+    queue->slots_used = slot;
+    return (uint32_t)slot;
 }
 
 /* Earliest first is already a heap. */
@@ -115,15 +116,15 @@ static inline bool insert_near(struct queue *queue, struct queue_key key, struct
     if (bucket - queue->bucket >= QUEUE_BUCKETS - WORD_BITS)
         return false;
     uint32_t *place = &queue->near[bucket % QUEUE_BUCKETS], steps = 0;
-    for (; *place && queue_before(&queue->slots[*place - 1].key, &key); steps++) {
+    for (; *place && queue_before(&queue->slots[*place].key, &key); steps++) {
         if (steps == STEPS_MAX)
             return false;
-        place = &queue->slots[*place - 1].next;
+        place = &queue->slots[*place].next;
     }
     slot->key.at_ns = key.at_ns;
     slot->next = *place;
     slot->key.order_slot = key.order_slot;
-    *place = (uint32_t)(key.order_slot & SLOT_MASK) + 1;
+    *place = (uint32_t)(key.order_slot & SLOT_MASK);
     queue->filled[bucket / WORD_BITS % WORDS] |= UINT64_C(1) << bucket % WORD_BITS;
     queue->near_count++;
     return true;
@@ -162,14 +163,15 @@ static inline size_t first_near(const struct queue *queue)
 
 static inline const struct queue_slot *first_of(const struct queue *queue, size_t bucket)
 {
-    return &queue->slots[queue->near[bucket] - 1];
+    return &queue->slots[queue->near[bucket]];
 }
 
 static inline struct queue_key take_near(struct queue *queue, size_t bucket)
 {
     const struct queue_slot *slot = first_of(queue, bucket);
     queue->near[bucket] = slot->next;
-    queue->filled[bucket / WORD_BITS] ^= (uint64_t)!slot->next << bucket % WORD_BITS;
+    if (!slot->next)
+        queue->filled[bucket / WORD_BITS] ^= UINT64_C(1) << bucket % WORD_BITS;
     queue->near_count--;
     return slot->key;
 }
@@ -229,7 +231,7 @@ __attribute__((always_inline)) static inline bool take(struct queue *queue, stru
     *moment = (struct moment){key.at_ns, key.order_slot >> QUEUE_SLOT_BITS};
     *event = queue->slots[slot].event;
     queue->slots[slot].next = queue->first_free;
-    queue->first_free = slot + 1;
+    queue->first_free = slot;
     return true;
 }
 

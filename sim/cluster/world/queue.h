@@ -74,27 +74,27 @@ enum { QUEUE_BUCKETS = 1024, QUEUE_BUCKET_BITS = 14 };
 struct queue_slot {
     struct event event;
     struct queue_key key; /* only in the ring */
-    uint32_t next;        /* in its bucket, or among the free slots: 1 + slot; 0: the last */
+    uint32_t next;        /* in its bucket, or among the free slots; 0: the last */
 };
 
 /* {0} is an empty queue. Few events are kept as a sorted list, the earliest last: a message soon
  * due then moves one or two keys. Many are the ring and, for what is not near, a 4-ary heap whose
  * root stays open after a pop until the next push or look. */
 struct queue {
-    uint64_t bucket;          /* of the last event taken out: the ring begins there */
-    size_t near_count;        /* events in the ring */
-    uint64_t far_ns;          /* no event of the heap is due before; 0 for a list */
+    uint64_t bucket;   /* of the last event taken out: the ring begins there */
+    size_t near_count; /* events in the ring */
+    uint64_t far_ns;   /* no event of the heap is due before; 0 for a list */
     struct queue_key *keys;
-    struct queue_slot *slots;
-    uint32_t first_free; /* 1 + slot; 0: none */
-    size_t count, room; /* of keys; count includes an open root */
+    struct queue_slot *slots; /* [1 .. slots_used] */
+    uint32_t first_free;      /* 0: none */
+    size_t count, room;       /* of keys; count includes an open root */
     size_t slot_room, slots_used;
     size_t list_room; /* a list shorter than this has room for one more; 0: a heap */
     bool is_heap, open_root;
     uint64_t orders;       /* orders given out */
     uint64_t *event_limit; /* of the run, set to 0 when the queue becomes full; or NULL */
     uint64_t filled[QUEUE_BUCKETS / 64]; /* buckets that hold something, a bit each */
-    uint32_t near[QUEUE_BUCKETS];        /* 1 + slot of the first */
+    uint32_t near[QUEUE_BUCKETS];        /* the slot of the first; 0: none */
 };
 
 /* Has it been full since it was last cleared? */
@@ -162,7 +162,7 @@ static inline uint64_t queue_orders(struct queue *queue, uint64_t count)
 /* Takes a place for an event of that moment; the event is to be written there at once. */
 static inline struct event *queue_place(struct queue *queue, struct moment moment)
 {
-    size_t slot = queue->first_free ? queue->first_free - 1 : queue_new_slot(queue);
+    size_t slot = queue->first_free ? queue->first_free : queue_new_slot(queue);
     struct queue_slot *place = &queue->slots[slot];
     queue->first_free = place->next;
     struct queue_key key = {moment.at_ns, moment.order << QUEUE_SLOT_BITS | slot};

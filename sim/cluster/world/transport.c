@@ -107,17 +107,17 @@ void transport_send(struct world *world, struct packet *message, bool lost)
 void transport_send_client(struct world *world, const struct client_message *message,
                            uint64_t takes_ns)
 {
-    struct raft_message label = message->label;
-    uint32_t node = label.to ? label.to : label.from;
+    const struct raft_message *label = &message->label;
+    uint32_t node = label->to ? label->to : label->from;
     struct route *route = route_of(world, world->state.node_count + message->client, node);
-    enum end_name from = label.to ? SENDER : RECEIVER;
-    uint32_t channel = world->state.scenario->connections.channel_of[label.kind];
+    enum end_name from = label->to ? SENDER : RECEIVER;
+    uint32_t channel = world->state.scenario->connections.channel_of[label->kind];
     if (!route->calm)
         route_review(world, route);
     if (route->calm) {
         /* The first request waits for the handshake, which a node that is down refuses. */
         if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
-            takes_ns += round_trip_ns(world->state.scenario, label.from, label.to);
+            takes_ns += round_trip_ns(world->state.scenario, label->from, label->to);
             route->open = route->assumed = (uint8_t)(1U << channel);
         }
         uint64_t *arrives_ns = &route->arrives_ns[from];
@@ -126,11 +126,13 @@ void transport_send_client(struct world *world, const struct client_message *mes
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
     }
-    label.body_size = sizeof *message;
-    hand_over(world, route, packet_new(world, &label, message), false);
+    struct raft_message with_body = *label;
+    with_body.body_size = sizeof *message;
+    hand_over(world, route, packet_new(world, &with_body, message), false);
 }
 
-void transport_receive(struct world *world, struct packet *packet)
+/* This and the next two are not inlined, which keeps the delivery over a calm route short. */
+__attribute__((noinline)) void transport_receive(struct world *world, struct packet *packet)
 {
     struct route *route = route_of_connection(world, packet->connection);
     if (route->awake)
@@ -138,14 +140,14 @@ void transport_receive(struct world *world, struct packet *packet)
     packet_free(world, packet);
 }
 
-void transport_handling(struct world *world, const struct packet *message)
+__attribute__((noinline)) void transport_handling(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
     if (route->awake && !is_reply(world, &message->label))
         route_handling(route, message);
 }
 
-void transport_handled(struct world *world, const struct packet *message)
+__attribute__((noinline)) void transport_handled(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
     if (route->awake)

@@ -51,9 +51,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
                 (struct epochs){0, (uint32_t)record->term, (uint32_t)record->value});
         return;
     }
-    for (size_t i = 0; i < broker->touched_count; i++) {
-        uint32_t partition = broker->touched[i];
-        uint32_t position = broker_position(cluster, record->node, partition);
+    for (size_t i = 0; i < broker->touched.count; i++) {
+        uint32_t partition = broker->touched.items[i]->partition;
+        uint32_t position = broker->touched.items[i]->position;
         const struct metadata_partition *known = &broker->metadata.partitions[partition];
         compare(cluster, &history->items[(size_t)partition * (layout->stride + 1) + position],
                 record->node, partition,

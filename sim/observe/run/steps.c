@@ -162,8 +162,8 @@ static void keep_pace(struct run *run)
 {
     struct cluster_state *cluster = &run->world->state;
     const struct queue *queue = &run->world->queue;
-    struct pace_point point = {cluster->popped, queue_waiting(queue),
-                               cluster->now_ns, cluster->end_ns};
+    struct pace_point point = {cluster->popped, queue_waiting(queue), cluster->now_ns,
+                               cluster->end_ns};
     if (run->shows_progress)
         show_progress(run);
     run->pace_due += PACE_EVERY;
