@@ -71,6 +71,28 @@ START_TEST(any_mix_of_times_pops_in_order)
 }
 END_TEST
 
+/* As in a run: each event schedules later ones, some for the ring and some for the heap. */
+START_TEST(near_and_far_events_pop_in_order_as_time_passes)
+{
+    struct queue queue = {0};
+    struct model *model = allocate(1, sizeof *model);
+    uint64_t now_ns = 0;
+    for (uint64_t n = 0; n < 40000; n++) {
+        uint64_t bits = chance_draw((uint64_t)_i, n);
+        bool grow = n / 1000 % 2 == 0 ? bits % 8 < 5 : bits % 8 < 3;
+        if (grow || model->count == 0) {
+            push_both(&queue, model, now_ns + (bits >> 40 << bits / 8 % 8 >> _i * 2), n);
+        } else {
+            now_ns = n % 64 == 0 ? queue_next_ns(&queue) : now_ns;
+            pop_both(&queue, model);
+        }
+        assert_quietly(queue_waiting(&queue) == model->count);
+    }
+    queue_close(&queue);
+    free(model);
+}
+END_TEST
+
 START_TEST(an_order_taken_early_is_kept_at_one_instant)
 {
     struct queue queue = {0};
@@ -140,6 +162,7 @@ Suite *suite_queue(void)
     Suite *suite = suite_create("queue");
     TCase *tests = tcase_create("queue");
     tcase_add_loop_test(tests, any_mix_of_times_pops_in_order, 0, (int)countof(mixes));
+    tcase_add_loop_test(tests, near_and_far_events_pop_in_order_as_time_passes, 0, 4);
     tcase_add_test(tests, an_order_taken_early_is_kept_at_one_instant);
     tcase_add_test(tests, clearing_hands_over_each_event_once_and_begins_orders_anew);
     tcase_add_loop_test(tests, what_is_brought_forward_happens_next_in_its_order, 0,
