@@ -5,9 +5,6 @@
 #include "sim/scenario/read.h"
 
 #define LATENCY_DEFAULT_NS NS_PER_MS
-/* On slower links, attempts to connect pile up, and one run can take hours. A median is not exact
- * to the nanosecond. */
-#define TCP_LATENCY_MAX_NS (30 * NS_PER_S + NS_PER_MS)
 enum { BUFFER_DEFAULT_BYTES = 1000 * 1500 }; /* txqueuelen of a Linux interface */
 
 /* What the network says of all links, or one entry of `links` of some. */
@@ -159,12 +156,7 @@ static bool read_rule(struct reader *reader, const cJSON *value, const struct fi
     /* Before either is read, because both fill the same distribution. */
     if (json_member(value, "latency") && json_member(value, "rtt"))
         return refuse_key(reader, json_member(value, "rtt"), "expected latency or rtt, got both");
-    if (!bind_object(reader, value, bindings, countof(bindings)))
-        return false;
-    const cJSON *given = json_member(value, rule->rtt_given ? "rtt" : "latency");
-    return !given || !reader->scenario->tcp ||
-           distribution_median(&rule->class.latency) <= TCP_LATENCY_MAX_NS ||
-           refuse_key(reader, given, "expected a median round trip of at most 1 minute with tcp");
+    return bind_object(reader, value, bindings, countof(bindings));
 }
 
 enum { CLASSES_MAX = 20000 };

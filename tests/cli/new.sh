@@ -39,12 +39,6 @@ holds "round trips go to the pairs in order, half of each one way" has '
     [["zone:us", "zone:eu", "15ms"], ["zone:us", "zone:ap", "35ms"], ["zone:eu", "zone:ap", "50ms"]]'
 expect "pairs can be named, in any order" 0 "$program" new "${regions[@]}" --rtt "ap:eu=100ms, us:eu=30ms, us:ap=70ms"
 holds "  which gives the same scenario" cmp "$folder/out" "$folder/new.json"
-slow='expected a median round trip of at most 1 minute'
-refused "a round trip of an hour" "$slow" new --rtt 1h
-refused "  also between two zones" "$slow" new "${regions[@]}" --rtt 30ms,61s,100ms
-plan slow '{"duration": "9s", "cluster": {"nodes": 3}, "network": {"transport": "tcp", "latency": "31s"}}'
-refused "  and in a scenario" "$slow" run "$folder/slow.json"
-expect "one minute is allowed" 0 "$program" new --rtt 60s
 refused "too few round trips" "between eu and ap is missing" new "${regions[@]}" --rtt 30ms,70ms
 refused "too many" "3 zones make 3 pairs" new "${regions[@]}" --rtt 1ms,2ms,3ms,4ms
 refused "a pair that is given twice" "eu:us is given twice" new "${regions[@]}" --rtt us:eu=1ms,eu:us=2ms
@@ -76,3 +70,10 @@ for fault in crash rolling-restart; do
         says "with fewer than 3 voters, no quorum is left while one is down." \
         "A pass only says that the cluster works again once that voter is back."
 done
+
+"$program" new --rtt 30m >"$folder/slow.json" 2>"$folder/out"
+holds "a round trip of minutes is taken for a mistyped unit" \
+    says "; for milliseconds, write a time as in 30ms." \
+    "On such a network connections time out, and each run takes seconds."
+"$program" new --nodes 3 --rtt 1h >"$folder/slow.json" 2>/dev/null
+expect "a run ends although each dial is under way for half an hour" 1 "$program" run "$folder/slow.json"

@@ -12,6 +12,7 @@ enum { NOTICE_BYTES = 40 };
 
 /* A route stays awake so long after a loss that left a small window: only packets make it grow. */
 #define REGROW_NS NS_PER_S
+#define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* MSL, RFC 9293 */
 
 /* A connection, and what the program uses it for. */
 struct socket {
@@ -405,12 +406,15 @@ __attribute__((always_inline)) static inline void tend(struct world *world, stru
         retire(world, awake, socket);
 }
 
-/* A retired socket stays while a packet of its dialer is under way, or the sender writes to it. */
+/* A retired socket stays while a packet of its dialer is under way, or the sender writes to it. A
+ * failed dial stays no longer than TCP lets a packet live, or thousands would pile up on a link
+ * that takes an hour. */
 static uint64_t gone_ns(const struct awake *awake, const struct socket *socket)
 {
-    return !socket->retired || awake->channels[socket->channel].writing == socket
-               ? NS_MAX
-               : socket->connection.ends[socket->connection.dialer].arrives_ns + 1;
+    if (!socket->retired || awake->channels[socket->channel].writing == socket)
+        return NS_MAX;
+    uint64_t ns = socket->connection.ends[socket->connection.dialer].arrives_ns + 1;
+    return socket->opened ? ns : min_u64(ns, socket->since_ns + SEGMENT_LIFETIME_NS);
 }
 
 /* ---- channels: each function returns when it has more to do; NS_MAX: not by itself ---- */
