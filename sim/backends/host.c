@@ -724,12 +724,15 @@ static void add_occasion(const struct raft_input *input, struct raft_output *out
                                             [RAFT_PROPOSE] = "when a client proposed a command",
                                             [RAFT_CAMPAIGN] = "when it had to campaign",
                                             [RAFT_TRANSFER] = "when it had to transfer leadership",
+                                            [RAFT_READ] = "when a client asked to read",
                                             [RAFT_COMPACT] = NULL};
     size_t size = strlen(output->failure), room = sizeof output->failure - size;
     if (input->kind == RAFT_RECEIVE)
         snprintf(output->failure + size, room, " when it received %s from node %u",
                  raft_message_name((enum raft_message_kind)input->message->kind),
                  input->message->from);
+    else if (input->kind == RAFT_PROPOSE && raft_is_change(input->value))
+        snprintf(output->failure + size, room, " when it had to change the members");
     else if (occasions[input->kind])
         snprintf(output->failure + size, room, " %s", occasions[input->kind]);
 }

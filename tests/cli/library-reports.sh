@@ -44,6 +44,15 @@ sed 's/{"at": "500ms"/{"at": "490ms", "do": "cut", "from": "n1", "to": "n2", "fo
 expect "  and so are entries that were committed with it, and are handed out later" 0 "$program" run \
     "$folder/both.json" --backend "$folder/libparts.so"
 
+library hasty 's/^        receive\(node, input->message\);/        uint64_t was = node->changed_at;\n&\
+        if (node->start.id == 2 \&\& node->changed_at != was)\n            campaign(node, 1);/'
+expect "a node may campaign in the step in which it gets a change of members" 0 "$program" run "$folder/grows.json" \
+    --backend "$folder/libhasty.so"
+library brittle 's/^    node->state.refused = 0;/&\n    if (input->kind == RAFTSIM_CHANGE)\n        abort();/'
+expect "a crash at a change of members is a failure of the library" 3 "$program" run "$folder/grows.json" \
+    --backend "$folder/libbrittle.so"
+holds "  and is not blamed on a client" says "when it had to change the members"
+
 # ---- next and match index ----
 
 finds "entries count as stored once they are sent" match-on-follower \

@@ -8,20 +8,45 @@ static bool are_same(const struct raft_members *a, const struct raft_members *b)
     return memcmp(a, b, offsetof(struct raft_members, learners_next)) == 0;
 }
 
+static const char *part_of(const struct raft_members *members, uint32_t id)
+{
+    bool votes = raft_set_has(&members->voters, id), voted = raft_set_has(&members->outgoing, id);
+    if (voted)
+        return votes ? "a voter in both halves" : "an outgoing voter";
+    if (votes)
+        return "a voter";
+    return raft_set_has(&members->learners, id) ? "a learner" : "no member";
+}
+
+/* The first node on which they disagree. */
+static uint32_t disputed(const struct cluster_state *cluster, const struct raft_members *a,
+                         const struct raft_members *b)
+{
+    uint32_t id = 1;
+    while (id < cluster->node_count && strcmp(part_of(a, id), part_of(b, id)) == 0)
+        id++;
+    return id;
+}
+
 /* Judged at elections too: a node that keeps a configuration whose entry was cut off its log emits
- * no `members` record. */
+ * no `members` record. But a step records its election before its log, so an election is not judged
+ * if the same step has changed the log. */
 static void judge_members(const struct cluster_state *cluster, const struct record *record)
 {
     const struct node_state *node = cluster->nodes[record->node];
-    uint64_t from = node->view->configured;
-    const struct raft_members *logged = members_at(cluster, record->node, from);
-    if (host_has(node, HOST_NO_VOTERS) || are_same(node->view->members, logged))
+    const struct raft_view *view = node->view;
+    const struct raft_members *logged = members_at(cluster, record->node, view->configured);
+    if (host_has(node, HOST_NO_VOTERS) || are_same(view->members, logged))
         return;
+    if (record->kind != RECORD_MEMBERS && view->changed_from)
+        return;
+    uint32_t id = disputed(cluster, view->members, logged);
     cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
-                  "%s uses a configuration of %u voters; the changes in its log up to index %llu "
-                  "give another, of %u",
-                  node_name(cluster, record->node), raft_set_count(&node->view->members->voters),
-                  (unsigned long long)from, raft_set_count(&logged->voters));
+                  "%s uses a configuration in which %s is %s; by the changes in its log up to "
+                  "index %llu, it is %s",
+                  node_name(cluster, record->node), node_name(cluster, id),
+                  part_of(view->members, id), (unsigned long long)view->configured,
+                  part_of(logged, id));
 }
 
 /* Where a change counts once it is applied, a candidate with an unapplied one would count votes by
