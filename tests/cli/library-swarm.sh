@@ -39,6 +39,12 @@ library deaf 's/return take_read\(/return node->state.term > 1 || take_read(/'
 expect "a library that drops reads after its first term is found" 1 swarm deaf 30
 holds "  by the reads that follow a storm" said 'read.count@calm'
 
+for jobs in 1 3; do
+    "$program" test swarm --backend "$folder/libdeaf.so" --jobs $jobs >"$folder/by$jobs"
+done
+holds "a swarm that keeps failing ends early" grep -q ' 100 of [0-9][0-9][0-9] seeds' "$folder/by1"
+holds "  at the same seed for any number of workers" diff <(failures "$folder/by1") <(failures "$folder/by3")
+
 library settled 's/if \(node->changed_at > node->state.commit \|\| node->members.joint/& || node->state.term > 1/'
 expect "so is one that takes no member any more" 1 swarm settled 100
 holds "  by the node that should join" said 'members.changed@after'

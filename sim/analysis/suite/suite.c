@@ -8,10 +8,22 @@
 #include "sim/analysis/suite/parts.h"
 #include "sim/scenario/settings.h"
 
+/* Failed runs are slow, above all those that a flood of messages takes to their limit. So the swarm
+ * ends after so many, unless --runs was given. */
+enum { SWARM_FAILURES_MAX = 100, UNDECIDED_COUNTS_AS = 10 };
+
+/* What came of a run of the swarm before the runs with lower seeds had ended. */
+struct early {
+    struct bytes result;
+    char *death; /* instead of a result */
+};
+
 /* A suite that is being run. */
 struct running {
     struct suite *suite;
     const struct suite_plan *plan;
+    struct early
+        *early; /* by the swarm's jobs: it must end at one seed for any number of workers */
 };
 
 /* ---- what comes back ---- */
@@ -70,18 +82,29 @@ static void show_next(struct running *running)
         running->plan->show(running->plan->context, suite, suite->shown++);
 }
 
+static bool has_failed_enough(const struct suite *suite, const struct suite_case *one)
+{
+    uint64_t runs = 0;
+    for (uint32_t i = 0; one->swarm && !suite->runs && i < one->failure_count; i++)
+        runs += one->failures[i].runs *
+                (one->failures[i].kind == SUITE_UNDECIDED ? UNDECIDED_COUNTS_AS : 1);
+    return runs >= SWARM_FAILURES_MAX;
+}
+
 static void count_run(struct running *running, struct suite_case *one)
 {
     running->suite->ended++;
-    if (++one->ended < one->jobs)
+    one->ended++;
+    if (has_failed_enough(running->suite, one))
+        one->seeds = one->ended - 1;
+    else if (one->ended < one->jobs)
         return;
     finish(running, one);
     show_next(running);
 }
 
-static void take(void *context, uint64_t job, const struct bytes *result)
+static void add_result(struct running *running, uint64_t job, const struct bytes *result)
 {
-    struct running *running = context;
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
     struct suite_result head;
     must(result->size >= sizeof head);
@@ -119,15 +142,65 @@ static void take(void *context, uint64_t job, const struct bytes *result)
 }
 
 /* A worker ended at this run, and with it nothing else. */
-static void lost(void *context, uint64_t job, const char *why)
+static void add_death(struct running *running, uint64_t job, const char *why)
 {
-    struct running *running = context;
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
     uint64_t seed = suite_seed_of(one, job);
     char *detail = suite_words_of_death(running->suite, one, seed, why);
     add_run(suite_failure_like(one, SUITE_FAULT, why), seed, job == one->first_job, detail);
     free(detail);
     count_run(running, one);
+}
+
+/* Where a result of that job waits; NULL: it need not. */
+static struct early *early_of(struct running *running, uint64_t job)
+{
+    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    return one->swarm && running->early ? &running->early[job - one->first_job] : NULL;
+}
+
+static void clear_early(struct early *early)
+{
+    free(early->result.data);
+    free(early->death);
+    *early = (struct early){.death = NULL};
+}
+
+static void add_in_order(struct running *running, uint64_t job)
+{
+    const struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
+    while (!one->over && one->ended < one->jobs) {
+        struct early *next = &running->early[one->ended];
+        if (next->death)
+            add_death(running, one->first_job + one->ended, next->death);
+        else if (next->result.size > 0)
+            add_result(running, one->first_job + one->ended, &next->result);
+        else
+            return;
+        clear_early(next);
+    }
+}
+
+static void take(void *context, uint64_t job, const struct bytes *result)
+{
+    struct early *early = early_of(context, job);
+    if (!early) {
+        add_result(context, job, result);
+        return;
+    }
+    bytes_add(&early->result, result->data, result->size);
+    add_in_order(context, job);
+}
+
+static void lost(void *context, uint64_t job, const char *why)
+{
+    struct early *early = early_of(context, job);
+    if (!early) {
+        add_death(context, job, why);
+        return;
+    }
+    early->death = copy_text(why);
+    add_in_order(context, job);
 }
 
 static void *open_worker(void *context)
@@ -153,6 +226,7 @@ static enum workers_stop tick(void *context)
 {
     const struct running *running = context;
     bool goes_on = !running->suite->store_error[0] &&
+                   running->suite->shown < running->suite->count &&
                    running->plan->tick(running->plan->context, running->suite);
     return goes_on ? WORKERS_GO_ON : WORKERS_ENOUGH;
 }
@@ -199,8 +273,12 @@ static void prepare(struct suite *suite)
 /* After an interrupt, finished cases are shown, also after unfinished ones. */
 void suite_run(struct suite *suite, const struct suite_plan *plan)
 {
-    struct running running = {suite, plan};
+    struct running running = {.suite = suite, .plan = plan};
+    uint64_t early_count = 0;
     prepare(suite);
+    for (uint32_t i = 0; i < suite->count; i++)
+        early_count += suite->cases[i].swarm && !suite->runs ? suite->cases[i].jobs : 0;
+    running.early = early_count ? allocate(early_count, sizeof *running.early) : NULL;
     show_next(&running);
     if (suite->jobs > 0)
         workers_run(&(struct workers){.count = plan->workers,
@@ -212,6 +290,9 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
                                       .take = take,
                                       .lost = lost,
                                       .tick = tick});
+    for (uint64_t i = 0; i < early_count; i++)
+        clear_early(&running.early[i]);
+    free(running.early);
     for (; suite->shown < suite->count; suite->shown++)
         if (suite->cases[suite->shown].over)
             plan->show(plan->context, suite, suite->shown);

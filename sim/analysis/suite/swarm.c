@@ -480,13 +480,20 @@ static void put_duration(cJSON *plan, uint64_t end_ns)
 
 /* Ends a flood of messages. A sound library may wake ten times a heartbeat, and connections to a
  * node that is down are dialed again and again. */
-static uint64_t most_events(const struct scenario *cluster, uint64_t duration_ns)
+static uint64_t most_events(const struct schedule *schedule, uint64_t duration_ns)
 {
-    enum { AT_LEAST = 300000, EVENTS_A_HEARTBEAT = 20 };
+    enum {
+        AT_LEAST = 300000,
+        SMALL_AT_LEAST = 100000,
+        BRIEF_AT_LEAST = 10000,
+        EVENTS_A_HEARTBEAT = 20
+    };
+    const struct scenario *cluster = &schedule->draft->cluster;
     const struct raft_options *options = &cluster->nodes[1].options;
+    uint64_t least = schedule->brief ? BRIEF_AT_LEAST : schedule->small ? SMALL_AT_LEAST : AT_LEAST;
     uint64_t beat_ns = options->heartbeat * timer_unit_ns(options);
     uint64_t heartbeats = duration_ns / (cluster->tcp ? min_u64(beat_ns, 50 * NS_PER_MS) : beat_ns);
-    return AT_LEAST + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
+    return least + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
 }
 
 /* "Schedule 17: nodes: 3, raft: {preset: paper}" */
@@ -530,7 +537,7 @@ static void write_schedule(struct schedule *schedule, struct text *text)
         schedule->brief ? schedule->faults_ns + BRIEF_CALM_TIMEOUTS * timeout_ns : full_ns;
     put_duration(plan, end_ns);
     if (!json_member(plan, "max_events"))
-        tree_add_count(plan, "max_events", most_events(cluster, full_ns));
+        tree_add_count(plan, "max_events", most_events(schedule, end_ns));
     expect(schedule, end_ns);
     cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
     describe(plan, schedule->seed);
