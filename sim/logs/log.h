@@ -149,6 +149,7 @@ struct log_program {
     const char *mark;
     const char *name;
     uint64_t heartbeat_ns, election_ns; /* where the logs do not say them */
+    bool is_layout; /* the mark is only a layout of lines, which other programs have too */
 };
 
 struct logs;

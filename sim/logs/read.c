@@ -92,6 +92,22 @@ static bool has_mark(const struct log_entry *entry, const char *mark)
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
+/* The first mark that names a program decides. A layout gives way to any earlier row, and to the
+ * lines that settle the format: a client with that layout may log "discovery failed" too. */
+static void choose_program(struct log_reader *reader, bool settles)
+{
+    const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;
+    if (known && known->mark && !known->is_layout)
+        return;
+    if (settles && !reader->format_is_sure)
+        known = NULL;
+    bool layout_counts = settles || !reader->format_is_sure;
+    while (row != known && row->mark &&
+           !((layout_counts || !row->is_layout) && has_mark(reader->entry, row->mark)))
+        row++;
+    reader->logs->program = row;
+}
+
 /* Any program may log "removed member" or a Java exception, so such lines do not settle which
  * system the logs are of. False: the match is of another system. */
 static bool choose_format(struct log_reader *reader, const struct log_format *format,
@@ -114,13 +130,10 @@ static bool choose_format(struct log_reader *reader, const struct log_format *fo
         for (size_t i = 0; i < reader->tracks.stretch_count; i++)
             reader->tracks.stretches[i].source = 0;
     }
-    reader->format_is_sure |= is_sure && fact->kind != FACT_VERSION; /* clients log one too */
+    bool settles = is_sure && fact->kind != FACT_VERSION; /* clients log one too */
     logs->format = format;
-    if (!logs->program || !logs->program->mark) {
-        logs->program = format->programs;
-        while (logs->program->mark && !has_mark(reader->entry, logs->program->mark))
-            logs->program++;
-    }
+    choose_program(reader, settles);
+    reader->format_is_sure |= settles;
     return true;
 }
 

@@ -166,6 +166,12 @@ holds "PD is recognised by the format of its lines" \
 pingcap ' [component="embed etcd"]' >"$folder/a.log"
 holds "DM, which has the same format, gets neither PD's commands nor etcd's" \
     steps "$harmless"' and (tostring | contains("no commands for DM") and (test("pd-|etcd[cu]tl") | not))' --gone
+sed -i '1,2s/ .component=.*//' "$folder/a.log"
+holds "  also if its first lines do not name it" steps 'tostring | contains("no commands for DM")' --gone
+client() { echo "milvus  | [2026/03/04 09:$1.000 +00:00] [WARN] [grpc/client.go:4] [\"received signal; shutting down\"]"; }
+{ client 00:00 && survivor 3.5.5 06 | sed 's/^/etcd  | /' && client 07:00; } >"$folder/a.log"
+holds "a client with that format does not make PD of etcd" \
+    steps 'tostring | contains("etcdctl") and (contains("pd-") | not)' --gone
 
 crash='[{"at": "15s", "do": "crash", "node": "n1"}, {"at": "15s", "do": "crash", "node": "n2"},
     {"at": "15s", "do": "crash", "node": "n3"}]'

@@ -157,22 +157,22 @@ static uint64_t local_member(const char *line)
 }
 
 static const struct log_program programs[] = {
-    {"k3s[", "k3s", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {"/rancher/k3s/", "k3s", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {"rke2[", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {"/rancher/rke2/", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {"k3s[", "k3s", 500 * NS_PER_MS, 5 * NS_PER_S, false},
+    {"/rancher/k3s/", "k3s", 500 * NS_PER_MS, 5 * NS_PER_S, false},
+    {"rke2[", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S, false},
+    {"/rancher/rke2/", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S, false},
     /* Not the tag "dockerd": any container may log under it. */
-    {" module=raft", "Docker Swarm", NS_PER_S, 10 * NS_PER_S},
-    /* DM and PD share PingCAP's format: [TIME] [INFO] [raft.go:923] ["TEXT"] [KEY=VALUE]. */
-    {"[component=\"embed etcd\"]", "DM's etcd", 100 * NS_PER_MS, NS_PER_S},
-    {"] [\"", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
-    {"] [raft.go:", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
-    {"pd-server[", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S},
-    {"k0s[", "k0s", 100 * NS_PER_MS, NS_PER_S},
-    {"microshift[", "MicroShift", 100 * NS_PER_MS, NS_PER_S},
-    {"dgraph[", "Dgraph", 100 * NS_PER_MS, NS_PER_S},
-    {"cockroach[", "CockroachDB", 500 * NS_PER_MS, 2 * NS_PER_S},
-    {NULL, "etcd", 100 * NS_PER_MS, NS_PER_S},
+    {" module=raft", "Docker Swarm", NS_PER_S, 10 * NS_PER_S, false},
+    {"[component=\"embed etcd\"]", "DM's etcd", 100 * NS_PER_MS, NS_PER_S, false},
+    {"pd-server[", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, false},
+    {"k0s[", "k0s", 100 * NS_PER_MS, NS_PER_S, false},
+    {"microshift[", "MicroShift", 100 * NS_PER_MS, NS_PER_S, false},
+    {"dgraph[", "Dgraph", 100 * NS_PER_MS, NS_PER_S, false},
+    {"cockroach[", "CockroachDB", 500 * NS_PER_MS, 2 * NS_PER_S, false},
+    /* PingCAP's layout, also of DM and Milvus: [TIME] [INFO] [raft.go:923] ["TEXT"] [KEY=VALUE]. */
+    {"] [\"", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, true},
+    {"] [raft.go:", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, true},
+    {NULL, "etcd", 100 * NS_PER_MS, NS_PER_S, false},
 };
 
 static const char *const routine[] = {

@@ -121,10 +121,10 @@ static uint64_t election_by_lease(uint64_t silent_ns)
 }
 
 static const struct log_program programs[] = {
-    {"nomad.raft: ", "Nomad", 100 * NS_PER_MS, NS_PER_S},
-    {"storage.raft: ", "Vault", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {"agent.server.raft: ", "Consul", 500 * NS_PER_MS, 5 * NS_PER_S},
-    {NULL, "hashicorp/raft", 500 * NS_PER_MS, 5 * NS_PER_S},
+    {"nomad.raft: ", "Nomad", 100 * NS_PER_MS, NS_PER_S, false},
+    {"storage.raft: ", "Vault", 500 * NS_PER_MS, 5 * NS_PER_S, false},
+    {"agent.server.raft: ", "Consul", 500 * NS_PER_MS, 5 * NS_PER_S, false},
+    {NULL, "hashicorp/raft", 500 * NS_PER_MS, 5 * NS_PER_S, false},
 };
 
 static const char *const routine[] = {

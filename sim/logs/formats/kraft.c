@@ -317,7 +317,7 @@ static void refine(struct logs *logs)
 }
 
 static const struct log_program programs[] = {
-    {NULL, "KRaft", NS_PER_S, 2 * NS_PER_S},
+    {NULL, "KRaft", NS_PER_S, 2 * NS_PER_S, false},
 };
 
 static const char *const routine[] = {

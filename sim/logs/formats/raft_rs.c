@@ -35,8 +35,8 @@ static const struct log_text texts[] = {
 };
 
 static const struct log_program programs[] = {
-    {"[region_id=", "TiKV", 2 * NS_PER_S, 10 * NS_PER_S},
-    {NULL, "raft-rs", 200 * NS_PER_MS, 2 * NS_PER_S},
+    {"[region_id=", "TiKV", 2 * NS_PER_S, 10 * NS_PER_S, false},
+    {NULL, "raft-rs", 200 * NS_PER_MS, 2 * NS_PER_S, false},
 };
 
 const struct log_format log_raft_rs = {
