@@ -557,14 +557,6 @@ static const char *library_name(const struct settings *settings)
     return name;
 }
 
-static bool is_strict(const struct settings *settings)
-{
-    for (uint32_t i = 0; i < settings->count; i++)
-        if (strcmp(settings->items[i], SETTING_STRICT) == 0)
-            return true;
-    return false;
-}
-
 static bool draw(const struct settings *settings, uint64_t seed, bool brief, struct text *text,
                  struct error *error)
 {
@@ -581,7 +573,7 @@ static bool draw(const struct settings *settings, uint64_t seed, bool brief, str
             write_schedule(&(struct schedule){.draft = &draft,
                                               .seed = seed,
                                               .brief = brief,
-                                              .strict = is_strict(settings),
+                                              .strict = settings_are_strict(settings),
                                               .small = small},
                            text);
         scenario_close(&draft.cluster);
