@@ -20,6 +20,12 @@ expect "  and where a spare node believes an addition that was never committed" 
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2 --set cluster.nodes=2
 expect "  and leads as the only voter" 0 \
     env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"
+mkdir -p "$folder/own/scenarios/library"
+cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
+cp scenarios/cold-start.json "$folder/own" # so the folder gets no swarm
+own_runs() { "$program" test "$folder/own" -v --backend "$folder/liblimited.so" "${@:2}" | grep -q " $1 seeds"; } # seeds, flags
+holds "a library gets 50 seeds of a scenario" own_runs 50
+holds "  or all that --set gives" own_runs 60 --set sweep.seeds=1..60
 refused "the swarm needs a library" "give --backend" test --schedule 1
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/

@@ -71,11 +71,16 @@ static bool is_library_test(const char *file)
     return inside;
 }
 
-/* The swarm makes better use of a library's time than many seeds of one scenario do. */
-static void limit_seeds(struct scenario *scenario)
+/* The swarm makes better use of a library's time than many seeds of one scenario do. Seeds that
+ * were given by --set are all run. */
+static void limit_seeds(const struct settings *settings, struct scenario *scenario)
 {
     enum { LIBRARY_SEEDS = 50, PROGRAM_SEEDS = 4 };
     const struct raft_backend *backend = &scenario->nodes[1].backend;
+    for (uint32_t i = 0; i < settings->count; i++)
+        if (starts_with(settings->items[i], "sweep=") ||
+            starts_with(settings->items[i], "sweep.seeds="))
+            return;
     if (!backend->build || !is_library_test(scenario->file))
         return;
     uint64_t most = library_shares_process(backend) ? LIBRARY_SEEDS : PROGRAM_SEEDS;
@@ -108,7 +113,7 @@ static void add_file(struct suite *suite, const char *path, bool may_skip)
         scenario->sweep_first = 1;
         scenario->sweep_last = suite->runs;
     } else if (may_skip) {
-        limit_seeds(scenario);
+        limit_seeds(suite->settings, scenario);
     }
     if (suite->quick)
         one->seeds = 0;
