@@ -248,6 +248,10 @@ holds "what had not is said" grep -q '1 of 2 scenarios were not run' out
 holds "and is skipped in XML that is valid" sh -c "grep -q 'skipped=\"1\"' early.xml"
 holds "which is valid" valid early.xml
 
+expect "a test that is interrupted after a run has failed" 130 timeout --foreground --preserve-status -s INT 2 \
+    "$program" test missed.json --runs 100000000 --jobs 1
+holds "  reports that failure" sh -c 'grep -q "^not ok 1 - missed" out && [ "$(tail -n 1 out)" = "0 passed, 1 failed" ]'
+
 "$program" test endless.json held.json --jobs 1 --junit died.xml >out 2>err &
 pid=$!
 sleep 0.5

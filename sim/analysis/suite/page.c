@@ -181,6 +181,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
         text_escape(&text, suite_name(slow));
         text_add(&text, " ");
         add_seconds(&text, slow->work_ns);
+        text_add(&text, " of work");
     }
     text_add(&text, "\n");
     for (size_t i = 0; i < countof(end->files); i++)

@@ -60,11 +60,8 @@ static int graver_first(const void *a, const void *b)
     return strcmp(x->key, y->key);
 }
 
-static void finish(struct running *running, struct suite_case *one)
+static void conclude(struct suite_case *one)
 {
-    if (!suite_sweep_finish(running->suite, one))
-        return;
-    suite_baseline_finish(running->suite, one);
     if (one->failure_count > 1)
         qsort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
     one->kind = one->failure_count > 0 ? one->failures[0].kind
@@ -73,6 +70,23 @@ static void finish(struct running *running, struct suite_case *one)
                 : one->harms           ? SUITE_AS_EXPECTED
                                        : SUITE_PASSED;
     one->over = true;
+}
+
+static void finish(struct running *running, struct suite_case *one)
+{
+    if (!suite_sweep_finish(running->suite, one))
+        return;
+    suite_baseline_finish(running->suite, one);
+    conclude(one);
+}
+
+/* A run that has failed stays failed, whatever the missing runs would have shown. */
+static void conclude_interrupted(struct suite_case *one)
+{
+    if (one->over || one->failure_count == 0)
+        return;
+    one->seeds = min_u64(one->seeds, max_u64(one->ended - 1, 1));
+    conclude(one);
 }
 
 static void show_next(struct running *running)
@@ -270,7 +284,7 @@ static void prepare(struct suite *suite)
     }
 }
 
-/* After an interrupt, finished cases are shown, also after unfinished ones. */
+/* After an interrupt, cases that have finished or failed are shown, also after unfinished ones. */
 void suite_run(struct suite *suite, const struct suite_plan *plan)
 {
     struct running running = {.suite = suite, .plan = plan};
@@ -293,9 +307,12 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
     for (uint64_t i = 0; i < early_count; i++)
         clear_early(&running.early[i]);
     free(running.early);
-    for (; suite->shown < suite->count; suite->shown++)
+    for (; suite->shown < suite->count; suite->shown++) {
+        if (!suite->store_error[0])
+            conclude_interrupted(&suite->cases[suite->shown]);
         if (suite->cases[suite->shown].over)
             plan->show(plan->context, suite, suite->shown);
+    }
     for (uint32_t i = 0; i < suite->count; i++)
         if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
             close_sweep(&suite->cases[i]);
