@@ -22,8 +22,9 @@ void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
     deposals->fewer += after < before;
 }
 
-/* Other timers elect other leaders, so a fault of a named node hits the leader in other seeds. Only
- * many pairs can show that this is all; with few, one pair is enough to forbid the change. */
+/* Other timers elect other leaders, so a fault of a named node hits the leader in other seeds, and
+ * pairs differ in both directions by chance. If many pairs improved, only a significant excess of
+ * worse ones forbids the change; otherwise one worse pair does. */
 bool deposals_forbid(const struct deposals *deposals)
 {
     enum { MANY_PAIRS = 10 };

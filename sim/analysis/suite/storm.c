@@ -293,13 +293,14 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
     }
 }
 
-/* Pre-vote keeps terms close together. A node that gets it in a rolling upgrade may be far ahead.
- */
+#define WITHOUT_PRE_VOTE AT(0, ON("restart", "$") ", 'set': {'pre_vote': false}")
+#define ALONE AT(0, ON("isolate", "$") ", 'for': @300")
+#define WITH_PRE_VOTE AT(300, ON("restart", "$") ", 'set': {'pre_vote': true}")
+
+/* Pre-vote keeps terms close together, but a node that gets it in an upgrade may be far ahead. */
 void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
-    static const char upgrade[] = AT(0, ON("restart", "$") ", 'set': {'pre_vote': false}") ", " AT(
-        0, ON("isolate", "$") ", 'for': @300") ", " AT(300, ON("restart",
-                                                               "$") ", 'set': {'pre_vote': true}");
+    static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
     uint64_t from_ns = until_ns - 3 * swarm_timeout_ns(&draft->cluster);
     storm_add(draft, plan, "timeline", (struct phrase){upgrade, from_ns, any_node(draft)});
 }

@@ -22,8 +22,8 @@ struct early {
 struct running {
     struct suite *suite;
     const struct suite_plan *plan;
-    struct early
-        *early; /* by the swarm's jobs: it must end at one seed for any number of workers */
+    /* One for each job of the swarm, which must end at the same seed for any number of workers. */
+    struct early *early;
 };
 
 /* ---- what comes back ---- */

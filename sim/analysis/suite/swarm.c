@@ -20,8 +20,10 @@ enum {
     PROGRAM_SCHEDULES = 2000, /* a call of a program takes some 50 times as long */
     ATTEMPTS = 50,            /* to draw a cluster that fits the changes by --set */
     QUICK_ATTEMPTS = 10,      /* of those: also one whose links and disks suit its timeouts */
-    WIDE_EVERY = 4,           /* seeds, after a program's: a cluster as `explore` draws it */
-    FULL_EVERY = 32           /* seeds: no brief run comes first, for some failures begin late */
+    /* Above PROGRAM_SCHEDULES, one seed in so many gets a cluster as `explore` draws it. */
+    WIDE_EVERY = 4,
+    /* One seed in so many always runs in full, because some failures begin late. */
+    FULL_EVERY = 32
 };
 
 /* In greatest election timeouts: a storm, the calm after it, and the end of that, which is judged.
