@@ -22,10 +22,21 @@ expect "  and leads as the only voter" 0 \
     env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"
 mkdir -p "$folder/own/scenarios/library"
 cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
-cp scenarios/cold-start.json "$folder/own" # so the folder gets no swarm
-own_runs() { "$program" test "$folder/own" -v --backend "$folder/liblimited.so" "${@:2}" | grep -q " $1 seeds"; } # seeds, flags
-holds "a library gets 50 seeds of a scenario" own_runs 50
-holds "  or all that --set gives" own_runs 60 --set sweep.seeds=1..60
+ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library" # so the folder gets no swarm
+own_runs() # seeds, name of the folder, flags
+{
+    env -C "$folder/own" "$program" test "${@:2}" -v --backend "$folder/liblimited.so" | grep -q "storm.* $1 seeds"
+}
+holds "test library runs 50 seeds of a scenario" own_runs 50 library
+holds "  or all that --set gives" own_runs 60 library --set sweep.seeds=1..60
+holds "a folder that is named by its path keeps its seeds" own_runs 200 scenarios/library
+library cautious 's/^    uint64_t now_ns, heard_leader_ns;/&\n    uint64_t heard_ns[NODES_MAX + 1];/
+s/^    if \(!message->reject\) \{/    node->heard_ns[message->peer] = node->now_ns;\n&/
+s/^    if \(!has_voter\(&next\)\)/    for (uint32_t id = 1; id <= NODES_MAX; id++)\
+        if (id != node->start.id \&\& node->members.part[id] \& VOTER \&\& input->changes[0].kind != RAFTSIM_REMOVE \&\&\
+            node->heard_ns[id] + node->start.election_min_ns < node->now_ns)\n            return 0;\n&/'
+expect "a library may refuse a new member while a voter is down" 0 \
+    inside "$program" test --schedule 343 --backend "$folder/libcautious.so"
 refused "the swarm needs a library" "give --backend" test --schedule 1
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/

@@ -251,6 +251,7 @@ holds "which is valid" valid early.xml
 expect "a test that is interrupted after a run has failed" 130 timeout --foreground --preserve-status -s INT 2 \
     "$program" test missed.json --runs 100000000 --jobs 1
 holds "  reports that failure" sh -c 'grep -q "^not ok 1 - missed" out && [ "$(tail -n 1 out)" = "0 passed, 1 failed" ]'
+holds "  and that it did not end" says "interrupted: further runs may show other failures"
 
 "$program" test endless.json held.json --jobs 1 --junit died.xml >out 2>err &
 pid=$!

@@ -15,6 +15,7 @@ struct deposals {
     uint64_t more, fewer; /* pairs in which the change deposed more leaders, or fewer */
 };
 void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after);
+/* For tune, which chooses among settings and so allows for chance. explain allows no worse pair. */
 bool deposals_forbid(const struct deposals *deposals);
 
 #endif

@@ -71,8 +71,8 @@ static bool is_library_test(const char *file)
     return inside;
 }
 
-/* The swarm makes better use of a library's time than many seeds of one scenario do. Seeds that
- * were given by --set are all run. */
+/* For `test library`: the swarm makes better use of a library's time than many seeds of one
+ * scenario do. Seeds that were given by --set are all run. */
 static void limit_seeds(const struct settings *settings, struct scenario *scenario)
 {
     enum { LIBRARY_SEEDS = 50, PROGRAM_SEEDS = 4 };
@@ -81,13 +81,13 @@ static void limit_seeds(const struct settings *settings, struct scenario *scenar
         if (starts_with(settings->items[i], "sweep=") ||
             starts_with(settings->items[i], "sweep.seeds="))
             return;
-    if (!backend->build || !is_library_test(scenario->file))
+    if (!backend->build)
         return;
     uint64_t most = library_shares_process(backend) ? LIBRARY_SEEDS : PROGRAM_SEEDS;
     scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
-static void add_file(struct suite *suite, const char *path, bool may_skip)
+static void add_file(struct suite *suite, const char *path, bool may_skip, bool few_seeds)
 {
     enum { SEEDS_DEFAULT = 1000 };
     struct error error;
@@ -112,7 +112,7 @@ static void add_file(struct suite *suite, const char *path, bool may_skip)
         scenario->seeds_given = true;
         scenario->sweep_first = 1;
         scenario->sweep_last = suite->runs;
-    } else if (may_skip) {
+    } else if (few_seeds) {
         limit_seeds(suite->settings, scenario);
     }
     if (suite->quick)
@@ -180,7 +180,8 @@ bool suite_add(struct suite *suite, const char *path, struct error *error)
     }
     bool folder, read = add_paths(&files, &misnamed, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++) {
-        add_file(suite, files.items[i], folder);
+        add_file(suite, files.items[i], folder,
+                 folder && strcmp(path, "library") == 0 && is_library_test(files.items[i]));
         swarms = swarms && is_library_test(files.items[i]);
     }
     if (read && folder && swarms)

@@ -158,7 +158,8 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     doc_print(&doc, "\n%s in %s s, raftsim %s.", short_counted(suite->ended, "run").text,
               short_number(end->elapsed_s, 1).text, RAFTSIM_VERSION);
     if (not_run)
-        doc_print(&doc, " Stopped early: %u scenarios were not run to their end.", not_run);
+        doc_print(&doc, " Stopped early: %s %s not run to the end.",
+                  short_counted(not_run, "scenario").text, not_run == 1 ? "was" : "were");
     for (uint32_t i = 0; i < suite->count; i++) {
         baselines += suite->cases[i].has_baseline;
         unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].misnamed;

@@ -193,6 +193,8 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     if (not_run > 0)
         fprintf(out, "%s: %u of %u scenarios were not run to their end\n",
                 end->signal ? "interrupted" : "stopped", not_run, suite->count);
+    else if (end->signal)
+        fputs("interrupted: further runs may show other failures\n", out);
     fprintf(out, "%u passed, %u failed", suite_passed(suite), suite_failed(suite));
     if (suite_count(suite, SUITE_SKIPPED))
         fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));

@@ -402,7 +402,8 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
     if (schedule->transfers)
         cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
-    if (schedule->joins && !may_stay_joint(cluster))
+    /* A library may refuse a new member while another is down, as etcd's server does. */
+    if (schedule->joins && !schedule->stopped && !may_stay_joint(cluster))
         cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
 }
 

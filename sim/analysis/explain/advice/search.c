@@ -336,7 +336,7 @@ static bool helps(struct advice *advice, const struct cure *cure)
     struct deposals deposals = {0};
     for (uint32_t i = 0; cure->shortens && i < cure->variant.tried; i++)
         deposals_add(&deposals, before[i].deposed, after[i].deposed);
-    return !deposals_forbid(&deposals) && !is_vetoed(advice, cure, false);
+    return deposals.more == 0 && !is_vetoed(advice, cure, false);
 }
 
 /* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the
