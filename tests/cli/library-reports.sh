@@ -49,8 +49,9 @@ library hasty 's/^        receive\(node, input->message\);/        uint64_t was 
 expect "a node may campaign in the step in which it gets a change of members" 0 "$program" run "$folder/grows.json" \
     --backend "$folder/libhasty.so"
 library brittle 's/^    node->state.refused = 0;/&\n    if (input->kind == RAFTSIM_CHANGE)\n        abort();/'
-expect "a crash at a change of members is a failure of the library" 3 "$program" run "$folder/grows.json" \
-    --backend "$folder/libbrittle.so"
+# A node that crashed is not freed.
+expect "a crash at a change of members is a failure of the library" 3 env "ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0" \
+    "$program" run "$folder/grows.json" --backend "$folder/libbrittle.so"
 holds "  and is not blamed on a client" says "when it had to change the members"
 
 # ---- next and match index ----

@@ -152,7 +152,10 @@ START_TEST(each_program_of_a_log_format_belongs_to_one_system)
                          strcmp(logs[j].program, program->name) == 0;
             ck_assert_msg(found == 1, "%s in the format %s has %zu LOGS rows", program->name,
                           format->name, found);
-            programs += program == format->programs || strcmp(program[-1].name, program->name) != 0;
+            const struct log_program *first = format->programs;
+            while (strcmp(first->name, program->name) != 0)
+                first++;
+            programs += first == program;
         } while ((program++)->mark);
     }
     ck_assert_msg(programs == countof(logs), "a LOGS row names an unknown format or program");
