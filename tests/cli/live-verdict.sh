@@ -83,16 +83,19 @@ holds "nor in JSON" json "r['outages_compared'] is False and 'outage.total_ms' n
 # ---- a transfer that is given up without a line ----
 
 cat >"$folder/acknowledges.py" <<'PYTHON'
-import socket
+import socket, threading, time
+def answer(client):
+    with client:
+        client.recv(65536)
+        time.sleep(0.1)
+        client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
 server = socket.create_server(("", 2379))
 while True:
-    with server.accept()[0] as client:
-        client.recv(65536)
-        client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
+    threading.Thread(target=answer, args=[server.accept()[0]]).start()
 PYTHON
 # SIGTERM comes 1 ms after the last line, and to the whole group: the child must ignore it by then.
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd transfers '[ "$id" = 1 ] || exec sleep 600
+fake_etcd transfers '[ "$id" = 1 ] || exec python3 "$(dirname "$0")/acknowledges.py"
 trap "" TERM
 python3 "$(dirname "$0")/acknowledges.py" &
 trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
@@ -110,7 +113,8 @@ holds "a transfer ends after an election timeout" \
 holds "runs with only a cold start say that it is not timed" words "Convergence not known: the cold start"
 "${transfer[@]}" --set cluster.raft.tick=4s --set 'clients=[{"propose": {"every": "20ms"}}]' >"$folder/out"
 holds "or with the first write that is acknowledged" \
-    json "r['episodes'][-1]['outcome'] == 'resumed' and r['metrics']['outage.total_ms'] < 40000"
+    json "r['episodes'][1]['outcome'] == 'resumed' and r['metrics']['outage.total_ms'] < 40000"
+holds "  unless it was sent before the transfer" json "len(r['episodes']) == 2 and r['metrics']['outage.total_ms'] >= 100"
 
 # ---- Vault ----
 

@@ -6,6 +6,7 @@
 #include "sim/base/paths.h"
 #include "sim/cluster/world/call.h"
 #include "sim/live/driver/parts.h"
+#include "sim/observe/judge/health.h"
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
 
@@ -90,6 +91,15 @@ uint64_t clients_probe(struct live *live)
     return NS_MAX;
 }
 
+/* A late answer to a write from before the present outage does not show that the leader works. */
+static bool is_news(const struct live *live, struct write write)
+{
+    const struct health *health = health_of(&live->world->state);
+    const struct mirror *leader = &live->mirrors[write.leader];
+    return health->serving || write.sent_ns >= health->serving_since_ns ||
+           write.index > leader->view.commit || leader->committed_term != write.term;
+}
+
 /* Whichever node acknowledges a write, it was committed by the leader that was the latest both when
  * it was sent and now. */
 static void take_answer(struct live *live, struct write write, enum call_outcome outcome)
@@ -100,7 +110,7 @@ static void take_answer(struct live *live, struct write write, enum call_outcome
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
         leader->view.transferee = RAFT_NONE; /* a leader that transfers takes no writes */
     leader->sets_up &= !(same && outcome == CALL_OK);
-    if (same && outcome == CALL_OK)
+    if (same && outcome == CALL_OK && is_news(live, write))
         server_commits(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
