@@ -41,6 +41,12 @@ struct instant {
     uint32_t kind, from, lead;
 };
 
+/* The last request to campaign that the node has not followed yet. */
+struct prompt {
+    enum raft_note_kind reason;
+    uint64_t term, until_ns; /* it explains a campaign from this term, before this time */
+};
+
 /* One node. The simulator owns the disk and the library owns the protocol, so the log is known from
  * what the library writes, and only its state has to be asked for. */
 struct hosted {
@@ -69,6 +75,7 @@ struct hosted {
     uint64_t timeout_ns; /* of the view */
     uint64_t stream;     /* of the draws in this term */
     struct instant instant;
+    struct prompt prompt;
     bool failed;
     const struct raft_input *input;
     struct raft_output *output;
@@ -210,7 +217,7 @@ static uint64_t host_random(void *sim, uint64_t low, uint64_t high)
 
 static void host_fail(void *sim, const char *why)
 {
-    fail(sim, "cannot go on: %s", why);
+    fail(sim, HOST_GAVE_UP "%s", why);
 }
 
 void host_failed(void *sim, const char *what)
@@ -547,15 +554,36 @@ static void check_time(struct hosted *hosted)
              instant->from);
 }
 
-static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
+/* RAFT_NOTE_KINDS: the input is no request to campaign. */
+static enum raft_note_kind prompt_of(const struct raft_input *input)
 {
-    const struct raft_input *input = hosted->input;
-    if (input->kind == RAFT_CAMPAIGN)
-        return RAFT_NOTE_CAMPAIGN_FORCED;
     if (input->kind == RAFT_RECEIVE && input->message->kind == RAFT_MSG_TIMEOUT_NOW)
         return RAFT_NOTE_CAMPAIGN_TRANSFER;
+    return input->kind == RAFT_CAMPAIGN ? RAFT_NOTE_CAMPAIGN_FORCED : RAFT_NOTE_KINDS;
+}
+
+/* A library may follow a request in a later step: at its next tick, or once it has the leader's
+ * log. After the shortest election timeout, its timer is the likelier cause. */
+static void keep_prompt(struct hosted *hosted)
+{
+    const struct raft_options *options = &hosted->config.options;
+    const struct raft_input *input = hosted->input;
+    uint64_t timeout_ns = options->election_min * (options->tick_ns ? options->tick_ns : 1);
+    bool stale = input->kind == RAFT_RECEIVE && input->message->term < hosted->state.term;
+    if (!stale && !hosted->state.refused)
+        hosted->prompt =
+            (struct prompt){prompt_of(input), hosted->state.term, input->now_ns + timeout_ns};
+}
+
+static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
+{
+    const struct prompt *prompt = &hosted->prompt;
+    if (prompt_of(hosted->input) != RAFT_NOTE_KINDS)
+        return prompt_of(hosted->input);
     if (hosted->view.role == RAFT_PRE_CANDIDATE && hosted->state.role == RAFTSIM_CANDIDATE)
         return RAFT_NOTE_CAMPAIGN_PREVOTE_WON;
+    if (prompt->term == hosted->view.term && hosted->input->now_ns < prompt->until_ns)
+        return prompt->reason;
     return RAFT_NOTE_CAMPAIGN_TIMEOUT;
 }
 
@@ -569,11 +597,15 @@ static void note_campaign(struct hosted *hosted)
     bool won = state->role == RAFTSIM_LEADER && same_term && before->role == RAFT_CANDIDATE;
     bool prevote = state->role == RAFTSIM_PRECANDIDATE;
     if (state->role == RAFTSIM_FOLLOWER || won ||
-        (state->role == (uint32_t)before->role && same_term))
+        (state->role == (uint32_t)before->role && same_term)) {
+        if (prompt_of(hosted->input) != RAFT_NOTE_KINDS)
+            keep_prompt(hosted);
         return;
+    }
     raft_output_note(hosted->output, (struct raft_note){.kind = (uint8_t)reason_to_campaign(hosted),
                                                         .prevote = prevote,
                                                         .term = state->term + prevote});
+    hosted->prompt.until_ns = 0;
 }
 
 static void note_refused(struct hosted *hosted)

@@ -48,6 +48,8 @@ struct baseline_check;
 /* What a failure was found in. */
 enum suite_source { SUITE_OF_RUNS, SUITE_OF_SWEEP, SUITE_OF_BASELINE };
 
+enum { SUITE_SEEDS_KEPT = 3 };
+
 /* Runs of one scenario that failed alike, or what its sweep as a whole or its baseline shows. */
 struct suite_failure {
     enum suite_kind kind;
@@ -57,8 +59,9 @@ struct suite_failure {
     uint32_t line; /* of the scenario's file that it is about, or 0 */
     uint64_t seed; /* of runs: the scenario's own, else the least */
     uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
-    bool own;      /* the scenario's own seed fails so */
-    bool loses;    /* committed data was lost, and `key` is the rule that shows it */
+    uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
+    bool own;                         /* the scenario's own seed fails so */
+    bool loses; /* committed data was lost, and `key` is the rule that shows it */
 };
 
 /* One harm of a case: as its sweep has it, or else as its own seed has it. */

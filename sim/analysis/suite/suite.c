@@ -28,10 +28,23 @@ struct running {
 
 /* ---- what comes back ---- */
 
+static void count_seed(struct suite_failure *failure, uint64_t seed)
+{
+    uint64_t kept = min_u64(failure->runs++, SUITE_SEEDS_KEPT);
+    for (uint64_t i = 0; i < kept; i++) {
+        uint64_t higher = max_u64(seed, failure->least[i]);
+        failure->least[i] = min_u64(seed, failure->least[i]);
+        seed = higher;
+    }
+    if (kept < SUITE_SEEDS_KEPT)
+        failure->least[kept] = seed;
+}
+
 /* The own seed is the one that is shown; else the least. */
 static void add_run(struct suite_failure *failure, uint64_t seed, bool own, const char *detail)
 {
-    failure->runs += !own;
+    if (!own)
+        count_seed(failure, seed);
     if (!own && (failure->own || seed > failure->seed))
         return;
     failure->own = own;

@@ -203,6 +203,17 @@ static void add_veto(const struct suite_case *one, struct text *text)
     free(lines);
 }
 
+/* No sweep lists the schedules of the swarm. The first is the one that the commands replay. */
+static void add_schedules(const struct suite_failure *failure, struct text *text)
+{
+    uint64_t kept = min_u64(failure->runs, SUITE_SEEDS_KEPT);
+    for (uint64_t i = 0; i < kept; i++)
+        text_add(text, "%s%" PRIu64, i == 0 ? "    seeds  " : ", ", failure->least[i]);
+    if (failure->runs > kept)
+        text_add(text, " and %s more", short_count(failure->runs - kept).text);
+    text_add(text, "\n");
+}
+
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
@@ -219,6 +230,8 @@ void suite_detail(const struct suite *suite, const struct suite_case *one, struc
         if (i > 0)
             add_heading(one, failure, text);
         text_add(text, "%s", failure->detail);
+        if (one->swarm && failure->runs > 1)
+            add_schedules(failure, text);
     }
     if (runs > shown)
         text_add(text, "    and %u other ways to fail\n", runs - shown);

@@ -64,17 +64,48 @@ static const char *key_of_undecided(const struct run *run)
     return harms ? harm_at(harms_gravest(harms))->name : "";
 }
 
-/* What the library printed last, or else what it did, with N for each number: two assertions are
- * two failures, but one assertion at two indexes is not. */
+/* The length of the number that begins here, such as 17 or 0x7f3a; 0: there is none. */
+static size_t number_length(const char *at)
+{
+    return strncmp(at, "0x", 2) == 0 ? 2 + strspn(at + 2, "0123456789abcdefABCDEF")
+                                     : strspn(at, "0123456789");
+}
+
+/* The length of the place in a source file that begins here, such as "src/log.rs:104", or 0. */
+static size_t place_length(const char *at)
+{
+    size_t path = strcspn(at, " :");
+    bool is_place = at[path] == ':' && memchr(at, '.', path) && !number_length(at) &&
+                    number_length(at + path + 1);
+    return is_place ? path + 1 + number_length(at + path + 1) : 0;
+}
+
+/* The library's own words: its last output, or its reason without the input that raftsim names
+ * after it. If there are none, what it did. */
+static const char *words_of_library(const char *detail, const char **end)
+{
+    const char *output = strstr(detail, HOST_LAST_OUTPUT), *reason = strstr(detail, HOST_GAVE_UP);
+    const char *occasion = reason && !output ? strstr(reason, " when ") : NULL;
+    *end = occasion ? occasion : detail + strlen(detail);
+    return output ? output + 1 : detail + strcspn(detail, " ");
+}
+
+/* Those words with N for each number but that of a line: two assertions are two failures, but one
+ * assertion at two indexes is not. A verdict cuts long words at a place that depends on their
+ * numbers, so only their beginning counts. */
 static const char *key_of_library(const char *detail, struct text *key)
 {
-    const char *output = strstr(detail, HOST_LAST_OUTPUT);
+    enum { KEY_BYTES = 80 };
+    const char *end, *at = words_of_library(detail, &end);
     text_clear(key);
-    for (const char *at = output ? output + 1 : detail + strcspn(detail, " "); *at;) {
-        size_t digits = strspn(at, "0123456789");
-        if (key->count > 0 || *at != ' ')
-            text_bytes(key, digits ? "N" : at, 1);
-        at += digits ? digits : 1;
+    for (at += *at == ' '; at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80);) {
+        size_t place = at[-1] == ' ' || at[-1] == '"' ? place_length(at) : 0;
+        size_t number = number_length(at), length = place ? place : number ? number : 1;
+        const char *from = at;
+        for (size_t i = 0; i < place; i++) /* folders would use up the key */
+            from = at[i] == '/' ? at + i + 1 : from;
+        at += length;
+        text_bytes(key, number ? "N" : from, number ? 1 : (size_t)(at - from));
     }
     return text_of(key);
 }
