@@ -29,6 +29,39 @@ library later "$(in_step 'if (node->state.term > 1) _exit(0);')"
 expect "one after the end of a test is no fault of raftsim" 6 "$program" test "$folder/late.json" --backend \
     "$folder/liblater.so"
 
+library outsider "$(in_step 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"
+expect "a crash of a node that is asked for a change before it is a member is found" 3 \
+    "$program" test members-join-quietly --quick --backend "$folder/liboutsider.so"
+
+# ---- failures that are alike ----
+
+ways() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
+gives_up() # arguments of printf
+{
+    library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
+$(in_step "unsigned long long now = input->now_ns; char why[400]; \\
+if (node->state.term > 1 \\&\\& now % 7 == 0) { sprintf(why, $1); node->host->fail(node->sim, why); }")"
+    "$program" test storm-of-cuts --runs 20 --backend "$folder/libgives-up.so" >"$folder/out"
+}
+gives_up '"log.c:7: %llu at 0x%llx", now % 1000, now'
+holds "one assertion is one failure, whatever its numbers and the input" ways 1
+gives_up '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
+holds "  and if the verdict cuts it off" ways 1
+gives_up '"\/a%090d\/log.c:%llu: no", 0, now % 2'
+holds "the same words in two lines are two failures" ways 2
+
+# ---- a campaign that begins later than its request ----
+
+library slow 's/^    uint64_t now_ns, heard_leader_ns;/& int told;/
+s/^        campaign\(node, 1\);/        node->told = 1, node->host->wake(node->sim, node->now_ns + 1000);/
+s/^            campaign\(node, 0\);/            campaign(node, node->told), node->told = 0;/'
+plan handed '{"duration": "6s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "transfer", "to": "follower"},
+    {"at": "4s", "do": "crash", "node": "leader"}]}'
+expect "a library may campaign a step after a transfer" 0 "$program" explain "$folder/handed.json" \
+    --backend "$folder/libslow.so"
+tells "  which is named as the cause, but not of the next campaign" 'the leader transferred leadership to it' \
+    'its election timeout ran out'
+
 # ---- time stands still ----
 
 library echoes 's/^    answer_reads\(node\);$/& send_append(node, node->start.id % 3 + 1);/;/^static int take_read/,/^}/s/send_append.*//'

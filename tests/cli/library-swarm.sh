@@ -61,6 +61,7 @@ for jobs in 1 3; do
 done
 holds "a swarm that keeps failing ends early" grep -q ' 100 of [0-9][0-9][0-9] seeds' "$folder/by1"
 holds "  at the same seed for any number of workers" diff <(failures "$folder/by1") <(failures "$folder/by3")
+holds "  and names three schedules of a failure" grep -qE '^    seeds  [0-9]+, [0-9]+, [0-9]+ and [0-9]+ more$' "$folder/by1"
 
 library settled 's/if \(node->changed_at > node->state.commit \|\| node->members.joint/& || node->state.term > 1/'
 expect "so is one that takes no member any more" 1 swarm settled 100
@@ -101,3 +102,16 @@ library patient '/^static int take_read/,/^}/s/broadcast_append\(node\);//'
 expect "a read that waits for the next heartbeat is found" 1 "$program" test reads-without-delay --quick \
     --backend "$folder/libpatient.so"
 holds "  by its time" said 'read.latency_ms@calm'
+
+# It compacts after every step, and waits for an entry with which to probe a new member.
+compacts='s/^    show_progress\(node\);/    take_snapshot(node);\n&/'
+joins() { "$program" test members-join-quietly --runs 3 --backend "$folder/lib$1.so"; }
+library compacts "$compacts"
+expect "a leader may compact its whole log" 0 joins compacts
+for part in VOTER LEARNER; do
+    library waiting "$compacts
+s/^    if \(before < node->base\) \{\$/    if (node->base == node->last \&\& !node->match[peer] \&\& peer > 3 \&\& node->members.part[peer] == $part)\n        return;\n&/"
+    expect "  but must then send a snapshot to a new ${part,,} without a further write" 1 joins waiting
+    holds "    or it lags" said 'followers.lag_ms'
+done
+expect "a library may refuse these members" 0 joins cautious

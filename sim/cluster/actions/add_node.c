@@ -2,7 +2,7 @@
 #include "sim/cluster/world/members.h"
 
 struct add {
-    struct targets node;
+    struct targets node, ask;
     uint32_t as;
 };
 
@@ -16,6 +16,10 @@ static const struct field fields[] = {
      .offset = offsetof(struct add, as),
      .choices = kinds,
      .help = "voter or learner; default: voter"},
+    {.name = "ask",
+     .kind = FIELD_TARGETS,
+     .offset = offsetof(struct add, ask),
+     .help = "nodes that get the request once, before the leader does; default: none"},
     {0},
 };
 
@@ -40,12 +44,30 @@ static void wake(struct world *world, struct deed *deed)
     members_ask(world, deed, next);
 }
 
+/* An operator may ask the wrong node, which must refuse the change or forward it. */
+static void ask_first(struct world *world, const struct deed *deed, const struct raft_set *asked)
+{
+    struct raft_change change = {.transition = RAFT_TRANSITION_AUTO};
+    if (!next(world, deed, &change))
+        return;
+    for (uint32_t id = raft_set_next(asked, 0); id; id = raft_set_next(asked, id))
+        node_input(world, id,
+                   (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
+}
+
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct add *add = deed->params;
+    struct raft_set asked = {{0}};
+    if (add->ask.count > 0) {
+        if (!deed_aim_running(world, deed, &add->ask))
+            return false;
+        asked = deed->nodes;
+    }
     if (!deed_aim(world, deed, &add->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     deed_each(world, deed, members_start);
+    ask_first(world, deed, &asked);
     deed_wake_at(world, deed, world->state.now_ns);
     return true;
 }
