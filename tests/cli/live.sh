@@ -24,6 +24,8 @@ impossible "so is one of chaos" '$.chaos[0].do: live cannot do "duplicate"' \
     '"timeline": [{"at": "1s", "do": "heal"}], "chaos": [{"every": "1s", "do": "duplicate", "for": "1s"}]'
 impossible "a demotion is refused" 'live cannot demote a voter' \
     '"timeline": [{"at": "1s", "do": "replace-node", "node": "n1", "demote": true}]' "${etcd[@]}" "etcd=$folder/idle"
+impossible "so is a change that goes to another node than the leader" 'live asks only the leader' \
+    '"timeline": [{"at": "1s", "do": "add-node", "node": "n1", "ask": "n2"}]' "${etcd[@]}" "etcd=$folder/idle"
 impossible "a loss of single kinds of message is refused" '$.timeline[0].kinds: a real link' \
     '"timeline": [{"at": "1s", "do": "loss", "probability": 0.5, "kinds": ["vote"]}]'
 impossible "reads are refused" '$.clients[0].read: live clients only write' '"clients": [{"read": {"every": "1s"}}]'

@@ -283,6 +283,10 @@ static bool accepts_item(const struct check *check, const struct item *item, con
     if (cJSON_IsTrue(json_member(value, "demote")))
         return refuse_key(check, value, "demote",
                           "live cannot demote a voter: remove it, or use `raftsim run`");
+    if (json_member(value, "ask"))
+        return refuse_key(
+            check, value, "ask",
+            "live asks only the leader for a change: remove it, or use `raftsim run`");
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
         return refuse_key(
             check, value, "power",

@@ -6,7 +6,6 @@
 #include "sim/base/paths.h"
 #include "sim/cluster/world/call.h"
 #include "sim/live/driver/parts.h"
-#include "sim/observe/judge/health.h"
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
 
@@ -91,13 +90,19 @@ uint64_t clients_probe(struct live *live)
     return NS_MAX;
 }
 
+void clients_see_serving(void *self, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    struct live *live = self;
+    live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
+}
+
 /* A late answer to a write from before the present outage does not show that the leader works. */
 static bool is_news(const struct live *live, struct write write)
 {
-    const struct health *health = health_of(&live->world->state);
     const struct mirror *leader = &live->mirrors[write.leader];
-    return health->serving || write.sent_ns >= health->serving_since_ns ||
-           write.index > leader->view.commit || leader->committed_term != write.term;
+    return write.sent_ns >= live->outage_ns || write.index > leader->view.commit ||
+           leader->committed_term != write.term;
 }
 
 /* Whichever node acknowledges a write, it was committed by the leader that was the latest both when
