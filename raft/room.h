@@ -4,6 +4,7 @@
 
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "raft/must.h"
 
@@ -16,6 +17,18 @@ static inline void *room_for(void *array, size_t *room, size_t need, size_t size
     size_t grown = *room * 2 < need ? need : *room * 2;
     *room = grown < 16 ? 16 : grown;
     array = realloc(array, *room * size);
+    must(array != NULL);
+    return array;
+}
+
+/* The array with `need` items of zeros. New memory is not touched, for it is clear already. */
+static inline void *room_cleared(void *array, size_t *room, size_t need, size_t size)
+{
+    if (need <= *room && array)
+        return memset(array, 0, need * size);
+    free(array);
+    *room = need < 16 ? 16 : need;
+    array = calloc(*room, size);
     must(array != NULL);
     return array;
 }

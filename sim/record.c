@@ -8,6 +8,7 @@
 #include "raft/electors/elector.h"
 #include "raft/raft.h"
 #include "sim/base/base.h"
+#include "sim/base/wide_hash.h"
 
 #define X(id, ...) RECORD_##id,
 const uint8_t record_all_kinds[] = {RECORDS(X) RECORD_KINDS};
@@ -105,7 +106,8 @@ void trace_hash_open(struct trace_hash *hash)
 
 void trace_hash_fold(struct trace_hash *hash)
 {
-    hash->words[0] = trace_word(trace_hash_value(hash));
+    hash->words[0] = trace_word(wide_hash_runs_here() ? wide_hash(hash->words, sizeof hash->words)
+                                                      : trace_hash_value(hash));
     hash->count = 0;
 }
 

@@ -3,6 +3,7 @@
 #define SIM_RECORD_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 /* X(id, name, hashed, peer, index, value, detail, help): which fields a kind uses, and what they
@@ -256,7 +257,7 @@ const char *record_detail_name(const struct record *record);
 enum { TRACE_WORDS = 3, TRACE_ROOM = 3 * 256 };
 
 struct trace_hash {
-    uint32_t count;                 /* words filled, the chain not counted */
+    size_t count;                   /* words filled, the chain not counted */
     uint64_t words[1 + TRACE_ROOM]; /* the chain so far, then records */
 };
 

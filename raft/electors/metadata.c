@@ -26,12 +26,10 @@ void metadata_open(struct metadata *metadata, const struct metadata_layout *layo
 {
     size_t partitions = layout->partition_count, brokers = (size_t)layout->broker_count + 1;
     metadata->layout = layout;
-    metadata->partitions = room_for(metadata->partitions, &metadata->partition_room, partitions,
-                                    sizeof *metadata->partitions);
+    metadata->partitions = room_cleared(metadata->partitions, &metadata->partition_room, partitions,
+                                        sizeof *metadata->partitions);
     metadata->brokers =
-        room_for(metadata->brokers, &metadata->broker_room, brokers, sizeof *metadata->brokers);
-    memset(metadata->partitions, 0, partitions * sizeof *metadata->partitions);
-    memset(metadata->brokers, 0, brokers * sizeof *metadata->brokers);
+        room_cleared(metadata->brokers, &metadata->broker_room, brokers, sizeof *metadata->brokers);
     metadata->applied = metadata->commands = metadata->digest = 0;
 }
 
@@ -78,7 +76,9 @@ static void write_partition(struct metadata *metadata, uint32_t partition,
     struct metadata_partition *is = &metadata->partitions[partition];
     struct metadata_partition before = *is;
     *is = to;
-    metadata->digest += partition_digest(is, partition) - partition_digest(&before, partition);
+    metadata->digest += partition_digest(is, partition);
+    if (before.assigned || before.partition_epoch > 0) /* else it was never written, and adds 0 */
+        metadata->digest -= partition_digest(&before, partition);
     if (listener->changed)
         listener->changed(listener->context, partition, &before);
 }
@@ -223,7 +223,8 @@ uint32_t metadata_apply(struct metadata *metadata, const struct metadata_command
 }
 
 bool metadata_repeat(struct metadata *metadata, const struct metadata_command *command,
-                     uint64_t index)
+                     uint64_t index, void (*changed)(void *context, uint32_t partition),
+                     void *context)
 {
     const struct metadata_outcome *outcome = command->outcome;
     if (!outcome || outcome->from != metadata->digest)
@@ -235,8 +236,11 @@ bool metadata_repeat(struct metadata *metadata, const struct metadata_command *c
         metadata->brokers[command->broker].fenced = command->kind == METADATA_FENCE;
     struct metadata_partition *partitions = metadata->partitions;
     for (const struct metadata_written *at = outcome->written, *end = at + outcome->count; at < end;
-         at++)
-        partitions[at->partition] = at->is;
+         at++) {
+        uint32_t partition = at->partition;
+        partitions[partition] = at->is;
+        changed(context, partition);
+    }
     metadata->digest = outcome->to;
     return true;
 }

@@ -63,9 +63,9 @@ static inline uint64_t times_power(uint64_t value, int64_t exponent)
 {
     const int64_t one = INT64_C(1) << EXPONENT_POINT;
     const uint64_t fraction = (uint64_t)exponent & (uint64_t)(one - 1);
-    if (value <= UINT32_MAX && exponent >= -31 * one && exponent < 29 * one) /* no overflow */
-        return chance_high(value << 31, exp2_of(fraction)) >>
-               (61 - ((uint64_t)(exponent + 31 * one) >> EXPONENT_POINT));
+    const uint64_t whole = ((uint64_t)exponent >> EXPONENT_POINT) + 31; /* modulo 2^16 */
+    if (value >> 32 == 0 && (uint16_t)whole < 31 + 29)                  /* no overflow */
+        return chance_high(value << 31, exp2_of(fraction)) >> (61 - (uint16_t)whole);
     if (exponent >= 62 * one)
         return value > 0 ? NS_MAX : 0;
     if (exponent < -63 * one)

@@ -5,7 +5,6 @@
 #include "raft/varint.h"
 
 enum {
-    ROOM_FIRST = 4,     /* rows; few, because each of thousands of partitions has several arrays */
     OPEN_MIN = 4,       /* unpacked pages that are kept: see packed_at */
     CANDIDATES_MAX = 16 /* earlier places that are tried for a repetition */
 };
@@ -216,9 +215,12 @@ void packed_make_room(struct packed *array, const struct row_type *type)
         pack_older_half(array, type);
         return;
     }
-    array->room = array->room ? array->room * 2 : ROOM_FIRST;
+    array->room = array->room ? array->room * 2 : PACKED_FIRST;
     size_t bytes = 0; /* make_room gives twice the need */
-    array->recent = make_room(array->recent, &bytes, array->room * type->size / 2, 1);
+    void *rows =
+        make_room(array->lent ? NULL : array->recent, &bytes, array->room * type->size / 2, 1);
+    array->recent = array->lent ? memcpy(rows, array->recent, bytes / 2) : rows;
+    array->lent = false;
 }
 
 static void drop_pages(struct packed_pages *pages, size_t count)
@@ -259,6 +261,7 @@ void packed_clear(struct packed *array)
 void packed_close(struct packed *array)
 {
     packed_clear(array);
-    free(array->recent);
+    if (!array->lent)
+        free(array->recent);
     *array = (struct packed){0};
 }

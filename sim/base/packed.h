@@ -10,10 +10,14 @@
 
 #include <string.h>
 
-#include "sim/base/base.h"
+#include "sim/base/arena.h"
 #include "sim/base/prefetch.h"
 
-enum { PACKED_PAGE = 1024, PACKED_RECENT = 4 * PACKED_PAGE };
+enum {
+    PACKED_FIRST = 4, /* rows; few, because each of thousands of partitions has several arrays */
+    PACKED_PAGE = 1024,
+    PACKED_RECENT = 4 * PACKED_PAGE
+};
 
 /* All calls on one array take the same type. */
 struct row_type {
@@ -33,11 +37,19 @@ struct packed {
     struct packed_pages *pages; /* the rows before `first` */
     uint32_t at_hand;           /* at least so many of the latest rows are not packed */
     bool keeps_all;             /* no row is ever erased or packed */
+    bool lent;                  /* `recent` belongs to an arena */
 };
 
 /* The slow paths of the functions below. */
 void *packed_old_row(const struct packed *array, const struct row_type *type, uint64_t index);
 void packed_make_room(struct packed *array, const struct row_type *type);
+
+/* An empty array whose first rows lie in the arena, which must outlast it. */
+static inline struct packed packed_in(struct arena *arena, const struct row_type *type)
+{
+    return (struct packed){
+        .recent = arena_take(arena, PACKED_FIRST, type->size), .room = PACKED_FIRST, .lent = true};
+}
 
 /* A row below `count`. The pointer is good until the array grows or is cut, or until three other
  * rows of it have been asked for. */

@@ -2,6 +2,7 @@
 #define LINUX
 #define _GNU_SOURCE
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #endif
@@ -75,6 +76,14 @@ bool system_program_path(char *path, size_t size)
         at += length;
     }
     return false;
+}
+
+void system_prefer_huge_pages(void *memory, size_t bytes)
+{
+    (void)memory, (void)bytes;
+#ifdef LINUX
+    madvise(memory, bytes, MADV_HUGEPAGE);
+#endif
 }
 
 void system_close_from(int first)

@@ -26,4 +26,7 @@ void system_lead_session(void);
 /* Kills all descendants, and exits. Fallback: those that left the process group survive. */
 _Noreturn void system_end_session(void);
 
+/* Asks the kernel to keep this memory in huge pages. Fallback: its pages stay small. */
+void system_prefer_huge_pages(void *memory, size_t bytes);
+
 #endif

@@ -23,7 +23,8 @@ static const struct row_type row_type = {.size = sizeof(struct row)};
 START_TEST(a_packed_array_holds_what_a_plain_one_does)
 {
     enum { STEPS = 30000 };
-    struct packed array = {0};
+    struct arena arena = {0};
+    struct packed array = _i % 2 ? packed_in(&arena, &row_type) : (struct packed){0};
     struct row *plain = allocate(STEPS, sizeof *plain);
     for (uint32_t step = 0; step < STEPS; step++) {
         uint64_t bits = chance_draw((uint64_t)_i, step), old = (bits >> 20) % (array.count + 1);
@@ -42,7 +43,44 @@ START_TEST(a_packed_array_holds_what_a_plain_one_does)
     for (uint64_t i = 0; i < array.count; i++)
         assert_quietly(memcmp(packed_at(&array, &row_type, i), &plain[i], sizeof *plain) == 0);
     packed_close(&array);
+    arena_close(&arena);
     free(plain);
+}
+END_TEST
+
+/* From nothing to more than a huge page. Each thing is filled with its own number. */
+START_TEST(an_arena_gives_zeroed_memory_that_nothing_else_gets)
+{
+    enum { THINGS = 46 };
+    struct arena arena = {0};
+    unsigned char *things[THINGS];
+    size_t sizes[THINGS];
+    for (int i = 0; i < THINGS; i++) {
+        sizes[i] = i % 2 ? (size_t)1 << i / 2 : (size_t)i;
+        things[i] = arena_take(&arena, sizes[i], 1);
+        ck_assert(things[i] && (uintptr_t)things[i] % 8 == 0);
+        for (size_t at = 0; at < sizes[i]; at += 1 + at / 64)
+            assert_quietly(things[i][at] == 0);
+        memset(things[i], i, sizes[i]);
+    }
+    for (int i = 1; i < THINGS; i++)
+        ck_assert(things[i][0] == i && things[i][sizes[i] - 1] == i);
+    arena_close(&arena);
+}
+END_TEST
+
+START_TEST(an_array_that_grows_in_an_arena_keeps_its_items)
+{
+    struct arena arena = {0};
+    uint32_t *items = NULL;
+    size_t room = 0;
+    for (uint32_t i = 0; i < 5000; i++) {
+        items = arena_room(&arena, items, &room, i + 1, sizeof *items);
+        items[i] = i;
+    }
+    for (uint32_t i = 0; i < 5000; i++)
+        assert_quietly(items[i] == i);
+    arena_close(&arena);
 }
 END_TEST
 
@@ -153,6 +191,8 @@ Suite *suite_long_runs(void)
     Suite *suite = suite_create("long_runs");
     TCase *tests = tcase_create("long_runs");
     tcase_add_loop_test(tests, a_packed_array_holds_what_a_plain_one_does, 0, 4);
+    tcase_add_test(tests, an_arena_gives_zeroed_memory_that_nothing_else_gets);
+    tcase_add_test(tests, an_array_that_grows_in_an_arena_keeps_its_items);
     tcase_add_test(tests,
                    quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high);
     tcase_add_test(tests, a_wiped_broker_fetches_packed_records_from_the_beginning);

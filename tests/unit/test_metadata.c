@@ -226,22 +226,28 @@ START_TEST(a_copy_is_equal_and_goes_its_own_way)
 }
 END_TEST
 
+static void remember(void *changed, uint32_t partition)
+{
+    *(uint32_t *)changed = partition;
+}
+
 START_TEST(an_outcome_is_repeated_only_in_the_state_that_it_came_from)
 {
     struct metadata first = opened(), equal = opened(), other = opened();
     struct metadata_change one = {.partition = 1, .leader = 2, .isr = 3};
     struct metadata_command command = {
         .kind = METADATA_FENCE, .broker = 1, .change_count = 1, .changes = &one};
-    ck_assert(!metadata_repeat(&equal, &command, 1));
+    uint32_t changed = UINT32_MAX;
+    ck_assert(!metadata_repeat(&equal, &command, 1, remember, &changed));
     apply(&first, command);
     command.outcome = allocate(1, sizeof *command.outcome + sizeof(struct metadata_written));
     *command.outcome = (struct metadata_outcome){.from = 0, .to = first.digest, .count = 1};
     command.outcome->written[0] = (struct metadata_written){1, first.partitions[1]};
-    ck_assert(metadata_repeat(&equal, &command, 1));
+    ck_assert(metadata_repeat(&equal, &command, 1, remember, &changed));
     ck_assert(equal.applied == 1 && equal.commands == 1 && equal.digest == first.digest);
-    ck_assert(equal.brokers[1].fenced && equal.partitions[1].leader == 2);
+    ck_assert(equal.brokers[1].fenced && equal.partitions[1].leader == 2 && changed == 1);
     apply(&other, any_command(0));
-    ck_assert(!metadata_repeat(&other, &command, 2));
+    ck_assert(!metadata_repeat(&other, &command, 2, remember, &changed));
     ck_assert(other.applied == 1 && !other.brokers[1].fenced && !other.partitions[1].assigned);
     free(command.outcome);
     metadata_close(&first);

@@ -33,23 +33,15 @@ static void free_brokers(struct world *world)
         free(broker->disk.items);
         free(broker->touched.items);
     }
-    for (size_t i = 0; i < brokers->replica_room; i++) {
+    for (size_t i = 0; i < brokers->replica_room; i++)
         packed_close(&brokers->replicas[i].log);
-        if (brokers->replicas[i].leadership)
-            free(brokers->replicas[i].leadership->waiting);
-        free(brokers->replicas[i].leadership);
-    }
     free_commands(brokers);
-    free(brokers->items[0].positions);
     elector_output_close(&brokers->output);
-    free(brokers->message);
-    free(brokers->parked.items);
     free(brokers->items);
-    free(brokers->replicas);
     packed_close(&brokers->records);
     free(brokers->logged);
     free(brokers->commands);
-    free(brokers->stopped);
+    arena_close(&brokers->arena);
     free(brokers);
 }
 
@@ -57,19 +49,19 @@ static void free_brokers(struct world *world)
 static void list_held(struct brokers *brokers)
 {
     const struct metadata_layout *layout = brokers->layout;
-    uint8_t *positions = allocate(brokers->broker_room + 1u, layout->partition_count);
     for (uint32_t id = 0; id <= brokers->broker_room; id++)
-        brokers->items[id].positions = positions + (size_t)id * layout->partition_count;
+        brokers->items[id].positions = arena_take(&brokers->arena, layout->partition_count, 1);
     for (uint32_t partition = 0; partition < layout->partition_count; partition++)
         for (uint32_t position = 0; position < layout->stride; position++) {
             uint32_t id = metadata_replica(layout, partition, position);
             if (!id)
                 break;
-            struct replica_list *held = &brokers->items[id].held;
-            replica_list_add(held, replica_at(brokers, partition, position));
+            struct replica *replica = replica_at(brokers, partition, position);
+            replica->log = packed_in(&brokers->arena, &replica_record_type);
+            replica->partition = partition;
+            replica->position = (uint8_t)position;
+            replica_list_add(&brokers->items[id].held, replica);
             brokers->items[id].positions[partition] = (uint8_t)(position + 1);
-            replica_at(brokers, partition, position)->partition = partition;
-            replica_at(brokers, partition, position)->position = (uint8_t)position;
         }
 }
 
@@ -85,11 +77,12 @@ static struct brokers *new_brokers(const struct world *world)
         .options = scenario->elector_options,
         .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
         .broker_room = world->state.node_count,
-        .replicas = allocate(replicas, sizeof *brokers->replicas),
         .replica_room = replicas,
         .records = {.at_hand = records_at_hand(&scenario->layout)},
-        .stopped = allocate(scenario->layout.partition_count, sizeof *brokers->stopped),
     };
+    brokers->replicas = arena_take(&brokers->arena, replicas, sizeof *brokers->replicas);
+    brokers->stopped =
+        arena_take(&brokers->arena, scenario->layout.partition_count, sizeof *brokers->stopped);
     fetch_open(brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;
@@ -107,8 +100,7 @@ static void reset(struct world *world)
     memset(brokers->stopped, 0, brokers->layout->partition_count * sizeof *brokers->stopped);
     packed_clear(&brokers->records);
     brokers->command_count = brokers->logged_count = 0;
-    brokers->parked.first = brokers->parked.count = 0;
-    brokers->parked.planned = false;
+    brokers->parked.planned = NULL;
     brokers->applied = 0;
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         brokers->items[id].silenced = 0;
@@ -175,7 +167,7 @@ static void broker_start(struct world *world, struct node *node)
                                                                 .id = node->state.id,
                                                                 .metadata = &broker->metadata,
                                                             });
-    broker->role_leads = broker->sweeping = false;
+    broker->role_leads = broker->sweeping = broker->knows_any = false;
     broker->role_leader = RAFT_NONE;
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;

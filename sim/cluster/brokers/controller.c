@@ -155,11 +155,28 @@ static void answer_ask(struct world *world, const struct node *node, uint32_t pa
     net_send(world, &label, &body);
 }
 
-static inline void touch(const struct world *world, uint32_t id, uint32_t partition)
+/* A broker that applies metadata. */
+struct holder {
+    const struct brokers *brokers;
+    const uint8_t *positions;
+    struct replica_list *touched;
+};
+
+static inline struct holder holder_of(const struct world *world, uint32_t id)
 {
-    struct replica *replica = broker_replica(&world->state, id, partition);
+    struct broker *broker = broker_of(world, id);
+    return (struct holder){world->state.brokers, broker->positions, &broker->touched};
+}
+
+static inline void touch(void *context, uint32_t partition)
+{
+    const struct holder *holder = context;
+    if (!holder->positions[partition])
+        return;
+    struct replica *replica =
+        replica_at(holder->brokers, partition, holder->positions[partition] - 1u);
     prefetch(&replica->leads);
-    replica_list_add(&broker_of(world, id)->touched, replica);
+    replica_list_add(holder->touched, replica);
 }
 
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
@@ -184,8 +201,8 @@ static void note_change(void *context, uint32_t partition, const struct metadata
     if (application->outcome)
         application->outcome->written[application->outcome->count++] =
             (struct metadata_written){partition, *now};
-    if (broker_of(world, id)->positions[partition])
-        touch(world, id, partition);
+    struct holder holder = holder_of(world, id);
+    touch(&holder, partition);
 }
 
 static void say_fence(struct world *world, const struct node *node,
@@ -240,16 +257,12 @@ static inline bool apply_entry(struct world *world, struct node *node, struct lo
 {
     const struct brokers *brokers = world->state.brokers;
     struct broker *broker = broker_of(world, node->state.id);
+    struct holder holder = holder_of(world, node->state.id);
     struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
     if (command && entry.index <= brokers->applied && node->state.role != RAFT_LEADER &&
-        metadata_repeat(&broker->metadata, command, entry.index)) {
-        const struct metadata_written *at = command->outcome->written;
-        const uint8_t *positions = broker->positions;
+        metadata_repeat(&broker->metadata, command, entry.index, touch, &holder)) {
         if (entry.id - COMMAND_FIRST + 2 < brokers->command_count)
             prefetch(command[2].outcome);
-        for (const struct metadata_written *end = at + command->outcome->count; at < end; at++)
-            if (positions[at->partition])
-                touch(world, node->state.id, at->partition);
     } else {
         work_out(world, node, entry, command);
     }
@@ -308,7 +321,8 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     world_emit(world, (struct record){
                           .kind = RECORD_METADATA_APPLIED, .node = node->state.id, .index = to});
     const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];
-    if (now->epoch != before.epoch || now->fenced != before.fenced)
+    broker->knows_any |= broker->touched.count > 0;
+    if (broker->knows_any && (now->epoch != before.epoch || now->fenced != before.fenced))
         see_own_state(world, node);
     else
         for (size_t i = 0; i < broker->touched.count; i++)

@@ -46,31 +46,51 @@ struct fetched {
 
 /* ---- messages ---- */
 
-/* Returns where to write so many more bytes of the message, a multiple of 8. */
-static inline void *extend_message(struct brokers *brokers, size_t size)
+/* A fetch or its answer while it is written. */
+struct draft {
+    struct packet *packet;
+    size_t size;      /* of its body so far */
+    uint64_t payload; /* the size of the records in it */
+    uint32_t count;   /* partitions */
+};
+
+static inline struct draft begin_message(struct world *world, uint64_t number, uint64_t incarnation)
 {
-    size_t at = brokers->message_size;
-    brokers->message_size += size;
-    brokers->message = make_room(brokers->message, &brokers->message_room, at + size, 1);
-    return brokers->message + at;
+    struct packet *packet = packet_blank(world, sizeof(struct fetch_head));
+    *(struct fetch_head *)(void *)packet->body =
+        (struct fetch_head){.number = number, .incarnation = incarnation};
+    return (struct draft){.packet = packet, .size = sizeof(struct fetch_head)};
 }
 
-/* There is always room for the head: see fetch_open. */
-static inline void begin_message(struct brokers *brokers)
+__attribute__((noinline)) static struct packet *enlarge(struct world *world, struct packet *packet,
+                                                        size_t written, size_t size)
 {
-    brokers->message_size = sizeof(struct fetch_head);
-    brokers->message_payload = 0;
+    struct packet *larger = packet_blank(world, size);
+    memcpy(larger->body, packet->body, written);
+    packet_free(world, packet);
+    return larger;
+}
+
+/* Returns where to write one more partition, of so many bytes: a multiple of 8. */
+static inline void *extend_message(struct world *world, struct draft *draft, size_t size)
+{
+    size_t at = draft->size;
+    draft->size += size;
+    draft->count++;
+    if (draft->size > packet_room(0) && draft->size > packet_room(draft->packet->size_class))
+        draft->packet = enlarge(world, draft->packet, at, draft->size);
+    return draft->packet->body + at;
 }
 
 static inline void send_message(struct world *world, struct node *node, uint32_t to,
-                                enum raft_message_kind kind, struct fetch_head head)
+                                enum raft_message_kind kind, struct draft draft)
 {
-    struct brokers *brokers = world->state.brokers;
-    *(struct fetch_head *)(void *)brokers->message = head;
-    struct raft_message label = broker_label(node, to, kind, (uint32_t)brokers->message_size);
-    label.entry_count = head.count;
-    label.bytes += (uint32_t)min_u64(brokers->message_payload, INT32_MAX);
-    net_send(world, &label, brokers->message);
+    struct packet *packet = draft.packet;
+    ((struct fetch_head *)(void *)packet->body)->count = draft.count;
+    packet->label = broker_label(node, to, kind, (uint32_t)draft.size);
+    packet->label.entry_count = draft.count;
+    packet->label.bytes += (uint32_t)min_u64(draft.payload, INT32_MAX);
+    net_post(world, packet);
 }
 
 /* ---- a follower ---- */
@@ -91,12 +111,10 @@ static inline void mention(struct fetcher *fetcher, struct replica *replica)
 /* A partition whose last fetch failed waits; the others are fetched without it. */
 static void fetch(struct world *world, struct node *node, uint32_t leader, struct fetcher *fetcher)
 {
-    struct brokers *brokers = world->state.brokers;
     size_t kept = 0;
-    uint32_t count = 0;
     if (fetcher->following == 0)
         return;
-    begin_message(brokers);
+    struct draft draft = begin_message(world, ++fetcher->number, node->state.incarnation);
     for (size_t i = 0; i < fetcher->mention.count; i++) {
         struct replica *replica = fetcher->mention.items[i];
         if (replica->source != leader || !replica->mention)
@@ -106,19 +124,17 @@ static void fetch(struct world *world, struct node *node, uint32_t leader, struc
             continue;
         }
         replica->mention = false;
-        struct fetch_offset *offset = extend_message(brokers, sizeof *offset);
+        struct fetch_offset *offset = extend_message(world, &draft, sizeof *offset);
         *offset = (struct fetch_offset){.partition = replica->partition,
                                         .leader_epoch = replica->epoch,
                                         .end = replica->end,
                                         .last_epoch = replica_epoch_before(replica, replica->end),
                                         .position = replica->position};
-        count++;
     }
     fetcher->mention.count = kept;
     fetcher->waiting = true;
     fetcher->sent_ns = world->state.now_ns;
-    send_message(world, node, leader, RAFT_MSG_FETCH,
-                 (struct fetch_head){++fetcher->number, node->state.incarnation, count, 0});
+    send_message(world, node, leader, RAFT_MSG_FETCH, draft);
 }
 
 void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew)
@@ -292,14 +308,13 @@ static inline void add_news(struct fetch_session *session, struct news news, boo
     session->news[session->news_count++] = news;
 }
 
-static bool add_partition(struct world *world, const struct fetch_session *session,
-                          struct news news)
+static void add_partition(struct world *world, struct draft *draft,
+                          const struct fetch_session *session, struct news news)
 {
-    struct brokers *brokers = world->state.brokers;
     const struct replica *replica = news.replica;
     struct follower *follower = news.follower;
     if (!replica->leads || !follower->news || !follower->known)
-        return false;
+        return;
     follower->news = false;
     uint32_t position = follower->position;
     prefetch_bytes(replica - replica->position + position, sizeof *replica); /* the follower's */
@@ -308,9 +323,9 @@ static bool add_partition(struct world *world, const struct fetch_session *sessi
                            session->parked ? follower->end : replica->end);
     uint64_t count = min_u64(replica->end - follower->end, RECORDS_MAX);
     if (count > 0)
-        brokers->message_payload += records_bytes(world, replica, follower->end, &count);
+        draft->payload += records_bytes(world, replica, follower->end, &count);
     struct fetched *fetched =
-        extend_message(brokers, sizeof *fetched + count * sizeof(struct replica_record));
+        extend_message(world, draft, sizeof *fetched + count * sizeof(struct replica_record));
     *fetched = (struct fetched){.partition = replica->partition,
                                 .leader_epoch = replica->epoch,
                                 .kind = FETCHED_RECORDS,
@@ -321,62 +336,64 @@ static bool add_partition(struct world *world, const struct fetch_session *sessi
     struct replica_record *records = (void *)(fetched + 1);
     for (uint64_t i = 0; i < count; i++)
         records[i] = *replica_record_at(replica, follower->end + i);
-    return true;
 }
 
-/* Ends the answer that was begun, in which `count` partitions have been told of. */
+static inline void unlink_parked(struct parked_fetch *wait)
+{
+    wait->before->after = wait->after;
+    wait->after->before = wait->before;
+    wait->before = wait->after = wait;
+}
+
+static inline void unpark(struct fetch_session *session)
+{
+    if (session->parked)
+        unlink_parked(&session->wait);
+    session->parked = false;
+}
+
+/* `rejections`: the answer as far as it is written; NULL: it is not begun. */
 static void answer(struct world *world, struct node *node, uint32_t follower,
-                   struct fetch_session *session, uint32_t count)
+                   struct fetch_session *session, const struct draft *rejections)
 {
+    struct draft draft =
+        rejections ? *rejections : begin_message(world, session->number, session->incarnation);
     for (size_t i = 0, end = session->news_count; i < end; i++)
-        count += add_partition(world, session, session->news[i]);
+        add_partition(world, &draft, session, session->news[i]);
     session->news_count = 0;
-    session->due = session->parked = false;
-    send_message(world, node, follower, RAFT_MSG_FETCH_REPLY,
-                 (struct fetch_head){session->number, session->incarnation, count, 0});
+    session->due = false;
+    unpark(session);
+    send_message(world, node, follower, RAFT_MSG_FETCH_REPLY, draft);
 }
 
-static void answer_parked(struct world *world, struct node *node, uint32_t follower,
-                          struct fetch_session *session)
-{
-    begin_message(world->state.brokers);
-    answer(world, node, follower, session, 0);
-}
-
-/* Does it still wait, and since then? Records, a later fetch or the leader's end make it void. */
-static bool is_parked(const struct world *world, const struct parked_fetch *parked)
-{
-    const struct fetch_session *session =
-        &broker_of(world, parked->leader)->sessions[parked->follower];
-    return session->parked && session->received_ns + WAIT_MAX_NS == parked->due.at_ns;
-}
-
+/* The event is of no node, for its fetch may be answered before it is due. */
 static void plan_next_parked(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    while (all->count > 0 && !is_parked(world, &all->items[all->first])) {
-        all->first++;
-        all->count--;
-    }
-    all->planned = all->count > 0;
-    if (all->planned)
-        queue_push_at(&world->queue, all->items[all->first].due,
-                      (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
+    struct parked_fetch *first = all->ring.after;
+    all->planned = first == &all->ring ? NULL : first;
+    if (!all->planned)
+        return;
+    all->planned_order = first->due.order;
+    queue_push_at(&world->queue, first->due,
+                  (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
 }
 
-static void park(struct world *world, struct node *node, uint32_t follower)
+/* A session that is parked twice at one instant keeps its first place, unless that was passed. */
+static void park(struct world *world, struct fetch_session *session)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    if (all->first > 0 && all->first >= all->count) {
-        memcpy(all->items, all->items + all->first, all->count * sizeof *all->items);
-        all->first = 0;
-    }
-    size_t at = all->first + all->count++;
-    all->items = make_room(all->items, &all->room, at + 1, sizeof *all->items);
-    all->items[at] =
-        (struct parked_fetch){{world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
-                              (uint16_t)node->state.id,
-                              (uint16_t)follower};
+    struct parked_fetch *wait = &session->wait, *before = all->ring.before;
+    struct moment due = {world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)};
+    session->parked = true;
+    if (wait->due.at_ns != due.at_ns || !all->planned || wait->due.order < all->planned_order)
+        wait->due = due;
+    else
+        while (before->due.order > wait->due.order)
+            before = before->before;
+    wait->before = before;
+    wait->after = before->after;
+    wait->after->before = before->after = wait;
     if (!all->planned)
         plan_next_parked(world);
 }
@@ -384,10 +401,10 @@ static void park(struct world *world, struct node *node, uint32_t follower)
 void fetch_take_parked(struct world *world, struct event *event)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    const struct parked_fetch *first = &all->items[all->first++];
-    all->count--;
-    event->node = first->leader;
-    event->number = first->follower;
+    event->node = all->planned->leader;
+    event->number = all->planned->follower;
+    if (all->planned->due.order == all->planned_order)
+        unlink_parked(all->planned);
     plan_next_parked(world);
 }
 
@@ -395,7 +412,7 @@ void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 {
     struct fetch_session *session = session_of(world, node, follower);
     if (session->parked && session->received_ns + WAIT_MAX_NS <= world->state.now_ns)
-        answer_parked(world, node, follower, session);
+        answer(world, node, follower, session, NULL);
 }
 
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
@@ -412,7 +429,7 @@ void fetch_tell(struct world *world, struct node *node, const struct replica *re
         struct fetch_session *session = &sessions[ids[position]];
         add_news(session, (struct news){replica, follower}, records);
         if (records && session->parked)
-            answer_parked(world, node, ids[position], session);
+            answer(world, node, ids[position], session, NULL);
     }
 }
 
@@ -423,69 +440,74 @@ static inline bool continues(const struct replica *replica, const struct fetch_o
            replica_epoch_before(replica, asked->end) == asked->last_epoch;
 }
 
-/* Tells the follower what is wrong with its fetch of a partition; false: nothing is. A follower
- * that a reassignment adds may know of it before the leader does. */
-static bool reject(struct world *world, const struct node *node, const struct replica *replica,
-                   const struct fetch_offset *asked)
+/* A follower that a reassignment adds may know of it before the leader does. */
+static inline bool leads_for(const struct world *world, const struct node *node,
+                             const struct replica *replica, const struct fetch_offset *asked)
 {
-    uint16_t replicas = partition_known(world, node->state.id, asked->partition)->replicas;
+    return replica->leads && replica->epoch == asked->leader_epoch &&
+           partition_known(world, node->state.id, asked->partition)->replicas &
+               metadata_at(asked->position);
+}
+
+/* Tells the follower what is wrong with its fetch of a partition; false: nothing is. `led`: the
+ * replica, if it leads for that follower. Not inlined, which keeps fetch_serve short. */
+__attribute__((noinline)) static bool
+reject(struct world *world, const struct fetch_session *session, const struct replica *led,
+       const struct fetch_offset *asked, struct draft *rejections)
+{
     struct fetched fetched = {.partition = asked->partition,
                               .leader_epoch = asked->leader_epoch,
-                              .kind = FETCHED_RECORDS,
+                              .kind = led ? FETCHED_DIVERGED : FETCHED_NOT_LEADER,
                               .position = asked->position};
-    if (!replica->leads || replica->epoch != asked->leader_epoch ||
-        !(replicas & metadata_at(asked->position))) {
-        fetched.kind = FETCHED_NOT_LEADER;
-    } else if (asked->end > 0 && !continues(replica, asked)) {
-        fetched.offset = replica_epoch_end(replica, asked->last_epoch);
-        fetched.epoch = replica_epoch_before(replica, fetched.offset);
-        if (fetched.epoch != asked->last_epoch || fetched.offset < asked->end)
-            fetched.kind = FETCHED_DIVERGED;
+    if (led) {
+        fetched.offset = replica_epoch_end(led, asked->last_epoch);
+        fetched.epoch = replica_epoch_before(led, fetched.offset);
+        if (fetched.epoch == asked->last_epoch && fetched.offset >= asked->end)
+            return false;
     }
-    if (fetched.kind == FETCHED_RECORDS)
-        return false;
-    *(struct fetched *)extend_message(world->state.brokers, sizeof fetched) = fetched;
+    if (!rejections->packet)
+        *rejections = begin_message(world, session->number, session->incarnation);
+    *(struct fetched *)extend_message(world, rejections, sizeof fetched) = fetched;
     return true;
 }
 
-/* Returns false if it was rejected. */
-static bool take_offset(struct world *world, struct node *node, uint32_t from,
-                        const struct fetch_offset *asked)
+static void take_offset(struct world *world, struct node *node, struct fetch_session *session,
+                        const struct fetch_offset *asked, struct draft *rejections)
 {
     struct replica *replica = broker_replica(&world->state, node->state.id, asked->partition);
     uint32_t position = asked->position;
-    if (reject(world, node, replica, asked))
-        return false;
+    bool leads = leads_for(world, node, replica, asked);
+    if ((!leads || (asked->end > 0 && !continues(replica, asked))) &&
+        reject(world, session, leads ? replica : NULL, asked, rejections))
+        return;
     struct follower *follower = &replica->leadership->followers[position];
     update_fetch_state(follower, asked->end, world->state.now_ns, replica->end);
     if (asked->end < replica->end)
-        add_news(session_of(world, node, from), (struct news){replica, follower}, true);
+        add_news(session, (struct news){replica, follower}, true);
     replica_advance(world, node, replica);
     if (!(replica->leadership->isr & metadata_at(position)))
         in_sync_look(world, node, asked->partition, false);
-    return true;
 }
 
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
     const struct fetch_offset *asked = (const void *)(head + 1);
-    uint32_t from = packet->label.from, rejected = 0;
+    uint32_t from = packet->label.from;
+    struct draft rejections = {0};
     struct fetch_session *session = session_of(world, node, from);
     if (head->number <= session->number)
         return;
     session->number = head->number;
     session->incarnation = head->incarnation;
     session->received_ns = world->state.now_ns;
-    session->parked = false;
-    begin_message(world->state.brokers);
+    unpark(session);
     for (uint32_t i = 0; i < head->count; i++)
-        rejected += !take_offset(world, node, from, &asked[i]);
-    session->parked = rejected == 0 && !session->due;
-    if (session->parked)
-        park(world, node, from);
+        take_offset(world, node, session, &asked[i], &rejections);
+    if (rejections.packet || session->due)
+        answer(world, node, from, session, rejections.packet ? &rejections : NULL);
     else
-        answer(world, node, from, session, rejected);
+        park(world, session);
 }
 
 /* Of an answer that comes late or twice, nothing is stored. While the disk holds up the right one,
@@ -511,8 +533,11 @@ void fetch_open(struct brokers *brokers)
         struct broker *broker = &brokers->items[id];
         broker->fetchers = allocate(brokers->broker_room + 1, sizeof *broker->fetchers);
         broker->sessions = allocate(brokers->broker_room + 1, sizeof *broker->sessions);
+        for (uint32_t other = 1; other <= brokers->broker_room; other++)
+            broker->sessions[other].wait =
+                (struct parked_fetch){.leader = (uint16_t)id, .follower = (uint16_t)other};
     }
-    extend_message(brokers, sizeof(struct fetch_head));
+    brokers->parked.ring.before = brokers->parked.ring.after = &brokers->parked.ring;
 }
 
 void fetch_forget(struct brokers *brokers, uint32_t id)
@@ -524,14 +549,18 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
         fetcher->waiting = false;
         fetcher->following = 0;
         fetcher->followed.count = fetcher->mention.count = 0;
-        *session = (struct fetch_session){.news = session->news, .news_room = session->news_room};
+        unpark(session);
+        *session = (struct fetch_session){
+            .news = session->news, .news_room = session->news_room, .wait = session->wait};
     }
 }
 
 void fetch_restart(struct brokers *brokers, uint32_t id)
 {
-    for (uint32_t other = 1; other <= brokers->broker_room; other++)
+    for (uint32_t other = 1; other <= brokers->broker_room; other++) {
         brokers->items[id].fetchers[other].number = 0;
+        brokers->items[id].sessions[other].wait.due = (struct moment){0};
+    }
 }
 
 void fetch_free(struct brokers *brokers, uint32_t id)

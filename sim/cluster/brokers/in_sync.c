@@ -50,7 +50,7 @@ static uint16_t wanted_isr(const struct world *world, const struct node *node, u
     const struct metadata_layout *layout = world->state.brokers->layout;
     const struct replica *replica = broker_replica(&world->state, node->state.id, partition);
     const struct leadership *leadership = replica->leadership;
-    uint16_t isr = leadership->isr, own = metadata_bit(layout, partition, node->state.id);
+    uint16_t isr = leadership->isr, own = metadata_at(replica->position);
     uint64_t needed =
         leadership->start > replica->high_watermark ? leadership->start : replica->high_watermark;
     for (uint16_t set =

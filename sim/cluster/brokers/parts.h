@@ -224,10 +224,12 @@ static inline void prefetch_held(const struct world *world, uint32_t id, size_t 
         return;
     prefetch_bytes(held->items[at + REPLICAS_AHEAD], sizeof(struct replica));
     const struct replica *next = held->items[at + LEADERSHIPS_AHEAD];
-    if (next->leads)
-        prefetch_bytes(next->leadership,
-                       sizeof(struct leadership) +
-                           world->state.brokers->layout->stride * sizeof(struct follower));
+    if (!next->leads)
+        return;
+    prefetch(partition_known(world, id, next->partition));
+    prefetch_bytes(next->leadership,
+                   sizeof(struct leadership) +
+                       world->state.brokers->layout->stride * sizeof(struct follower));
 }
 
 /* ---- hooks of the world: see sim/cluster/world/broker_hooks.h ---- */

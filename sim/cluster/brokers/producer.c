@@ -16,7 +16,8 @@ static void producer_open(struct world *world, uint32_t number)
     const struct metadata_topic *topic = &scenario->layout.topics[plan->topic];
     size_t links = (size_t)world->state.node_count + 1;
     if (!producer->backlogs) {
-        producer->backlogs = allocate(topic->count, sizeof *producer->backlogs);
+        producer->backlogs =
+            arena_take(&world->state.brokers->arena, topic->count, sizeof *producer->backlogs);
         producer->links = allocate(links, sizeof *producer->links);
     }
     *producer = (struct producer){.plan = plan,
@@ -62,10 +63,8 @@ void producers_open(struct world *world)
 void producers_free(struct world *world)
 {
     struct brokers *brokers = world->state.brokers;
-    for (uint32_t i = 0; i < brokers->producer_count; i++) {
-        free(brokers->producers[i].backlogs);
+    for (uint32_t i = 0; i < brokers->producer_count; i++)
         free(brokers->producers[i].links);
-    }
     free(brokers->producers);
 }
 

@@ -70,12 +70,13 @@ uint64_t replica_epoch_end(const struct replica *replica, uint32_t epoch)
 
 /* ---- who leads ---- */
 
-static void open_leadership(struct replica *replica, uint32_t stride, uint64_t now_ns,
+static void open_leadership(struct brokers *brokers, struct replica *replica, uint64_t now_ns,
                             const struct metadata_partition *known)
 {
+    const uint32_t stride = brokers->layout->stride;
     if (!replica->leadership)
-        replica->leadership =
-            allocate(1, sizeof *replica->leadership + stride * sizeof(struct follower));
+        replica->leadership = arena_take(
+            &brokers->arena, 1, sizeof *replica->leadership + stride * sizeof(struct follower));
     struct leadership *leadership = replica->leadership;
     *leadership = (struct leadership){.start = replica->end,
                                       .waiting = leadership->waiting,
@@ -99,7 +100,7 @@ void replica_lead(struct world *world, struct node *node, uint32_t partition, ui
     replica->leads = true;
     replica->epoch = epoch;
     replica->leader = (uint16_t)node->state.id;
-    open_leadership(replica, world->state.brokers->layout->stride, world->state.now_ns,
+    open_leadership(world->state.brokers, replica, world->state.now_ns,
                     partition_known(world, node->state.id, partition));
     world_emit(world, (struct record){.kind = RECORD_PARTITION_LED,
                                       .node = node->state.id,
@@ -341,8 +342,9 @@ static void await(const struct world *world, const struct replica *replica, uint
         leadership->waiting_first = 0;
     }
     size_t count = leadership->waiting_first + leadership->waiting_count, at = count;
-    leadership->waiting = make_room(leadership->waiting, &leadership->waiting_room, count + 1,
-                                    sizeof *leadership->waiting);
+    leadership->waiting =
+        arena_room(&world->state.brokers->arena, leadership->waiting, &leadership->waiting_room,
+                   count + 1, sizeof *leadership->waiting);
     for (; at > leadership->waiting_first && leadership->waiting[at - 1].end > end; at--)
         leadership->waiting[at] = leadership->waiting[at - 1];
     leadership->waiting[at] = (struct waiting){end, record, world->state.now_ns + CHRONIK_WAIT_NS};

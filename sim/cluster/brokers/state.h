@@ -52,6 +52,21 @@ struct news {
     struct follower *follower;
 };
 
+/* A fetch that a leader answers at this moment if no record comes before. */
+struct parked_fetch {
+    struct parked_fetch *before, *after; /* in the ring; itself, once it has been due */
+    struct moment due;
+    uint16_t leader, follower;
+};
+
+/* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
+ * which they came, and only the first needs a place among the events. */
+struct parked_fetches {
+    struct parked_fetch ring;     /* stands before the first and after the last */
+    struct parked_fetch *planned; /* whose event is in the queue, or NULL ... */
+    uint64_t planned_order;       /* ... and its due.order when that was planned */
+};
+
 /* A leader's side: the latest fetch of one other broker. */
 struct fetch_session {
     uint64_t number, received_ns;
@@ -60,20 +75,7 @@ struct fetch_session {
     bool due;             /* some of `news` has records */
     struct news *news;
     size_t news_count, news_room;
-};
-
-/* A fetch that a leader answers at this moment if no record comes before. */
-struct parked_fetch {
-    struct moment due;
-    uint16_t leader, follower;
-};
-
-/* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
- * which they came, and only the first needs a place among the events. */
-struct parked_fetches {
-    struct parked_fetch *items; /* from `first` on */
-    size_t first, count, room;
-    bool planned; /* the first is among the events */
+    struct parked_fetch wait; /* while it is parked */
 };
 
 /* A produce that waits for its acknowledgement. */
@@ -148,6 +150,7 @@ struct broker {
     uint64_t beat, sweep;        /* the same for its heartbeats and its retries */
     bool sweeping;               /* a retry is planned */
     struct replica_list touched; /* whose partitions the entries that it is applying change */
+    bool knows_any;              /* its metadata has some partition that it holds */
     uint32_t *busy;              /* partitions that it leads with unfinished work */
     size_t busy_count, busy_room;
     bool fetches_more;              /* it follows partitions that no fetch has told of */
@@ -189,6 +192,7 @@ struct logged_command {
 struct brokers {
     uint64_t scenario; /* digest of the plan that this memory is for */
     const struct metadata_layout *layout;
+    struct arena arena;         /* what there is for each partition */
     struct producer *producers; /* [client - 1]: sim/cluster/brokers/producer.h */
     uint32_t producer_count;
     const struct elector_rules *rules;
@@ -207,10 +211,7 @@ struct brokers {
     bool flushes;          /* some topic does, so writes to partition logs take disk.fsync */
     uint64_t applied;      /* the highest index that any node has applied, in this run */
     struct elector_output output;
-    unsigned char *message; /* the body of a fetch or its answer while it is written */
-    size_t message_size, message_room;
-    uint64_t message_payload; /* the size of the records in it */
-    uint32_t *stopped;        /* [partition]: deeds under way that stop produces to it */
+    uint32_t *stopped; /* [partition]: deeds under way that stop produces to it */
     size_t stopped_room;
 };
 

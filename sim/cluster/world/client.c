@@ -27,10 +27,14 @@ void clients_open(struct world *world)
     world->clients = make_room(world->clients, &room, count, sizeof *world->clients);
     world->client_room = (uint32_t)room;
     must(count < 1u << (64 - CLIENT_SHIFT));
-    for (uint32_t i = 0; i < count; i++)
-        world->clients[i] = (struct client){
-            .key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0),
-            .placed = raft_set_next(&world->state.scenario->clients[i].near, 0) != RAFT_NONE};
+    for (uint32_t i = 0; i < count; i++) {
+        const struct client_plan *plan = &world->state.scenario->clients[i];
+        world->clients[i] =
+            (struct client){.key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0),
+                            .placed = raft_set_next(&plan->near, 0) != RAFT_NONE,
+                            .connects = world->state.scenario->tcp &&
+                                        (plan->listens || plan->kind == CLIENT_PRODUCES)};
+    }
     calls_open(world);
 }
 
@@ -39,7 +43,9 @@ static void schedule(struct world *world, uint32_t number, uint64_t from_ns)
 {
     const struct client_plan *plan = &world->state.scenario->clients[number - 1];
     uint64_t gap_ns =
-        distribution_sample(&plan->every, draw(&world->clients[number - 1], CLIENT_GAP));
+        plan->every.kind == DISTRIBUTION_CONSTANT
+            ? plan->every.a
+            : distribution_sample(&plan->every, draw(&world->clients[number - 1], CLIENT_GAP));
     uint64_t at_ns = from_ns + (gap_ns > 0 ? gap_ns : 1);
     if (plan->until_ns == 0 || at_ns < plan->until_ns)
         queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_CLIENT, .number = number});

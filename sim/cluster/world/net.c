@@ -10,8 +10,6 @@
 #include "sim/cluster/world/snapshot.h"
 #include "sim/cluster/world/transport.h"
 
-enum { CLASS_BYTES = 256 }; /* of the smallest block: a label, and the body of most messages */
-
 /* Up to 0.5 %, TCP has recovered from one loss long before the next. */
 #define RARE_LOSS (UINT64_MAX / 200)
 
@@ -23,11 +21,11 @@ void net_open(struct world *world)
         free(world->state.cuts);
         free(world->resets);
         free(world->link_sent);
-        free(world->link_last_ns);
+        free(world->links);
         world->state.cuts = allocate(links, sizeof *world->state.cuts);
         world->resets = allocate(links, sizeof *world->resets);
         world->link_sent = allocate(links * RAFT_MSG_KINDS, sizeof *world->link_sent);
-        world->link_last_ns = allocate(links, sizeof *world->link_last_ns);
+        world->links = allocate(links, sizeof *world->links);
         world->link_room = links;
     }
     memset(world->state.cuts, 0, links * sizeof *world->state.cuts);
@@ -35,8 +33,9 @@ void net_open(struct world *world)
     for (; world->kinds_sent; world->kinds_sent &= world->kinds_sent - 1)
         memset(world->link_sent + (size_t)__builtin_ctzll(world->kinds_sent) * world->link_room, 0,
                world->link_room * sizeof *world->link_sent);
-    if (world->state.scenario->any_fifo)
-        memset(world->link_last_ns, 0, links * sizeof *world->link_last_ns);
+    const struct scenario *scenario = world->state.scenario;
+    for (size_t i = 0; i < links; i++)
+        world->links[i] = (struct link){.class = &scenario->classes[scenario->link_classes[i]]};
     world->state.stride = stride;
     world->message_ids = 0;
     world->any_retries = false;
@@ -60,24 +59,22 @@ void net_free(struct world *world)
         }
     free(world->state.cuts);
     free(world->link_sent);
-    free(world->link_last_ns);
+    free(world->links);
     free(world->resets);
     free(world->retries);
 }
 
 static struct packet *new_block(uint32_t class)
 {
-    struct packet *packet = allocate(1, (size_t)CLASS_BYTES << class);
+    struct packet *packet = allocate(1, sizeof *packet + packet_room(class));
     packet->size_class = (uint8_t) class;
     return packet;
 }
 
-static inline struct packet *take_packet(struct world *world, const struct raft_message *label,
-                                         const void *body)
+static inline struct packet *take_block(struct world *world, size_t body_size)
 {
     uint32_t class = 0;
-    for (size_t need = sizeof(struct packet) + label->body_size;
-         need > (size_t)CLASS_BYTES << class; class ++)
+    for (; body_size > packet_room(class); class ++)
         must(class < countof(world->pool));
     struct packet *packet = world->pool[class];
     if (packet)
@@ -85,6 +82,18 @@ static inline struct packet *take_packet(struct world *world, const struct raft_
     else
         packet = new_block(class);
     packet->next = NULL;
+    return packet;
+}
+
+struct packet *packet_blank(struct world *world, size_t body_size)
+{
+    return take_block(world, body_size);
+}
+
+static inline struct packet *take_packet(struct world *world, const struct raft_message *label,
+                                         const void *body)
+{
+    struct packet *packet = take_block(world, label->body_size);
     packet->label = *label;
     if (label->body_size > 0)
         memcpy(packet->body, body, label->body_size);
@@ -158,8 +167,7 @@ static inline size_t link_of(const struct world *world, const struct raft_messag
 
 static inline const struct link_class *class_of(const struct world *world, size_t link)
 {
-    const struct scenario *scenario = world->state.scenario;
-    return &scenario->classes[scenario->link_classes[link]];
+    return world->links[link].class;
 }
 
 static inline bool is_lost_by_chance(const struct world *world, const struct link_class *class,
@@ -171,14 +179,16 @@ static inline bool is_lost_by_chance(const struct world *world, const struct lin
 /* The message's number among those of its kind on its link. */
 static inline uint64_t count_sent(struct world *world, size_t link, uint8_t kind)
 {
-    world->kinds_sent |= UINT64_C(1) << kind;
-    return world->link_sent[kind * world->link_room + link]++;
+    uint32_t number = world->link_sent[kind * world->link_room + link]++;
+    if (number == 0)
+        world->kinds_sent |= UINT64_C(1) << kind;
+    return number;
 }
 
 /* On a fifo link a message arrives no earlier than the one before it. */
 static inline uint64_t in_order(struct world *world, size_t link, uint64_t at_ns)
 {
-    return world->link_last_ns[link] = max_u64(world->link_last_ns[link], at_ns);
+    return world->links[link].last_ns = max_u64(world->links[link].last_ns, at_ns);
 }
 
 static inline void arrive_at(struct world *world, struct packet *packet, uint64_t at_ns)
@@ -308,15 +318,11 @@ static bool is_dropped(struct world *world, const struct raft_message *label, ui
     return fate.copies == 0;
 }
 
-__attribute__((noinline)) static void
-send_over_tcp(struct world *world, const struct raft_message *restrict label, const void *body)
+__attribute__((noinline)) static void post_over_tcp(struct world *world, struct packet *message)
 {
-    if (world->state.scenario->connections.beating && label->kind == RAFT_MSG_HEARTBEAT &&
-        transport_has_heartbeat(world, label))
-        return;
-    emit_message(world, RECORD_SENT, label, ++world->message_ids);
-    struct packet *message = take_packet(world, label, body);
-    message->id = world->message_ids;
+    const struct raft_message *label = &message->label;
+    message->id = ++world->message_ids;
+    emit_message(world, RECORD_SENT, label, message->id);
     bool calm = transport_is_calm(world, label);
     size_t link = link_of(world, label);
     const struct link_class *class = class_of(world, link);
@@ -332,6 +338,14 @@ send_over_tcp(struct world *world, const struct raft_message *restrict label, co
     } else {
         transport_send(world, message, lost);
     }
+}
+
+__attribute__((noinline)) static void
+send_over_tcp(struct world *world, const struct raft_message *restrict label, const void *body)
+{
+    if (!world->state.scenario->connections.beating || label->kind != RAFT_MSG_HEARTBEAT ||
+        !transport_has_heartbeat(world, label))
+        post_over_tcp(world, take_packet(world, label, body));
 }
 
 __attribute__((noinline)) static void send_through_faults(struct world *world,
@@ -392,6 +406,16 @@ void net_send(struct world *world, const struct raft_message *label, const void 
         send_now(world, label, body);
 }
 
+void net_post(struct world *world, struct packet *packet)
+{
+    if (world->state.tcp && !world->any_retries) {
+        post_over_tcp(world, packet);
+        return;
+    }
+    net_send(world, &packet->label, packet->body);
+    packet_free(world, packet);
+}
+
 /* ---- clients ---- */
 
 /* How badly a link serves a client: up is better than down, and best if no action is at work on it.
@@ -438,10 +462,9 @@ void net_lose_client(struct world *world, const struct client_message *message,
  * answers while it is down stands for the reset of its machine: one packet, never repeated. */
 static inline bool has_connection(const struct world *world, const struct client_message *message)
 {
-    const struct client_plan *plan = &world->state.scenario->clients[message->client - 1];
     const struct node *sender = &world->nodes[message->label.from];
     bool resets = message->label.from && !sender->state.running && sender->unpowered == 0;
-    return world->state.tcp && !resets && (plan->listens || plan->kind == CLIENT_PRODUCES);
+    return !resets && world->clients[message->client - 1].connects;
 }
 
 /* Returns false if the link loses the message. Not inlined, for most clients have no place. */

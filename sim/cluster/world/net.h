@@ -10,7 +10,18 @@ void net_free(struct world *world);
 
 /* Sends a message now. `body`: label->body_size bytes, copied. */
 void net_send(struct world *world, const struct raft_message *label, const void *body);
+/* The same for a broker's message that was written into a packet_blank. Takes the packet. */
+void net_post(struct world *world, struct packet *packet);
 
+/* The largest body that a packet of this size_class holds. */
+static inline size_t packet_room(uint32_t size_class)
+{
+    enum { SMALLEST = 256 }; /* a label, and the body of most messages */
+    return ((size_t)SMALLEST << size_class) - sizeof(struct packet);
+}
+
+/* A packet whose label and body are still to be written. */
+struct packet *packet_blank(struct world *world, size_t body_size);
 /* A packet that holds a copy of the message, for later; and back to the pool. */
 struct packet *packet_new(struct world *world, const struct raft_message *label, const void *body);
 void packet_free(struct world *world, struct packet *packet);

@@ -16,7 +16,7 @@ bool node_put_off(struct world *world, struct node *node, struct event *event);
 __attribute__((always_inline)) static inline bool
 node_defers(struct world *world, struct node *node, struct event *event)
 {
-    bool may = node->state.holds > 0 || world->costly_steps || world->state.stepper_count > 0;
+    bool may = (node->state.holds | world->state.stepper_count) > 0 || world->costly_steps;
     return may && node_put_off(world, node, event);
 }
 

@@ -599,7 +599,7 @@ static uint64_t last_arrival_ns(const struct world *world, const struct route *r
     const uint32_t *nodes = route->awake->nodes;
     return route->awake->client
                ? route->arrives_ns[name]
-               : world->link_last_ns[(size_t)nodes[name] * world->state.stride + nodes[!name]];
+               : world->links[(size_t)nodes[name] * world->state.stride + nodes[!name]].last_ns;
 }
 
 /* Brings TCP up to date with what a connection carried while its route was calm. */

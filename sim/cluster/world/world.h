@@ -33,6 +33,12 @@ struct packet {
     _Alignas(8) unsigned char body[];
 };
 
+/* What each message needs of its link. */
+struct link {
+    const struct link_class *class;
+    uint64_t last_ns; /* fifo: its last planned arrival */
+};
+
 /* What a leader with `peer_backoff` knows of a peer that it could not reach. */
 struct retry {
     uint64_t term; /* of its office */
@@ -139,6 +145,7 @@ struct client {
     uint64_t turns;    /* how often it turned to another node, for want of an answer */
     uint32_t believed; /* whom it thinks is the leader, or whom it asks; 0: nobody */
     bool placed;       /* its plan names nodes that it is near */
+    bool connects;     /* over TCP, and it listens for answers */
 };
 
 /* See sim/cluster/world/bandwidth.h. */
@@ -173,11 +180,11 @@ struct world {
     struct raft_output output;
     /* Network. Tables are [from * stride + to]. */
     size_t link_room;
-    uint32_t *resets;       /* those of state.cuts that answer with a reset */
-    uint32_t *link_sent;    /* [kind * link_room + from * stride + to] */
-    uint64_t kinds_sent;    /* a bit each: only their counts are not 0 */
-    uint64_t *link_last_ns; /* fifo links: last planned arrival */
-    struct retry *retries;  /* leaders that wait before they try a dead peer again */
+    uint32_t *resets;    /* those of state.cuts that answer with a reset */
+    uint32_t *link_sent; /* [kind * link_room + from * stride + to] */
+    uint64_t kinds_sent; /* a bit each: only their counts are not 0 */
+    struct link *links;
+    struct retry *retries; /* leaders that wait before they try a dead peer again */
     size_t retry_room;
     bool any_retries;     /* some node has the option */
     bool any_bandwidth;   /* as in the scenario: each message asks */

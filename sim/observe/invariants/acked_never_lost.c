@@ -100,8 +100,8 @@ static uint64_t end_of(const struct replica *replica, uint64_t record, uint64_t 
 
 /* The leader says that it is stored. What it says twice, of two offsets, it owes as said last; if
  * it does not have the record, it owes what nobody can keep. */
-static void on_sent(struct acked *acked, const struct cluster_state *cluster,
-                    const struct record *record)
+__attribute__((noinline)) static void
+on_sent(struct acked *acked, const struct cluster_state *cluster, const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     const struct replica *replica = broker_replica(cluster, record->node, partition);
@@ -117,8 +117,8 @@ static void on_sent(struct acked *acked, const struct cluster_state *cluster,
                                                .node = record->node};
 }
 
-static void on_appended(struct acked *acked, const struct cluster_state *cluster,
-                        const struct record *record)
+__attribute__((noinline)) static void
+on_appended(struct acked *acked, const struct cluster_state *cluster, const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     promise_book_prefetch(&acked->book, cluster, (uint32_t)record->index);
@@ -134,15 +134,16 @@ static void keep(struct promises *promises, struct promise promise)
     *promise_at(promises, at) = promise;
 }
 
-static void on_acked(struct acked *acked, const struct cluster_state *cluster,
-                     const struct record *record)
+__attribute__((noinline)) static void
+on_acked(struct acked *acked, const struct cluster_state *cluster, const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct said *said = said_of(acked, record->value);
     struct promise promise = said->promise;
     *said = (struct said){0}; /* each record is acknowledged only once */
-    if (promise.end == 0)
+    if (promise.end == 0 || acked->book.partitions[partition].unclean)
         return;
+    acked->book.any = true;
     keep(&acked->book.partitions[partition], promise);
     uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(&acked->book.partitions[partition], &promise) &&
@@ -150,7 +151,8 @@ static void on_acked(struct acked *acked, const struct cluster_state *cluster,
         tell(cluster, partition, forgetful, &promise);
 }
 
-static void on_end(struct acked *acked, const struct cluster_state *cluster)
+__attribute__((noinline)) static void on_end(struct acked *acked,
+                                             const struct cluster_state *cluster)
 {
     for (uint32_t i = 0; i < cluster->scenario->layout.partition_count; i++) {
         uint32_t leader = partition_leader(cluster, i);
@@ -160,23 +162,29 @@ static void on_end(struct acked *acked, const struct cluster_state *cluster)
     }
 }
 
+__attribute__((noinline)) static void
+on_change(struct acked *acked, const struct cluster_state *cluster, const struct record *record)
+{
+    promise_book_observe(&acked->book, cluster, record);
+    if (record->kind == RECORD_PARTITION_LED && acked->book.any &&
+        !acked->book.partitions[record->index].unclean)
+        judge(acked, cluster, (uint32_t)record->index, record->node);
+}
+
+/* What it calls is not inlined, so that each kind of record pays only for its own registers. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct acked *acked = state;
-    promise_book_observe(&acked->book, cluster, record);
-    if (record->kind == RECORD_END)
-        on_end(acked, cluster);
-    else if (record->kind == RECORD_PARTITION_CHANGED || record->kind == RECORD_CACHE_LOST ||
-             acked->book.partitions[record->index].unclean)
-        return;
-    else if (record->kind == RECORD_PARTITION_LED)
-        judge(acked, cluster, (uint32_t)record->index, record->node);
-    else if (record->kind == RECORD_APPENDED)
+    if (record->kind == RECORD_APPENDED)
         on_appended(acked, cluster, record);
     else if (record->kind == RECORD_SENT)
         on_sent(acked, cluster, record);
-    else
+    else if (record->kind == RECORD_ACKED)
         on_acked(acked, cluster, record);
+    else if (record->kind == RECORD_END)
+        on_end(acked, cluster);
+    else
+        on_change(acked, cluster, record);
 }
 
 static void close(void *state)

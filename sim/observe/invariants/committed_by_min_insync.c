@@ -16,12 +16,12 @@ static uint32_t count_holders(const struct losses *losses, const struct cluster_
                               uint32_t partition, uint16_t replicas, const struct promise *promise)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct replica *first = replica_at(brokers_of(cluster), partition, 0);
     uint32_t count = 0;
     for (; replicas; replicas &= (uint16_t)(replicas - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(replicas);
-        uint32_t broker = metadata_replica(layout, partition, position);
-        count += raft_set_has(&losses->brokers, broker) ||
-                 promise_kept(replica_at(brokers_of(cluster), partition, position), promise);
+        count += promise_kept(&first[position], promise) ||
+                 raft_set_has(&losses->brokers, metadata_replica(layout, partition, position));
     }
     return count;
 }

@@ -90,12 +90,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct promise_book *book = state;
     struct promises *promises = &book->partitions[record->index];
     promise_book_observe(book, cluster, record);
-    if (record->kind == RECORD_PARTITION_CHANGED || record->kind == RECORD_CACHE_LOST ||
-        promises->unclean)
-        return;
-    if (record->kind == RECORD_PARTITION_LED) {
+    if (record->kind == RECORD_PARTITION_LED && book->any && !promises->unclean) {
         on_led(promises, cluster, record);
-    } else {
+    } else if (record->kind == RECORD_HIGH_WATERMARK && !promises->unclean) {
+        book->any = true;
         promise_book_prefetch(book, cluster, (uint32_t)record->index);
         on_high_watermark(promises, cluster, record);
     }

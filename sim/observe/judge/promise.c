@@ -6,24 +6,29 @@
 
 void promise_book_open(struct promise_book *book, const struct cluster_state *cluster)
 {
-    size_t count = cluster->scenario->layout.partition_count, before = book->room;
-    book->partitions = make_room(book->partitions, &book->room, count, sizeof *book->partitions);
-    if (book->room > before)
-        memset(book->partitions + before, 0, (book->room - before) * sizeof *book->partitions);
+    size_t count = cluster->scenario->layout.partition_count;
+    if (count > book->room) {
+        promise_book_close(book);
+        book->partitions = arena_take(&book->arena, count, sizeof *book->partitions);
+        for (; book->room < count; book->room++)
+            book->partitions[book->room].items =
+                packed_in(&book->arena, &(struct row_type){.size = sizeof(struct promise)});
+    }
     for (size_t i = 0; i < count; i++) {
         packed_clear(&book->partitions[i].items);
         book->partitions[i].unclean = false;
         book->partitions[i].void_epoch = 0;
     }
-    book->power = false;
+    book->any = book->power = false;
 }
 
 void promise_book_close(struct promise_book *book)
 {
     for (size_t i = 0; i < book->room; i++)
         packed_close(&book->partitions[i].items);
-    free(book->partitions);
+    arena_close(&book->arena);
     free(book->held);
+    *book = (struct promise_book){0};
 }
 
 static uint64_t *held_by(const struct promise_book *book, const struct cluster_state *cluster,

@@ -25,8 +25,10 @@ struct promises {
 
 /* All partitions' promises of a run; {0} at first. */
 struct promise_book {
+    struct arena arena;
     struct promises *partitions;
     size_t room;
+    bool any;       /* some partition may have a promise: until then no leader is judged */
     bool power;     /* a power failure took records in this run: `held` counts */
     uint64_t *held; /* [partition * stride + position]: where the log ended before it lost records,
                        until its broker leads again */

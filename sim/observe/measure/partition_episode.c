@@ -300,7 +300,7 @@ static void led(struct partition_episodes *episodes, const struct cluster_state 
     episodes->tally.now[COUNT_LEADER_CHANGES] += state->leader && !same;
     state->leader = (uint16_t)record->node;
     state->epoch = (uint32_t)record->term;
-    state->led = true;
+    state->led = episodes->any_led = true;
     if (!state->open)
         return;
     bool resumed = same && last(episodes, partition)->elected_ns == UINT64_MAX;
@@ -379,7 +379,7 @@ static void cluster_changed(struct partition_episodes *episodes,
         paused(episodes, cluster, record->node);
     else if (record->kind == RECORD_RESUMED)
         resumed(episodes, cluster, record->node);
-    if (!partition_health_observe(&episodes->health, cluster, record))
+    if (!partition_health_observe(&episodes->health, cluster, record) || !episodes->any_led)
         return;
     if (record->kind == RECORD_LINKS || record->kind == RECORD_ACTION_BEGIN ||
         record->kind == RECORD_ACTION_END) {
@@ -475,6 +475,7 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     episodes->witness = RAFT_NONE;
     episodes->spurious = (struct spurious){0};
     episodes->gap_count = 0;
+    episodes->any_led = false;
     partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
     for (uint32_t partition = 0; partition < partitions; partition++) {

@@ -134,6 +134,7 @@ struct partition_episodes {
     uint32_t witness;           /* a broker that may lag behind the queue's first */
     struct partition_gap *gaps; /* in the order in which they began */
     size_t gap_count, gap_room;
+    bool any_led; /* some partition has had a leader */
     struct partition_health health;
     uint64_t under_replicated, under_min_isr, offline; /* partitions that are so now */
     struct tally tally;

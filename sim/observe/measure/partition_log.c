@@ -105,18 +105,17 @@ static void taken_over(struct partition_logs *logs, const struct cluster_state *
                        const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
-    struct partition_log *log = &logs->items[partition];
-    if (log->leader && record->term < log->epoch)
+    struct last_leader *last = &logs->leaders[partition];
+    if (last->id && record->term < last->epoch)
         return;
     const struct replica *now = broker_replica(cluster, record->node, partition);
-    if (log->leader && log->acked.count > 0)
-        look_for_lost(logs, now, common_end(broker_replica(cluster, log->leader, partition), now),
+    if (last->id && logs->items[partition].acked.count > 0)
+        look_for_lost(logs, now, common_end(broker_replica(cluster, last->id, partition), now),
                       (struct records_lost){.at_ns = cluster->now_ns,
                                             .partition = partition,
-                                            .from = log->leader,
+                                            .from = last->id,
                                             .to = (uint16_t)record->node});
-    log->leader = (uint16_t)record->node;
-    log->epoch = (uint32_t)record->term;
+    *last = (struct last_leader){(uint32_t)record->term, (uint16_t)record->node};
 }
 
 /* The leader's log. A leader that lost power has lost its end, but until another one takes over,
@@ -145,12 +144,13 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
         cluster->now_ns - produced_at(brokers_of(cluster), number)->first_ns;
     if (!cluster_knows(cluster, KNOWS_REPLICAS))
         return;
-    must(log->leader != 0);
-    if (!holds(logs, best_replica(cluster, (uint32_t)record->index, log->leader), &acked)) {
+    uint16_t leader = logs->leaders[record->index].id;
+    must(leader != 0);
+    if (!holds(logs, best_replica(cluster, (uint32_t)record->index, leader), &acked)) {
         count_lost(logs, (struct records_lost){.at_ns = cluster->now_ns,
                                                .partition = (uint32_t)record->index,
                                                .from = (uint16_t)record->node,
-                                               .to = log->leader});
+                                               .to = leader});
         return;
     }
     uint32_t highest = log->acked.count ? acked_at(log, log->acked.count - 1)->highest : 0;
@@ -207,13 +207,14 @@ void partition_logs_finish(void *state, const struct cluster_state *cluster)
     struct partition_logs *logs = state;
     for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
         struct partition_log *log = &logs->items[partition];
+        uint16_t leader = logs->leaders[partition].id;
         prefetch_later(logs, &cluster->scenario->layout, partition);
         if (log->acked.count > 0)
-            look_for_lost(logs, best_replica(cluster, partition, log->leader), 0,
+            look_for_lost(logs, best_replica(cluster, partition, leader), 0,
                           (struct records_lost){.at_ns = cluster->now_ns,
                                                 .partition = partition,
-                                                .from = log->leader,
-                                                .to = log->leader});
+                                                .from = leader,
+                                                .to = leader});
     }
 }
 
@@ -252,9 +253,10 @@ uint64_t partition_logs_stranded(const struct partition_logs *logs,
     uint64_t count = 0;
     for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
         const struct partition_log *log = &logs->items[partition];
-        if (!log->acked.count || !raft_set_has(gone, log->leader))
+        uint16_t leader = logs->leaders[partition].id;
+        if (!log->acked.count || !raft_set_has(gone, leader))
             continue;
-        uint64_t end = surviving_end(cluster, partition, log->leader, gone);
+        uint64_t end = surviving_end(cluster, partition, leader, gone);
         for (uint64_t i = log->acked.count; i > 0 && acked_at(log, i - 1)->highest >= end; i--) {
             const struct acked acked = *acked_at(log, i - 1);
             count +=
@@ -264,18 +266,33 @@ uint64_t partition_logs_stranded(const struct partition_logs *logs,
     return count;
 }
 
+static void close_items(struct partition_logs *logs)
+{
+    for (size_t i = 0; i < logs->room; i++) {
+        packed_close(&logs->items[i].acked);
+        packed_close(&logs->items[i].stored);
+    }
+    arena_close(&logs->arena);
+}
+
 void partition_logs_open(void *state, const struct cluster_state *cluster)
 {
     struct partition_logs *logs = state;
     uint32_t partitions = cluster->scenario->layout.partition_count;
     tally_open(&logs->tally, PRODUCE_COUNTS);
-    size_t before = logs->room;
-    logs->items = make_room(logs->items, &logs->room, partitions, sizeof *logs->items);
-    memset(logs->items + before, 0, (logs->room - before) * sizeof *logs->items);
+    if (partitions > logs->room) {
+        close_items(logs);
+        logs->items = arena_take(&logs->arena, partitions, sizeof *logs->items);
+        logs->leaders = arena_take(&logs->arena, partitions, sizeof *logs->leaders);
+        for (logs->room = 0; logs->room < partitions; logs->room++) {
+            logs->items[logs->room].acked = packed_in(&logs->arena, &acked_type);
+            logs->items[logs->room].stored = packed_in(&logs->arena, &stored_type);
+        }
+    }
     for (uint32_t i = 0; i < partitions; i++) {
         packed_clear(&logs->items[i].acked);
         packed_clear(&logs->items[i].stored);
-        logs->items[i].epoch = logs->items[i].leader = 0;
+        logs->leaders[i] = (struct last_leader){0};
     }
     logs->partition_count = partitions;
     logs->loss_count = 0;
@@ -287,11 +304,7 @@ void partition_logs_close(void *state)
 {
     struct partition_logs *logs = state;
     tally_close(&logs->tally);
-    for (size_t i = 0; i < logs->room; i++) {
-        packed_close(&logs->items[i].acked);
-        packed_close(&logs->items[i].stored);
-    }
-    free(logs->items);
+    close_items(logs);
     free(logs->losses);
     packed_close(&logs->offsets);
     *logs = (struct partition_logs){0};

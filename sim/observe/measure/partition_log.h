@@ -9,8 +9,13 @@
 struct partition_log {
     struct packed acked;  /* records in the order in which they were acknowledged */
     struct packed stored; /* [offset]: record and broker of the leader that was first */
+};
+
+/* The broker that took a partition over last. Kept apart from the logs: the first elections come in
+ * no order, and so few bytes stay in the processor's cache. */
+struct last_leader {
     uint32_t epoch;
-    uint16_t leader; /* that took it over last; 0: none */
+    uint16_t id; /* 0: none */
 };
 
 /* Acknowledged records that a leader did not hold when it took over, or that were acknowledged by
@@ -34,7 +39,9 @@ enum produce_count {
 
 /* {0} is empty. */
 struct partition_logs {
+    struct arena arena;
     struct partition_log *items; /* [partition] */
+    struct last_leader *leaders; /* [partition] */
     struct packed offsets; /* [record - 1]: 1 + the least offset at which a leader stored it */
     size_t room;
     uint32_t partition_count;
