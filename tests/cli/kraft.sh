@@ -55,3 +55,9 @@ replication.factor=4 topics[0].replication_factor=4
 eligible.leader.replicas.version=0 elector.elr=false
 END
 refused "a producer's setting needs a producer" "has no producer" run scenarios/leader-crash.json --set acks=1
+
+# A resumed leader parks one follower's fetch twice at one instant. The hash is that of commit fec8326.
+plan twice '{"cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 6}], "timeline": [
+  {"at": "12603ms", "do": "pause", "node": "n2", "for": "2200ms"}, {"at": "14804ms", "do": "slow", "node": "n2", "add": "1ms"}]}'
+"$program" run "$folder/twice.json" >"$folder/out"
+holds "the timer of each parked fetch takes a step of a slow broker" says 'trace 4707ee060b01139d'

@@ -37,6 +37,7 @@ static void free_brokers(struct world *world)
         packed_close(&brokers->replicas[i].log);
     free_commands(brokers);
     elector_output_close(&brokers->output);
+    free(brokers->parked.items);
     free(brokers->items);
     packed_close(&brokers->records);
     free(brokers->logged);
@@ -100,7 +101,8 @@ static void reset(struct world *world)
     memset(brokers->stopped, 0, brokers->layout->partition_count * sizeof *brokers->stopped);
     packed_clear(&brokers->records);
     brokers->command_count = brokers->logged_count = 0;
-    brokers->parked.planned = NULL;
+    brokers->parked.first = brokers->parked.end = 0;
+    brokers->parked.planned = false;
     brokers->applied = 0;
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         brokers->items[id].silenced = 0;

@@ -338,20 +338,6 @@ static void add_partition(struct world *world, struct draft *draft,
         records[i] = *replica_record_at(replica, follower->end + i);
 }
 
-static inline void unlink_parked(struct parked_fetch *wait)
-{
-    wait->before->after = wait->after;
-    wait->after->before = wait->before;
-    wait->before = wait->after = wait;
-}
-
-static inline void unpark(struct fetch_session *session)
-{
-    if (session->parked)
-        unlink_parked(&session->wait);
-    session->parked = false;
-}
-
 /* `rejections`: the answer as far as it is written; NULL: it is not begun. */
 static void answer(struct world *world, struct node *node, uint32_t follower,
                    struct fetch_session *session, const struct draft *rejections)
@@ -361,39 +347,55 @@ static void answer(struct world *world, struct node *node, uint32_t follower,
     for (size_t i = 0, end = session->news_count; i < end; i++)
         add_partition(world, &draft, session, session->news[i]);
     session->news_count = 0;
-    session->due = false;
-    unpark(session);
+    session->due = session->parked = false;
     send_message(world, node, follower, RAFT_MSG_FETCH_REPLY, draft);
 }
 
-/* The event is of no node, for its fetch may be answered before it is due. */
+/* Does it still wait, and since then? Records, a later fetch or the leader's end make it void. */
+static bool is_parked(const struct world *world, const struct parked_fetch *parked)
+{
+    const struct fetch_session *session =
+        &broker_of(world, parked->leader)->sessions[parked->follower];
+    return session->parked && session->received_ns + WAIT_MAX_NS == parked->due.at_ns;
+}
+
+static inline struct parked_fetch *parked_at(const struct parked_fetches *all, size_t number)
+{
+    return &all->items[number & (all->room - 1)];
+}
+
 static void plan_next_parked(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    struct parked_fetch *first = all->ring.after;
-    all->planned = first == &all->ring ? NULL : first;
-    if (!all->planned)
-        return;
-    all->planned_order = first->due.order;
-    queue_push_at(&world->queue, first->due,
-                  (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
+    size_t first = all->first;
+    while (first < all->end && !is_parked(world, parked_at(all, first)))
+        first++;
+    all->first = first;
+    all->planned = first < all->end;
+    if (all->planned)
+        queue_push_at(&world->queue, parked_at(all, first)->due,
+                      (struct event){.kind = EVENT_BROKER, .input = BROKER_PARKED});
 }
 
-/* A session that is parked twice at one instant keeps its first place, unless that was passed. */
-static void park(struct world *world, struct fetch_session *session)
+__attribute__((noinline)) static void double_ring(struct parked_fetches *all)
+{
+    struct parked_fetches old = *all;
+    all->room = max_u64(old.room * 2, 16);
+    all->items = allocate(all->room, sizeof *all->items);
+    for (size_t number = old.first; number < old.end; number++)
+        *parked_at(all, number) = *parked_at(&old, number);
+    free(old.items);
+}
+
+static void park(struct world *world, struct node *node, uint32_t follower)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    struct parked_fetch *wait = &session->wait, *before = all->ring.before;
-    struct moment due = {world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)};
-    session->parked = true;
-    if (wait->due.at_ns != due.at_ns || !all->planned || wait->due.order < all->planned_order)
-        wait->due = due;
-    else
-        while (before->due.order > wait->due.order)
-            before = before->before;
-    wait->before = before;
-    wait->after = before->after;
-    wait->after->before = before->after = wait;
+    if (all->end - all->first == all->room)
+        double_ring(all);
+    *parked_at(all, all->end++) =
+        (struct parked_fetch){{world->state.now_ns + WAIT_MAX_NS, queue_order(&world->queue)},
+                              (uint16_t)node->state.id,
+                              (uint16_t)follower};
     if (!all->planned)
         plan_next_parked(world);
 }
@@ -401,10 +403,9 @@ static void park(struct world *world, struct fetch_session *session)
 void fetch_take_parked(struct world *world, struct event *event)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
-    event->node = all->planned->leader;
-    event->number = all->planned->follower;
-    if (all->planned->due.order == all->planned_order)
-        unlink_parked(all->planned);
+    const struct parked_fetch *first = parked_at(all, all->first++);
+    event->node = first->leader;
+    event->number = first->follower;
     plan_next_parked(world);
 }
 
@@ -501,13 +502,14 @@ void fetch_serve(struct world *world, struct node *node, const struct packet *pa
     session->number = head->number;
     session->incarnation = head->incarnation;
     session->received_ns = world->state.now_ns;
-    unpark(session);
+    session->parked = false;
     for (uint32_t i = 0; i < head->count; i++)
         take_offset(world, node, session, &asked[i], &rejections);
-    if (rejections.packet || session->due)
-        answer(world, node, from, session, rejections.packet ? &rejections : NULL);
+    session->parked = !rejections.packet && !session->due;
+    if (session->parked)
+        park(world, node, from);
     else
-        park(world, session);
+        answer(world, node, from, session, rejections.packet ? &rejections : NULL);
 }
 
 /* Of an answer that comes late or twice, nothing is stored. While the disk holds up the right one,
@@ -533,11 +535,7 @@ void fetch_open(struct brokers *brokers)
         struct broker *broker = &brokers->items[id];
         broker->fetchers = allocate(brokers->broker_room + 1, sizeof *broker->fetchers);
         broker->sessions = allocate(brokers->broker_room + 1, sizeof *broker->sessions);
-        for (uint32_t other = 1; other <= brokers->broker_room; other++)
-            broker->sessions[other].wait =
-                (struct parked_fetch){.leader = (uint16_t)id, .follower = (uint16_t)other};
     }
-    brokers->parked.ring.before = brokers->parked.ring.after = &brokers->parked.ring;
 }
 
 void fetch_forget(struct brokers *brokers, uint32_t id)
@@ -549,18 +547,14 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
         fetcher->waiting = false;
         fetcher->following = 0;
         fetcher->followed.count = fetcher->mention.count = 0;
-        unpark(session);
-        *session = (struct fetch_session){
-            .news = session->news, .news_room = session->news_room, .wait = session->wait};
+        *session = (struct fetch_session){.news = session->news, .news_room = session->news_room};
     }
 }
 
 void fetch_restart(struct brokers *brokers, uint32_t id)
 {
-    for (uint32_t other = 1; other <= brokers->broker_room; other++) {
+    for (uint32_t other = 1; other <= brokers->broker_room; other++)
         brokers->items[id].fetchers[other].number = 0;
-        brokers->items[id].sessions[other].wait.due = (struct moment){0};
-    }
 }
 
 void fetch_free(struct brokers *brokers, uint32_t id)

@@ -52,21 +52,6 @@ struct news {
     struct follower *follower;
 };
 
-/* A fetch that a leader answers at this moment if no record comes before. */
-struct parked_fetch {
-    struct parked_fetch *before, *after; /* in the ring; itself, once it has been due */
-    struct moment due;
-    uint16_t leader, follower;
-};
-
-/* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
- * which they came, and only the first needs a place among the events. */
-struct parked_fetches {
-    struct parked_fetch ring;     /* stands before the first and after the last */
-    struct parked_fetch *planned; /* whose event is in the queue, or NULL ... */
-    uint64_t planned_order;       /* ... and its due.order when that was planned */
-};
-
 /* A leader's side: the latest fetch of one other broker. */
 struct fetch_session {
     uint64_t number, received_ns;
@@ -75,7 +60,23 @@ struct fetch_session {
     bool due;             /* some of `news` has records */
     struct news *news;
     size_t news_count, news_room;
-    struct parked_fetch wait; /* while it is parked */
+};
+
+/* A fetch that a leader answers at this moment if no record comes before. */
+struct parked_fetch {
+    struct moment due;
+    uint16_t leader, follower;
+};
+
+/* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
+ * which they came, and only the first needs a place among the events. That event takes a step of a
+ * slow node even if its fetch has been answered, so which fetches get one is part of the trace
+ * hash. */
+struct parked_fetches {
+    struct parked_fetch
+        *items;              /* a ring: [number % room], for the numbers from `first` up to `end` */
+    size_t first, end, room; /* room: a power of two */
+    bool planned;            /* the first is among the events */
 };
 
 /* A produce that waits for its acknowledgement. */
