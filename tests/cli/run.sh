@@ -14,6 +14,9 @@ holds "and the result of one is that the other won" grep -qE '^ +5  .* n1  .* an
 expect "members change" 0 "$program" run scenarios/add-node.json
 holds "and the page says when who joined" grep -qE '^ +5\.[0-9]+ s +n4 joined, without a vote$' "$folder/out"
 holds "and who votes" grep -qE '^ +7\.[0-9]+ s +n4 votes now$' "$folder/out"
+expect "a node is added although the node that is asked first is down" 0 "$program" run scenarios/add-node.json \
+    --set 'expect={"members.changed": "== 1"}' --set 'timeline=[{"at": "4s", "do": "crash", "node": "n2", "for": "2s"},
+    {"at": "5s", "do": "add-node", "node": "n4", "as": "learner", "ask": "n2"}]'
 expect "without a majority members stay" 0 "$program" run scenarios/add-node.json --set 'expect={}' \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": ["n1", "n2"]}, {"at": "7s", "do": "add-node", "node": "n4"}]'
 holds "and the page says so" grep -q '^MEMBERS   no change was committed$' "$folder/out"

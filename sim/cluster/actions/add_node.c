@@ -59,11 +59,8 @@ static bool begin(struct world *world, struct deed *deed)
 {
     const struct add *add = deed->params;
     struct raft_set asked = {{0}};
-    if (add->ask.count > 0) {
-        if (!deed_aim_running(world, deed, &add->ask))
-            return false;
+    if (add->ask.count > 0 && deed_aim(world, deed, &add->ask))
         asked = deed->nodes;
-    }
     if (!deed_aim(world, deed, &add->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     deed_each(world, deed, members_start);
