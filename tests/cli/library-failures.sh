@@ -49,6 +49,12 @@ gives_up '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
 holds "  and if the verdict cuts it off" ways 1
 gives_up '"\/a%090d\/log.c:%llu: no", 0, now % 2'
 holds "the same words in two lines are two failures" ways 2
+gives_up '"file log.c, line %llu: no", now % 2'
+holds "  also if the line is named in words" ways 2
+gives_up '"bad commit.index:%llu", now'
+holds "a field with its value is no line of a file" ways 1
+gives_up '"panic when %s", now % 2 ? "applying" : "truncating"'
+holds "a library's own \"when\" tells its failures apart" ways 2
 
 # ---- a campaign that begins later than its request ----
 

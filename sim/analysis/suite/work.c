@@ -71,13 +71,27 @@ static size_t number_length(const char *at)
                                      : strspn(at, "0123456789");
 }
 
-/* The length of the place in a source file that begins here, such as "src/log.rs:104", or 0. */
+static bool is_source_file(const char *path, size_t length)
+{
+    static const char *const endings[] = {".c",   ".h",  ".cc", ".hh", ".cpp", ".hpp",
+                                          ".cxx", ".rs", ".go", ".py", ".zig", ".java",
+                                          ".kt",  ".js", ".ts", ".cs"};
+    for (size_t i = 0; i < countof(endings); i++) {
+        size_t size = strlen(endings[i]);
+        if (length > size && memcmp(path + length - size, endings[i], size) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The length of the place in a source file that begins here, such as "src/log.rs:104" or "line 7";
+ * 0: there is none. */
 static size_t place_length(const char *at)
 {
-    size_t path = strcspn(at, " :");
-    bool is_place = at[path] == ':' && memchr(at, '.', path) && !number_length(at) &&
-                    number_length(at + path + 1);
-    return is_place ? path + 1 + number_length(at + path + 1) : 0;
+    size_t word = strcspn(at, " :");
+    bool is_place = at[word] == ':' ? is_source_file(at, word) && !number_length(at)
+                                    : strncmp(at, "line ", 5) == 0;
+    return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
 }
 
 /* The library's own words: its last output, or its reason without the input that raftsim names
@@ -85,8 +99,9 @@ static size_t place_length(const char *at)
 static const char *words_of_library(const char *detail, const char **end)
 {
     const char *output = strstr(detail, HOST_LAST_OUTPUT), *reason = strstr(detail, HOST_GAVE_UP);
-    const char *occasion = reason && !output ? strstr(reason, " when ") : NULL;
-    *end = occasion ? occasion : detail + strlen(detail);
+    *end = detail + strlen(detail);
+    for (const char *at = output ? NULL : reason; at && (at = strstr(at, " when ")); at++)
+        *end = at;
     return output ? output + 1 : detail + strcspn(detail, " ");
 }
 
