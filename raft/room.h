@@ -24,10 +24,10 @@ static inline void *room_for(void *array, size_t *room, size_t need, size_t size
 /* The array with `need` items of zeros. New memory is not touched, for it is clear already. */
 static inline void *room_cleared(void *array, size_t *room, size_t need, size_t size)
 {
-    if (need <= *room && array)
+    if (need < *room)
         return memset(array, 0, need * size);
     free(array);
-    *room = need < 16 ? 16 : need;
+    *room = need + 1;
     array = calloc(*room, size);
     must(array != NULL);
     return array;
