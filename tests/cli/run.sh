@@ -17,6 +17,11 @@ holds "and who votes" grep -qE '^ +7\.[0-9]+ s +n4 votes now$' "$folder/out"
 expect "a node is added although the node that is asked first is down" 0 "$program" run scenarios/add-node.json \
     --set 'expect={"members.changed": "== 1"}' --set 'timeline=[{"at": "4s", "do": "crash", "node": "n2", "for": "2s"},
     {"at": "5s", "do": "add-node", "node": "n4", "as": "learner", "ask": "n2"}]'
+expect "  but a role in ask that no node has is a missed target" 6 "$program" run scenarios/add-node.json \
+    --set 'expect={}' --set 'timeline=[{"at": "5s", "do": "add-node", "node": "n4", "ask": "candidate"}]'
+asking() { "$program" run scenarios/add-node.json --set 'expect={}' --format json \
+    --set "timeline=[{\"at\": \"5s\", \"do\": \"add-node\", \"node\": \"n4\", \"ask\": $1}]" | grep -E '"(trace_hash|events)"'; }
+holds "  and others leaves the added node out" test "$(asking '"others"' || echo none)" = "$(asking '["n1", "n2", "n3"]')"
 expect "without a majority members stay" 0 "$program" run scenarios/add-node.json --set 'expect={}' \
     --set 'timeline=[{"at": "5s", "do": "crash", "node": ["n1", "n2"]}, {"at": "7s", "do": "add-node", "node": "n4"}]'
 holds "and the page says so" grep -q '^MEMBERS   no change was committed$' "$folder/out"

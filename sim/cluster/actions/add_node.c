@@ -59,9 +59,9 @@ static bool begin(struct world *world, struct deed *deed)
 {
     const struct add *add = deed->params;
     struct raft_set asked = {{0}};
-    if (add->ask.count > 0 && deed_aim(world, deed, &add->ask))
-        asked = deed->nodes;
-    if (!deed_aim(world, deed, &add->node) || !deed_begin(world, deed, HARMS_NOBODY))
+    if (!deed_aim(world, deed, &add->node) ||
+        (add->ask.count > 0 && !targets_resolve(world, deed, &add->ask, &deed->nodes, &asked)) ||
+        !deed_begin(world, deed, HARMS_NOBODY))
         return false;
     deed_each(world, deed, members_start);
     ask_first(world, deed, &asked);
