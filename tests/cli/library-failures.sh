@@ -47,10 +47,14 @@ gives_up '"log.c:7: %llu at 0x%llx", now % 1000, now'
 holds "one assertion is one failure, whatever its numbers and the input" ways 1
 gives_up '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
 holds "  and if the verdict cuts it off" ways 1
-gives_up '"\/a%090d\/log.c:%llu: no", 0, now % 2'
+gives_up '"\/a%090d\/src\/log.c:%llu: no", 0, now % 2'
 holds "the same words in two lines are two failures" ways 2
 gives_up '"file log.c, line %llu: no", now % 2'
 holds "  also if the line is named in words" ways 2
+gives_up '"panic:src\/%s\/mod.rs:10", now % 2 ? "log" : "vote"'
+holds "  or in files of one name in two folders" ways 2
+gives_up '"node %llx9 has no log", now * 2654435761'
+holds "an id in hex is a number" ways 1
 gives_up '"bad commit.index:%llu", now'
 holds "a field with its value is no line of a file" ways 1
 gives_up '"panic when %s", now % 2 ? "applying" : "truncating"'

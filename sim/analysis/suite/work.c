@@ -1,4 +1,5 @@
 /* What a worker does: one run of a scenario, and the words for it when it failed. */
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,11 +65,15 @@ static const char *key_of_undecided(const struct run *run)
     return harms ? harm_at(harms_gravest(harms))->name : "";
 }
 
-/* The length of the number that begins here, such as 17 or 0x7f3a; 0: there is none. */
+/* The length of the number that begins here, such as 17, 0x7f3a or the id 8e9e05c5; 0: there is
+ * none. */
 static size_t number_length(const char *at)
 {
-    return strncmp(at, "0x", 2) == 0 ? 2 + strspn(at + 2, "0123456789abcdefABCDEF")
-                                     : strspn(at, "0123456789");
+    size_t prefix = strncmp(at, "0x", 2) == 0 ? 2 : 0;
+    size_t hex = prefix + strspn(at + prefix, "0123456789abcdefABCDEF");
+    bool is_id = !isalnum((unsigned char)at[-1]) && !isalnum((unsigned char)at[hex]) &&
+                 strcspn(at, "0123456789") < hex;
+    return prefix || is_id ? hex : strspn(at, "0123456789");
 }
 
 static bool is_source_file(const char *path, size_t length)
@@ -102,7 +107,9 @@ static const char *words_of_library(const char *detail, const char **end)
     *end = detail + strlen(detail);
     for (const char *at = output ? NULL : reason; at && (at = strstr(at, " when ")); at++)
         *end = at;
-    return output ? output + 1 : detail + strcspn(detail, " ");
+    return output   ? output + strlen(HOST_LAST_OUTPUT)
+           : reason ? reason + strlen(HOST_GAVE_UP)
+                    : detail + strcspn(detail, " ");
 }
 
 /* Those words with N for each number but that of a line: two assertions are two failures, but one
@@ -114,11 +121,14 @@ static const char *key_of_library(const char *detail, struct text *key)
     const char *end, *at = words_of_library(detail, &end);
     text_clear(key);
     for (at += *at == ' '; at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80);) {
-        size_t place = at[-1] == ' ' || at[-1] == '"' ? place_length(at) : 0;
-        size_t number = number_length(at), length = place ? place : number ? number : 1;
-        const char *from = at;
-        for (size_t i = 0; i < place; i++) /* folders would use up the key */
-            from = at[i] == '/' ? at + i + 1 : from;
+        size_t place = strchr(" \":(", at[-1]) ? place_length(at) : 0;
+        size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
+        const char *from = at, *file = at;
+        for (size_t i = 0; i < place; i++) /* only the last folder: all would use up the key */
+            if (at[i] == '/') {
+                from = file;
+                file = at + i + 1;
+            }
         at += length;
         text_bytes(key, number ? "N" : from, number ? 1 : (size_t)(at - from));
     }
