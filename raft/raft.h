@@ -285,6 +285,12 @@ struct raft_options {
     uint64_t entries_max;      /* entries in one append; 0: no limit */
 };
 
+/* What timers count: a tick, or without ticks a nanosecond. */
+static inline uint64_t timer_unit_ns(const struct raft_options *options)
+{
+    return options->tick_ns ? options->tick_ns : 1;
+}
+
 /* The longest time from a leader's last message to a follower's campaign, in units. A polled timer
  * may end just before the silence is long enough; then a second timeout passes. */
 static inline uint64_t raft_longest_wait(const struct raft_options *options)

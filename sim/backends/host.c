@@ -568,7 +568,7 @@ static void keep_prompt(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
     const struct raft_input *input = hosted->input;
-    uint64_t timeout_ns = options->election_min * (options->tick_ns ? options->tick_ns : 1);
+    uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
     bool stale = input->kind == RAFT_RECEIVE && input->message->term < hosted->state.term;
     if (!stale && !hosted->state.refused)
         hosted->prompt =
@@ -716,7 +716,7 @@ static void update_view(struct hosted *hosted)
     hosted_progress_update(&hosted->progress, state, hosted->config.id, view);
     uint64_t timeout_ns = state->timeout_ns ? state->timeout_ns : hosted->wait_ns;
     if (timeout_ns != hosted->timeout_ns)
-        view->timeout = timeout_ns / (options->tick_ns ? options->tick_ns : 1);
+        view->timeout = timeout_ns / timer_unit_ns(options);
     hosted->timeout_ns = timeout_ns;
     if (state->applied > view->applied)
         hosted->output->apply_to = view->applied = state->applied;

@@ -87,12 +87,6 @@ struct node_options {
     struct host_options host;
 };
 
-/* What timers count: a tick, or without ticks a nanosecond. */
-static inline uint64_t timer_unit_ns(const struct raft_options *options)
-{
-    return options->tick_ns ? options->tick_ns : 1;
-}
-
 /* How long a node with `request_timeout` works on a command or a read; 0: for ever. */
 static inline uint64_t request_limit_ns(const struct host_options *host,
                                         const struct raft_options *options)
