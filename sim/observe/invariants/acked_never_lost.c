@@ -125,10 +125,10 @@ on_appended(struct acked *acked, const struct cluster_state *cluster, const stru
     said_of(acked, replica_record_at(replica, record->value)->record)->stored = record->value + 1;
 }
 
-static void keep(struct promises *promises, struct promise promise)
+static void keep(struct promise_book *book, struct promises *promises, struct promise promise)
 {
     uint64_t at = promises->items.count;
-    packed_add(&promises->items, &promise_type);
+    promise_book_add(book, promises, &promise_type);
     for (; at > 0 && promise_at(promises, at - 1)->end > promise.end; at--)
         *promise_at(promises, at) = *promise_at(promises, at - 1);
     *promise_at(promises, at) = promise;
@@ -143,8 +143,7 @@ on_acked(struct acked *acked, const struct cluster_state *cluster, const struct 
     *said = (struct said){0}; /* each record is acknowledged only once */
     if (promise.end == 0 || acked->book.partitions[partition].unclean)
         return;
-    acked->book.any = true;
-    keep(&acked->book.partitions[partition], promise);
+    keep(&acked->book, &acked->book.partitions[partition], promise);
     uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(&acked->book.partitions[partition], &promise) &&
         !has_record(broker_replica(cluster, forgetful, partition), &promise))

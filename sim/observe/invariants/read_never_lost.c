@@ -52,7 +52,7 @@ static void on_led(struct promises *promises, const struct cluster_state *cluste
 }
 
 /* A new epoch begins with what could be read before it: its leader was seen to hold that. */
-static void keep(struct promises *promises, struct promise promise)
+static void keep(struct promise_book *book, struct promises *promises, struct promise promise)
 {
     uint64_t at = count_until(promises, promise.epoch);
     struct promise *before = at > 0 ? promise_at(promises, at - 1) : NULL;
@@ -65,14 +65,14 @@ static void keep(struct promises *promises, struct promise promise)
         *before = promise;
         return;
     }
-    packed_add(&promises->items, &promise_type);
+    promise_book_add(book, promises, &promise_type);
     for (uint64_t i = promises->items.count - 1; i > at; i--)
         *promise_at(promises, i) = *promise_at(promises, i - 1);
     *promise_at(promises, at) = promise;
 }
 
-static void on_high_watermark(struct promises *promises, const struct cluster_state *cluster,
-                              const struct record *record)
+static void on_high_watermark(struct promise_book *book, struct promises *promises,
+                              const struct cluster_state *cluster, const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     const struct replica *replica = broker_replica(cluster, record->node, partition);
@@ -82,7 +82,7 @@ static void on_high_watermark(struct promises *promises, const struct cluster_st
     uint32_t forgetful = promise_forgotten_by(cluster, partition, &promise);
     if (forgetful && !promise_void(promises, &promise))
         tell(cluster, partition, forgetful, &promise);
-    keep(promises, promise);
+    keep(book, promises, promise);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
@@ -93,9 +93,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind == RECORD_PARTITION_LED && book->any && !promises->unclean) {
         on_led(promises, cluster, record);
     } else if (record->kind == RECORD_HIGH_WATERMARK && !promises->unclean) {
-        book->any = true;
         promise_book_prefetch(book, cluster, (uint32_t)record->index);
-        on_high_watermark(promises, cluster, record);
+        on_high_watermark(book, promises, cluster, record);
     }
 }
 

@@ -28,7 +28,7 @@ struct promise_book {
     struct arena arena;
     struct promises *partitions;
     size_t room;
-    bool any;       /* some partition may have a promise: until then no leader is judged */
+    bool any;       /* some partition has a promise; before that no leader can break one */
     bool power;     /* a power failure took records in this run: `held` counts */
     uint64_t *held; /* [partition * stride + position]: where the log ended before it lost records,
                        until its broker leads again */
@@ -38,6 +38,14 @@ struct promise_book {
 /* Forgets all and keeps the memory, which grows to what the world's plan needs. */
 void promise_book_open(struct promise_book *book, const struct cluster_state *cluster);
 void promise_book_close(struct promise_book *book);
+
+/* Makes room for one more promise of this partition. */
+static inline void promise_book_add(struct promise_book *book, struct promises *promises,
+                                    const struct row_type *type)
+{
+    book->any = true;
+    packed_add(&promises->items, type);
+}
 
 /* The promise of a replica's first `end` records, as they are now; end > 0. */
 static inline struct promise promise_of(const struct replica *replica, uint32_t node, uint64_t end)
