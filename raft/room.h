@@ -21,7 +21,7 @@ static inline void *room_for(void *array, size_t *room, size_t need, size_t size
     return array;
 }
 
-/* The array with `need` items of zeros. New memory is not touched, for it is clear already. */
+/* Returns `need` zeroed items; the old contents are discarded. New memory is zero already. */
 static inline void *room_cleared(void *array, size_t *room, size_t need, size_t size)
 {
     if (need < *room)

@@ -167,7 +167,8 @@ struct metadata_outcome {
 };
 
 /* As metadata_apply, but copies the outcome that the command had in an equal state. False: it has
- * none, or that of another state, and nothing was done. */
+ * none, or that of another state, and nothing was done. Calls `changed` for each partition written.
+ */
 bool metadata_repeat(struct metadata *metadata, const struct metadata_command *command,
                      uint64_t index, void (*changed)(void *context, uint32_t partition),
                      void *context);

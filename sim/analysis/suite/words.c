@@ -203,7 +203,8 @@ static void add_veto(const struct suite_case *one, struct text *text)
     free(lines);
 }
 
-/* No sweep lists the schedules of the swarm. The first is the one that the commands replay. */
+/* Names the first failing seeds, which no other command lists. The printed commands replay the
+ * first. */
 static void add_schedules(const struct suite_failure *failure, struct text *text)
 {
     uint64_t kept = min_u64(failure->runs, SUITE_SEEDS_KEPT);

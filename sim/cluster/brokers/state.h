@@ -69,14 +69,12 @@ struct parked_fetch {
 };
 
 /* The parked fetches of all brokers. Each may wait equally long, so they are due in the order in
- * which they came, and only the first needs a place among the events. That event takes a step of a
- * slow node even if its fetch has been answered, so which fetches get one is part of the trace
- * hash. */
+ * which they came, and only the first needs a place among the events. That timer costs a slow
+ * broker one step even if the fetch was answered, so dropping it changes the trace hash. */
 struct parked_fetches {
-    struct parked_fetch
-        *items;              /* a ring: [number % room], for the numbers from `first` up to `end` */
-    size_t first, end, room; /* room: a power of two */
-    bool planned;            /* the first is among the events */
+    struct parked_fetch *items; /* a ring: [number % room], from `first` up to `end` */
+    size_t first, end, room;    /* room: a power of two */
+    bool planned;               /* the first is among the events */
 };
 
 /* A produce that waits for its acknowledgement. */
@@ -151,7 +149,7 @@ struct broker {
     uint64_t beat, sweep;        /* the same for its heartbeats and its retries */
     bool sweeping;               /* a retry is planned */
     struct replica_list touched; /* whose partitions the entries that it is applying change */
-    bool knows_any;              /* its metadata has some partition that it holds */
+    bool knows_any;              /* it has applied metadata of a partition that it holds */
     uint32_t *busy;              /* partitions that it leads with unfinished work */
     size_t busy_count, busy_room;
     bool fetches_more;              /* it follows partitions that no fetch has told of */
@@ -193,7 +191,7 @@ struct logged_command {
 struct brokers {
     uint64_t scenario; /* digest of the plan that this memory is for */
     const struct metadata_layout *layout;
-    struct arena arena;         /* what there is for each partition */
+    struct arena arena;         /* holds the state of each partition */
     struct producer *producers; /* [client - 1]: sim/cluster/brokers/producer.h */
     uint32_t producer_count;
     const struct elector_rules *rules;

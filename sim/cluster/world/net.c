@@ -35,7 +35,7 @@ void net_open(struct world *world)
                world->link_room * sizeof *world->link_sent);
     const struct scenario *scenario = world->state.scenario;
     for (size_t i = 0; i < links; i++)
-        world->links[i] = (struct link){.class = &scenario->classes[scenario->link_classes[i]]};
+        world->links[i] = (struct net_link){.class = &scenario->classes[scenario->link_classes[i]]};
     world->state.stride = stride;
     world->message_ids = 0;
     world->any_retries = false;

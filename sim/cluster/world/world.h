@@ -34,7 +34,7 @@ struct packet {
 };
 
 /* What each message needs of its link. */
-struct link {
+struct net_link {
     const struct link_class *class;
     uint64_t last_ns; /* fifo: its last planned arrival */
 };
@@ -183,7 +183,7 @@ struct world {
     uint32_t *resets;    /* those of state.cuts that answer with a reset */
     uint32_t *link_sent; /* [kind * link_room + from * stride + to] */
     uint64_t kinds_sent; /* a bit each: only their counts are not 0 */
-    struct link *links;
+    struct net_link *links;
     struct retry *retries; /* leaders that wait before they try a dead peer again */
     size_t retry_room;
     bool any_retries;     /* some node has the option */

@@ -98,7 +98,7 @@ void clients_see_serving(void *self, const struct cluster_state *cluster,
 }
 
 /* A late answer to a write from before the present outage does not show that the leader works. */
-static bool is_news(const struct live *live, struct write write)
+static bool shows_leader_works(const struct live *live, struct write write)
 {
     const struct mirror *leader = &live->mirrors[write.leader];
     return write.sent_ns >= live->outage_ns || write.index > leader->view.commit ||
@@ -115,7 +115,7 @@ static void take_answer(struct live *live, struct write write, enum call_outcome
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
         leader->view.transferee = RAFT_NONE; /* a leader that transfers takes no writes */
     leader->sets_up &= !(same && outcome == CALL_OK);
-    if (same && outcome == CALL_OK && is_news(live, write))
+    if (same && outcome == CALL_OK && shows_leader_works(live, write))
         server_commits(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
