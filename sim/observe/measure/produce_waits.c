@@ -57,25 +57,32 @@ static void end_wait(struct produce_waits *waits, const struct cluster_state *cl
     }
 }
 
-void produce_waits_observe(void *state, const struct cluster_state *cluster,
-                           const struct record *record)
+/* Not inlined, which keeps produce_waits_observe short. */
+__attribute__((noinline)) static void on_outcome(struct produce_waits *waits,
+                                                 const struct cluster_state *cluster,
+                                                 const struct record *record)
 {
-    struct produce_waits *waits = state;
-    const struct produced *produced = produced_at(brokers_of(cluster), record->value);
     struct stalled *stalled = &waits->partitions[record->index];
-    if (record->kind == RECORD_PRODUCED) {
-        prefetch(&waits->partitions[partition_later(&cluster->scenario->layout, record->index, 4)]);
-        begin_wait(waits, produced);
-        return;
-    }
     bool acked = record->kind == RECORD_ACKED;
-    end_wait(waits, cluster, produced->first_ns);
+    end_wait(waits, cluster, produced_at(brokers_of(cluster), record->value)->first_ns);
     stalled->waiting--;
     if (acked && !stalled->acked)
         stalled->since_ns = cluster->now_ns;
     else if (acked || !stalled->waiting)
         end_stall(waits, stalled, cluster->now_ns);
     stalled->acked |= acked;
+}
+
+void produce_waits_observe(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
+{
+    struct produce_waits *waits = state;
+    if (record->kind != RECORD_PRODUCED) {
+        on_outcome(waits, cluster, record);
+        return;
+    }
+    prefetch(&waits->partitions[partition_later(&cluster->scenario->layout, record->index, 4)]);
+    begin_wait(waits, produced_at(brokers_of(cluster), record->value));
 }
 
 void produce_waits_finish(void *state, const struct cluster_state *cluster)
