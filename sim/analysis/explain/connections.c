@@ -20,12 +20,13 @@ static bool is_of_dial(enum disconnect failure)
            failure != DISCONNECT_TIMEOUT;
 }
 
-static uint32_t dialed_of(const struct wait *wait)
+static uint32_t dialed_of(const struct message_wait *wait)
 {
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
-void wait_predicate(const struct explain *explain, const struct wait *wait, struct text *text)
+void wait_predicate(const struct explain *explain, const struct message_wait *wait,
+                    struct text *text)
 {
     const struct record *stall = &wait->stall;
     if (stall->detail != STALL_NONE) {
@@ -51,7 +52,7 @@ void wait_predicate(const struct explain *explain, const struct wait *wait, stru
         text_add(text, " with its connection");
 }
 
-void wait_text(const struct explain *explain, const struct wait *wait, struct text *text)
+void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text)
 {
     if (!wait)
         return;
@@ -67,7 +68,7 @@ void wait_text(const struct explain *explain, const struct wait *wait, struct te
 /* ---- campaigns ---- */
 
 /* Where heartbeats are calls, the next one leaves only when the last was answered. */
-const struct wait *wait_before(const struct explain *explain, uint32_t campaign)
+const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
     const struct campaign *begun = &explain->page.campaigns[campaign];
@@ -83,13 +84,13 @@ const struct wait *wait_before(const struct explain *explain, uint32_t campaign)
                                         (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
                                 .from_ns = start->restart.at_ns,
                                 .to_ns = begun->at_ns};
-    const struct wait *heartbeat = waits_find(&explain->watch->waits, exchange);
+    const struct message_wait *heartbeat = waits_find(&explain->watch->waits, exchange);
     exchange.there = RAFT_MSGS_OF_LEADER;
     return heartbeat ? heartbeat : waits_find(&explain->watch->waits, exchange);
 }
 
-const struct wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                  const struct ballot *ballot)
+const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
+                                          const struct ballot *ballot)
 {
     const struct campaign *begun = &explain->page.campaigns[campaign];
     uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;
@@ -109,7 +110,7 @@ const struct wait *wait_of_ballot(const struct explain *explain, uint32_t campai
 /* ---- leaders ---- */
 
 struct found {
-    const struct wait *items[WAITS_TOLD];
+    const struct message_wait *items[WAITS_TOLD];
     uint32_t count;
 };
 
@@ -120,7 +121,7 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
     struct found found = {0};
     for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_TOLD;
          id++) {
-        const struct wait *wait = waits_find(
+        const struct message_wait *wait = waits_find(
             &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
                                                       RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
         if (wait &&
@@ -210,7 +211,8 @@ static const char *obstacle_words(const struct deed *deed)
 }
 
 /* "No node could dial any other: .." False: no fault of dials explains the wait. */
-static bool dial_gist(const struct explain *explain, const struct wait *wait, struct text *text)
+static bool dial_gist(const struct explain *explain, const struct message_wait *wait,
+                      struct text *text)
 {
     if (!wait || (wait->stall.detail != STALL_DIAL && !is_of_dial(wait->failure)))
         return false;
@@ -232,12 +234,12 @@ static bool dial_gist(const struct explain *explain, const struct wait *wait, st
 void connections_gist(const struct explain *explain, uint32_t episode, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[episode];
-    const struct wait *vote = NULL, *first = NULL;
+    const struct message_wait *vote = NULL, *first = NULL;
     for (uint32_t i = outage->campaign_first; i < outage->campaign_first + outage->campaign_count;
          i++) {
         const struct campaign_start *start = &explain->watch->starts[i];
         for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
-            const struct wait *wait =
+            const struct message_wait *wait =
                 wait_of_ballot(explain, i, &explain->watch->ballots[start->first + k]);
             if (dial_gist(explain, wait, text))
                 return;
@@ -303,7 +305,7 @@ static void failure_lines(const struct explain *explain, bool dials, struct line
 void connection_lines(const struct explain *explain, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
-    const struct wait *longest = NULL;
+    const struct message_wait *longest = NULL;
     failure_lines(explain, true, lines);
     failure_lines(explain, false, lines);
     for (size_t i = 0; i < waits->list_count; i++)
@@ -320,7 +322,7 @@ void waiting_lines(const struct explain *explain, struct lines *lines)
     uint32_t count = 0;
     for (uint32_t from = 1; cluster->tcp && from <= cluster->node_count; from++) {
         for (uint32_t to = 1; to <= cluster->node_count; to++) {
-            struct wait wait;
+            struct message_wait wait;
             if (!waits_now(&explain->watch->waits, cluster, (uint32_t[]){from, to}, UINT64_MAX,
                            &wait))
                 continue;

@@ -5,15 +5,16 @@
 #include "sim/analysis/explain/words.h"
 
 /* Why the node of a campaign had not heard from its leader; NULL: not for a connection. */
-const struct wait *wait_before(const struct explain *explain, uint32_t campaign);
+const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign);
 /* The same for the answer of one voter. */
-const struct wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                  const struct ballot *ballot);
+const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
+                                          const struct ballot *ballot);
 
 /* "waited 1.500 s behind a packet that was lost three times" */
-void wait_predicate(const struct explain *explain, const struct wait *wait, struct text *text);
+void wait_predicate(const struct explain *explain, const struct message_wait *wait,
+                    struct text *text);
 /* The whole sentence, after those that the text has; nothing for NULL. */
-void wait_text(const struct explain *explain, const struct wait *wait, struct text *text);
+void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text);
 
 /* The dials that failed in an episode, else the wait that explains most of it. */
 void connections_gist(const struct explain *explain, uint32_t episode, struct text *text);

@@ -493,7 +493,7 @@ void idle_lines(const struct explain *explain, struct lines *lines)
         struct answers answers = {{0}, 0};
         uint64_t from_ns = 0, to_ns = 0, first_term = 0,
                  last_term = 0; /* pre-votes begin no term */
-        const struct wait *wait = NULL;
+        const struct message_wait *wait = NULL;
         uint32_t count = 0;
         for (uint32_t i = 0; i < explain->page.campaign_count; i++) {
             const struct campaign *campaign = &explain->page.campaigns[i];

@@ -106,8 +106,8 @@ static void fault_text(struct loss *loss, struct node_fault fault, struct text *
 
 /* ---- connections ---- */
 
-static const struct wait *wait_of_fetch(const struct explain *explain, uint32_t follower,
-                                        uint32_t leader, const struct stall *when)
+static const struct message_wait *wait_of_fetch(const struct explain *explain, uint32_t follower,
+                                                uint32_t leader, const struct stall *when)
 {
     return waits_find(&explain->watch->waits,
                       (struct exchange){follower, leader,
@@ -717,7 +717,7 @@ static struct node_fault fault_behind(const struct loss *loss, const struct held
 static void fetch_text(const struct loss *loss, const struct held *held, const struct stall *when,
                        struct text *text)
 {
-    const struct wait *longest = NULL;
+    const struct message_wait *longest = NULL;
     uint16_t set = held->by == HOLD_LEADER ? held->change->isr : held->followers;
     for (; set; set &= (uint16_t)(set - 1)) {
         uint32_t broker = replica_of(loss, (uint32_t)__builtin_ctz(set));

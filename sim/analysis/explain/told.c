@@ -55,7 +55,7 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
 void told_silence(const struct told *told, uint32_t campaign, struct text *text)
 {
     struct explain explain = explain_told(told);
-    const struct wait *wait = wait_before(&explain, campaign);
+    const struct message_wait *wait = wait_before(&explain, campaign);
     if (!wait)
         return;
     text_add(text, "the %s ", message_noun(wait->stall.message).text);

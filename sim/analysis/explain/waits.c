@@ -19,12 +19,12 @@ static bool both_run(const struct cluster_state *cluster, const struct record *r
 
 /* A message takes the next channel while a stream is down, so the last failed channel counts. No
  * message waits for the dial of a stream. */
-static struct wait wait_of(const struct waits *waits, const struct cluster_state *cluster,
-                           struct record stall)
+static struct message_wait wait_of(const struct waits *waits, const struct cluster_state *cluster,
+                                   struct record stall)
 {
     const struct connections *connections = &cluster->scenario->connections;
     bool reply = connections->replies >> stall.message & 1;
-    struct wait wait = {.stall = stall};
+    struct message_wait wait = {.stall = stall};
     for (uint32_t i = connections->channel_of[stall.message];; i++) {
         const struct channel_rule *rule = &connections->channels[i];
         uint32_t dialer = rule->receiver_dials == reply ? stall.node : stall.peer;
@@ -53,10 +53,10 @@ static struct wait_list *list_for(struct waits *waits, const struct record *reco
 
 /* A later look at a message replaces the earlier one. Of messages that stop waiting together, the
  * first stands for all. */
-static void keep(struct waits *waits, struct wait wait)
+static void keep(struct waits *waits, struct message_wait wait)
 {
     struct wait_list *list = list_for(waits, &wait.stall);
-    struct wait *last = list->count ? &list->items[list->count - 1] : NULL;
+    struct message_wait *last = list->count ? &list->items[list->count - 1] : NULL;
     list->longest_ns = max_u64(list->longest_ns, wait.stall.value);
     if (last && last->end == WAIT_OPEN && wait_sent_ns(last) == wait_sent_ns(&wait)) {
         *last = wait;
@@ -71,7 +71,7 @@ static void keep(struct waits *waits, struct wait wait)
 }
 
 bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
-               const uint32_t link[2], uint64_t kinds, struct wait *wait)
+               const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
 {
     const struct packet *oldest = transport_oldest(world_of(cluster), link[0], link[1], kinds);
     if (!oldest || oldest->stall.reason == STALL_NONE ||
@@ -86,7 +86,7 @@ static void look(struct waits *waits, const struct cluster_state *cluster, uint3
                  uint32_t to)
 {
     const uint32_t link[] = {from, to};
-    struct wait wait;
+    struct message_wait wait;
     if (from == to || !transport_oldest(world_of(cluster), from, to, UINT64_MAX))
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
@@ -129,7 +129,7 @@ static void see_message(struct waits *waits, const struct cluster_state *cluster
         stall.detail = STALL_NONE;
         stall.index = stall.value = 0;
     }
-    struct wait wait = wait_of(waits, cluster, stall);
+    struct message_wait wait = wait_of(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
     keep(waits, wait);
 }
@@ -172,14 +172,14 @@ void waits_close(struct waits *waits)
 
 /* ---- looking back ---- */
 
-static uint64_t overlap_ns(const struct wait *wait, const struct exchange *exchange)
+static uint64_t overlap_ns(const struct message_wait *wait, const struct exchange *exchange)
 {
     return min_u64(wait->stall.at_ns, exchange->to_ns) -
            max_u64(wait_sent_ns(wait), exchange->from_ns);
 }
 
 /* A message that arrived after a small part of the time does not explain it. */
-static bool explains_more(const struct wait *wait, const struct wait *best,
+static bool explains_more(const struct message_wait *wait, const struct message_wait *best,
                           const struct exchange *exchange)
 {
     enum { PART = 5 };
@@ -193,8 +193,9 @@ static bool explains_more(const struct wait *wait, const struct wait *best,
     return wait->stall.value > best->stall.value;
 }
 
-static const struct wait *best_of(const struct wait_list *list, const struct exchange *exchange,
-                                  const struct wait *best)
+static const struct message_wait *best_of(const struct wait_list *list,
+                                          const struct exchange *exchange,
+                                          const struct message_wait *best)
 {
     size_t low = 0, high = list->count;
     while (low < high) {
@@ -205,7 +206,7 @@ static const struct wait *best_of(const struct wait_list *list, const struct exc
             high = middle;
     }
     for (size_t i = low; i < list->count; i++) {
-        const struct wait *wait = &list->items[i];
+        const struct message_wait *wait = &list->items[i];
         if (wait->stall.at_ns > exchange->to_ns + list->longest_ns)
             break;
         if (wait_sent_ns(wait) < exchange->to_ns && explains_more(wait, best, exchange))
@@ -214,9 +215,9 @@ static const struct wait *best_of(const struct wait_list *list, const struct exc
     return best;
 }
 
-const struct wait *waits_find(const struct waits *waits, struct exchange exchange)
+const struct message_wait *waits_find(const struct waits *waits, struct exchange exchange)
 {
-    const struct wait *best = NULL;
+    const struct message_wait *best = NULL;
     if (!waits->list_count || exchange.from_ns >= exchange.to_ns)
         return NULL;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++) {

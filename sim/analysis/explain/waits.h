@@ -8,27 +8,28 @@
 enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
 
 /* One message between two running nodes. */
-struct wait {
+struct message_wait {
     struct record stall; /* RECORD_STALLED, when it was last seen; STALL_NONE: lost at once */
     enum wait_end end;
     enum disconnect failure; /* of its channel at that time */
     uint32_t dialer;         /* the end that dials that channel */
 };
 
-static inline uint64_t wait_sent_ns(const struct wait *wait)
+static inline uint64_t wait_sent_ns(const struct message_wait *wait)
 {
     return wait->stall.at_ns - wait->stall.value;
 }
 
 /* Either may be NULL. */
-static inline const struct wait *longer_wait(const struct wait *a, const struct wait *b)
+static inline const struct message_wait *longer_wait(const struct message_wait *a,
+                                                     const struct message_wait *b)
 {
     return !a || (b && b->stall.value > a->stall.value) ? b : a;
 }
 
 /* The waits of one kind of message from one node to another, in the order of stall.at_ns. */
 struct wait_list {
-    struct wait *items;
+    struct message_wait *items;
     size_t count, room;
     uint64_t longest_ns;
 };
@@ -48,7 +49,7 @@ void waits_close(struct waits *waits);
 
 /* The oldest message of these kinds that is held up now; false: none. */
 bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
-               const uint32_t link[2], uint64_t kinds, struct wait *wait);
+               const uint32_t link[2], uint64_t kinds, struct message_wait *wait);
 
 /* What two nodes sent each other in a time: kinds of message from `node` to `peer`, and back. */
 struct exchange {
@@ -58,6 +59,6 @@ struct exchange {
 };
 
 /* The wait that fills most of that time, else a message that was lost in it; NULL: none. */
-const struct wait *waits_find(const struct waits *waits, struct exchange exchange);
+const struct message_wait *waits_find(const struct waits *waits, struct exchange exchange);
 
 #endif

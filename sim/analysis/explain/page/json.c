@@ -30,7 +30,7 @@ static void add_at(cJSON *object, const char *name, uint64_t at_ns)
         tree_add_ms(object, name, at_ns);
 }
 
-static void add_wait(const struct explain *explain, const struct wait *wait, cJSON *object)
+static void add_wait(const struct explain *explain, const struct message_wait *wait, cJSON *object)
 {
     static const char *const ends[] = {
         [WAIT_OPEN] = NULL, [WAIT_ARRIVED] = "arrived", [WAIT_LOST] = "lost"};
