@@ -31,8 +31,8 @@ struct result_cause {
 };
 
 enum {
-    RESULT_CAUSES_MAX =
-        (int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT ? CAUSE_COUNT : PARTITION_CAUSE_COUNT
+    RESULT_CAUSES_MAX = (int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT ? (int)CAUSE_COUNT
+                                                                      : (int)PARTITION_CAUSE_COUNT
 };
 
 /* Counts of all runs together, and the most in one run. */
