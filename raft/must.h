@@ -2,11 +2,15 @@
 #ifndef RAFT_MUST_H
 #define RAFT_MUST_H
 
+/* Raised when an allocation has failed. The program's handler prints that and exits; a worker's
+ * leaves the message to its parent. Needs <signal.h>. */
+#define SIGNAL_OUT_OF_MEMORY SIGUSR2
+
 /* EX_SOFTWARE of sysexits.h */
 enum { MUST_STATUS = 70 };
 
 /* `fact` must hold; otherwise prints it with its place and ends the program with MUST_STATUS.
- * After an allocation that failed, in whichever library, it prints "out of memory" instead. */
+ * After an allocation that failed, in whichever library, it raises SIGNAL_OUT_OF_MEMORY. */
 #define must(fact)                                                                                 \
     (__builtin_expect(!!(fact), 1) ? (void)0 : must_failed(#fact, __FILE__, __LINE__))
 

@@ -119,9 +119,10 @@ static void do_jobs(const struct workers *plan, int from, int to)
     _exit(0);
 }
 
-/* The parent says so, once for all workers. */
-static void exit_out_of_memory(void)
+/* The parent prints the message, once for all workers. */
+static void exit_out_of_memory(int number)
 {
+    (void)number;
     _Exit(OUT_OF_MEMORY);
 }
 
@@ -140,7 +141,7 @@ static void be_worker(struct crew *crew, int from, int to)
     signal(SIGINT, SIG_IGN); /* Ctrl-C and timeout(1) reach the whole group; the parent decides */
     signal(SIGTERM, SIG_IGN);
     signal(SIGPIPE, SIG_DFL);
-    at_quick_exit(exit_out_of_memory);
+    signal(SIGNAL_OUT_OF_MEMORY, exit_out_of_memory);
     do_jobs(crew->plan, from, to);
 }
 
@@ -347,8 +348,10 @@ uint64_t workers_run(const struct workers *plan)
         look_around(&crew);
     }
     dismiss(&crew);
-    if (crew.out_of_memory)
-        quick_exit(MUST_STATUS); /* as raft/must.c does */
+    if (crew.out_of_memory) {
+        raise(SIGNAL_OUT_OF_MEMORY);
+        _Exit(MUST_STATUS);
+    }
     sigaction(SIGPIPE, &before, NULL);
     return crew.ended;
 }

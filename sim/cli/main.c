@@ -87,16 +87,17 @@ static void *allocate_for_json(size_t size)
     return allocate(size, 1);
 }
 
-/* See raft/must.c. */
-static void say_out_of_memory(void)
+static void exit_out_of_memory(int number)
 {
+    (void)number;
     fprintf(stderr, "%sraftsim: out of memory\n", terminal_rewrites() ? "\r\033[K" : "");
+    _Exit(MUST_STATUS);
 }
 
 /* A result that cannot be printed is lost, so the exit status is then 74 whatever the verdict. */
 int main(int argc, char **argv)
 {
-    at_quick_exit(say_out_of_memory);
+    signal(SIGNAL_OUT_OF_MEMORY, exit_out_of_memory);
     signal(SIGPIPE, SIG_IGN);
     sigaction(SIGXFSZ, &(struct sigaction){.sa_handler = survive_signal}, NULL);
     cJSON_InitHooks(&(cJSON_Hooks){allocate_for_json, free});

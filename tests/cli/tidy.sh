@@ -6,11 +6,13 @@ mkdir "$tree"
 cp -r raft sim tests scenarios scripts "$tree"
 echo '#include "sim/cli/flags.h"' >>"$tree/sim/cluster/world/net.c"
 echo '#include "sim/analysis/tune/tune.h"' >>"$tree/sim/analysis/explain/gist.c"
+echo 'void stop(void) { quick_exit(1); }' >>"$tree/sim/base/csv.c"
 mv "$tree/sim/cluster/actions" "$tree/sim/cluster/faults"
 (cd "$tree" && scripts/tidy.py) >"$folder/out" 2>"$folder/err"
 holds "tidy fails on them" [ $? -eq 1 ]
 holds "an include of a later folder is named" said "net.c: sim/cli/flags.h is in a later layer"
 holds "so is one of a later subfolder" said "gist.c: sim/analysis/tune/tune.h is in a later layer"
+holds "quick_exit is refused" said "csv.c:.* quick_exit: macOS lacks it"
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
 
