@@ -13,6 +13,7 @@
 #include "sim/backends/guard.h"
 #include "sim/backends/host.h"
 #include "sim/backends/program.h"
+#include "sim/base/paths.h"
 
 struct loaded {
     struct kept kept; /* first */
@@ -47,11 +48,11 @@ static bool hash_file(const char *file, uint64_t *hash, struct error *error)
     return ok;
 }
 
-/* "libmine.so", "libmine.so.1"; all else is run as a program. */
+/* "libmine.so", "libmine.so.1" or "libmine.dylib". Any other file is run as a program. */
 static bool is_shared_object(const char *file)
 {
-    const char *ending = strstr(strrchr(file, '/'), ".so");
-    return ending && (ending[3] == '\0' || ending[3] == '.');
+    const char *name = strrchr(file, '/');
+    return ends_with(name, ".so") || strstr(name, ".so.") || ends_with(name, ".dylib");
 }
 
 static void load(void *file)
@@ -91,7 +92,9 @@ bool library_load(const char *name, const char *file, struct error *error)
     if (!hash_file(file, &build, error))
         return false;
     if (!is_shared_object(file) && access(file, X_OK) != 0)
-        return refuse(error, "%.300s is not executable (chmod +x); a library's name has .so", file);
+        return refuse(error,
+                      "%.300s is not executable (chmod +x); a library's name ends in .so or .dylib",
+                      file);
     bool program = !is_shared_object(file);
     const struct raftsim_library *library =
         program ? program_open(file, error) : table_of(file, error);

@@ -11,6 +11,10 @@ holds "the page names its build" said 'library minimal (build'
 hash=$(hash_of)
 expect "the same seed gives the same run" 0 "$program" run scenarios/leader-crash.json --backend "$mine" --verify
 holds "  of the same hash" test "$(hash_of)" = "$hash"
+for name in libmine.dylib libmine.so.1 libmine.solo.so; do
+    cp "$mine" "$folder/$name"
+    expect "a file named $name is loaded as a library" 0 "$program" run scenarios/leader-crash.json --backend "$folder/$name"
+done
 expect "a program runs it too" 0 "$program" run scenarios/leader-crash.json --backend $example/minimal.py
 expect "  twice, side by side" 0 "$program" run scenarios/leader-crash.json --backend $example/minimal.py --verify
 expect "random faults break nothing" 0 "$program" sweep tests/mutants/storm.json --runs 30 --backend "$mine"
