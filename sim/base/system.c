@@ -5,6 +5,10 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#elif defined __APPLE__
+#include <mach-o/dyld.h>
+#else
+#define _XOPEN_SOURCE 700 /* for realpath; NOLINT */
 #endif
 
 #include "sim/base/system.h"
@@ -14,6 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -60,6 +65,26 @@ struct system_load system_load(void)
     return load;
 }
 
+uint64_t system_peak_bytes(void)
+{
+    struct rusage usage;
+    getrusage(RUSAGE_SELF, &usage);
+#ifdef __APPLE__
+    return (uint64_t)usage.ru_maxrss;
+#else
+    return (uint64_t)usage.ru_maxrss * 1024; /* Linux and the BSDs count KiB */
+#endif
+}
+
+/* Replaces the path by the absolute one without symbolic links; false if that fails. */
+static bool resolve(char *path, size_t size)
+{
+    char *real = realpath(path, NULL);
+    bool fits = real && (size_t)snprintf(path, size, "%s", real) < size;
+    free(real);
+    return fits;
+}
+
 bool system_program_path(char *path, size_t size)
 {
 #ifdef LINUX
@@ -68,11 +93,15 @@ bool system_program_path(char *path, size_t size)
         path[end] = '\0';
         return true;
     }
+#elif defined __APPLE__
+    uint32_t room = (uint32_t)size;
+    if (_NSGetExecutablePath(path, &room) == 0 && resolve(path, size))
+        return true;
 #endif
     for (const char *at = getenv("PATH"); at && *at; at += *at == ':') {
         int length = (int)strcspn(at, ":");
         if ((size_t)snprintf(path, size, "%.*s/raftsim", length, at) < size && !access(path, X_OK))
-            return true;
+            return resolve(path, size);
         at += length;
     }
     return false;

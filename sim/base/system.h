@@ -15,7 +15,10 @@ struct system_load {
     uint64_t ticks, idle_ticks, free_bytes;
 };
 struct system_load system_load(void);
-/* The file of this program; false if unknown. Fallback: the first raftsim in PATH. */
+/* The most memory that this process has had resident so far. */
+uint64_t system_peak_bytes(void);
+/* The file of this program, with symbolic links resolved; false if unknown. Linux and macOS report
+ * it. Fallback: the first raftsim in PATH. */
 bool system_program_path(char *path, size_t size);
 /* Closes this descriptor and all above it. Fallback: those below 65536. */
 void system_close_from(int first);

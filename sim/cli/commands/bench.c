@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/base/stopwatch.h"
+#include "sim/base/system.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
@@ -113,13 +113,6 @@ static const struct partition_size {
     uint64_t brokers, partitions, simulated_s;
 } partition_sizes[BENCH_PARTITIONS] = {{5, 10, 600}, {5, 1000, 600}, {100, 100000, 60}};
 
-static uint64_t peak_bytes(void)
-{
-    struct rusage usage;
-    getrusage(RUSAGE_SELF, &usage);
-    return (uint64_t)usage.ru_maxrss * 1024;
-}
-
 static uint64_t leaders_changed(struct run *run)
 {
     struct metric_ref ref;
@@ -135,7 +128,7 @@ static struct partitions_figures measure_partitions(const struct partition_size 
     struct error error;
     struct text text = {0};
     struct run *run = run_new();
-    uint64_t before = peak_bytes();
+    uint64_t before = system_peak_bytes();
     double from_s = processor_s();
     text_add(&text, partitions_plan, size->simulated_s, size->brokers, size->brokers - 5,
              size->partitions, every);
@@ -149,7 +142,7 @@ static struct partitions_figures measure_partitions(const struct partition_size 
                                          .simulated_s = size->simulated_s,
                                          .events = run->events,
                                          .changed = leaders_changed(run),
-                                         .bytes = peak_bytes() - before};
+                                         .bytes = system_peak_bytes() - before};
     run_free(run);
     scenario_close(&scenario);
     text_close(&text);
