@@ -22,15 +22,82 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "sim/base/file.h"
+#include "sim/base/text.h"
+
+/* Reads up to two numbers from a file. Those that are missing, such as "max", are 0. */
+static void read_numbers(const char *folder, const char *name, int64_t numbers[2])
+{
+    struct text path = {0};
+    text_add(&path, "%s/%s", folder, name);
+    char *content = file_text(text_of(&path)), *at = content;
+    for (int i = 0; i < 2; i++)
+        numbers[i] = at ? strtoll(at, &at, 10) : 0;
+    free(content);
+    text_close(&path);
+}
+
+/* One cgroup's quota in processors, rounded up; UINT32_MAX if it has none. */
+static uint64_t cgroup_quota(const char *folder, bool is_v2)
+{
+    int64_t first[2], second[2];
+    read_numbers(folder, is_v2 ? "cpu.max" : "cpu.cfs_quota_us", first);
+    if (!is_v2)
+        read_numbers(folder, "cpu.cfs_period_us", second);
+    int64_t quota = first[0], period = is_v2 ? first[1] : second[0];
+    return quota > 0 && period > 0 ? (uint64_t)((quota - 1) / period + 1) : UINT32_MAX;
+}
+
+/* The smallest quota from a cgroup up to the root. A container may see only its own cgroup,
+ * mounted as the root, so missing folders are skipped. */
+static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
+{
+    struct text folder = {0};
+    uint64_t smallest = UINT32_MAX;
+    for (int end = (int)strlen(cgroup); end >= 0; end--) {
+        if (cgroup[end] != '/' && cgroup[end] != '\0')
+            continue;
+        text_clear(&folder);
+        text_add(&folder, "%s/sys/fs/cgroup%s%.*s", root, is_v2 ? "" : "/cpu", end, cgroup);
+        smallest = min_u64(smallest, cgroup_quota(text_of(&folder), is_v2));
+    }
+    text_close(&folder);
+    return smallest;
+}
+
+uint32_t system_cpu_limit(const char *root)
+{
+    struct text path = {0};
+    uint64_t limit = UINT32_MAX;
+    text_add(&path, "%s/proc/self/cgroup", root);
+    char *lines = file_text(text_of(&path)), *rest = NULL;
+    /* A line is ID:CONTROLLERS:CGROUP. Version 2 lists no controllers. */
+    for (char *line = lines ? strtok_r(lines, "\n", &rest) : NULL; line;
+         line = strtok_r(NULL, "\n", &rest)) {
+        char *controllers = strchr(line, ':');
+        char *cgroup = controllers ? strchr(controllers + 1, ':') : NULL;
+        if (!cgroup)
+            continue;
+        bool is_v2 = cgroup == controllers + 1;
+        *controllers = *cgroup = ',';
+        const char *cpu = strstr(controllers, ",cpu,");
+        if (is_v2 || (cpu && cpu < cgroup))
+            limit = min_u64(limit, smallest_quota(root, cgroup + 1, is_v2));
+    }
+    free(lines);
+    text_close(&path);
+    return (uint32_t)limit;
+}
+
 uint32_t system_processors(void)
 {
+    long count = sysconf(_SC_NPROCESSORS_ONLN);
 #ifdef LINUX
     cpu_set_t set;
     if (sched_getaffinity(0, sizeof set, &set) == 0)
-        return (uint32_t)CPU_COUNT(&set);
+        count = CPU_COUNT(&set);
 #endif
-    long online = sysconf(_SC_NPROCESSORS_ONLN);
-    return online > 0 ? (uint32_t)online : 1;
+    return count > 0 ? (uint32_t)min_u64((uint64_t)count, system_cpu_limit("")) : 1;
 }
 
 #ifdef LINUX

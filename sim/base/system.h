@@ -7,8 +7,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The processors that this process may use. Fallback: all that are online. */
+/* The processors that this process may use, by its affinity and system_cpu_limit. Fallback: the
+ * affinity is ignored. */
 uint32_t system_processors(void);
+/* The smallest CPU quota of this process's cgroups (version 1 or 2) and their ancestors, rounded up
+ * to whole processors; UINT32_MAX if there is none. `root` holds proc/ and sys/: "" except in
+ * tests. */
+uint32_t system_cpu_limit(const char *root);
 /* Of the whole machine: its processors' time so far, and the memory that is free. Fallback: all 0.
  */
 struct system_load {

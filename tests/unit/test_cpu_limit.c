@@ -1,0 +1,97 @@
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/file.h"
+#include "sim/base/system.h"
+#include "tests/unit/unit.h"
+
+#define SELF "proc/self/cgroup"
+#define V1 "sys/fs/cgroup/cpu/"
+#define V2 "sys/fs/cgroup/"
+
+/* The limit in a temporary folder with these files: path, content, path, content ... */
+#define limit_with(...) limit_with_files((const char *const[]){__VA_ARGS__, NULL})
+
+static uint32_t limit_with_files(const char *const *files)
+{
+    char root[] = "/tmp/raftsim-cgroup-XXXXXX", path[256];
+    struct error error;
+    ck_assert_ptr_nonnull(mkdtemp(root));
+    for (size_t i = 0; files[i]; i += 2) {
+        snprintf(path, sizeof path, "%s/%s", root, files[i]);
+        char *slash = strrchr(path, '/');
+        *slash = '\0';
+        ck_assert(directories_make(path, &error));
+        *slash = '/';
+        FILE *file = fopen(path, "w");
+        ck_assert(file && fputs(files[i + 1], file) >= 0 && fclose(file) == 0);
+    }
+    uint32_t limit = system_cpu_limit(root);
+    for (size_t i = 0; files[i]; i += 2) {
+        snprintf(path, sizeof path, "%s/%s", root, files[i]);
+        while (strlen(path) >= strlen(root) && remove(path) == 0)
+            *strrchr(path, '/') = '\0';
+    }
+    return limit;
+}
+
+START_TEST(a_quota_is_rounded_up_to_whole_processors)
+{
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "200000 100000\n"), 2);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "200001 100000\n"), 3);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "1000 100000\n"), 1);
+}
+END_TEST
+
+START_TEST(the_smallest_quota_up_to_the_root_is_the_limit)
+{
+    ck_assert_uint_eq(limit_with(SELF, "0::/a/b/c\n", V2 "a/b/c/cpu.max", "max 100000\n",
+                                 V2 "a/b/cpu.max", "800000 100000\n", V2 "a/cpu.max",
+                                 "150000 50000\n", V2 "cpu.max", "500000 100000\n",
+                                 V2 "other/cpu.max", "1000 100000\n"),
+                      3);
+}
+END_TEST
+
+START_TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
+{
+    ck_assert_uint_eq(limit_with(SELF, "3:cpuset:/b\n2:cpu,cpuacct:/a\n0::/\n",
+                                 V1 "a/cpu.cfs_quota_us", "400000\n", V1 "a/cpu.cfs_period_us",
+                                 "100000\n", V1 "b/cpu.cfs_quota_us", "100000\n",
+                                 V1 "b/cpu.cfs_period_us", "100000\n"),
+                      4);
+}
+END_TEST
+
+START_TEST(a_container_may_have_its_cgroup_mounted_as_the_root)
+{
+    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/docker/1f\n", V1 "cpu.cfs_quota_us", "200000\n",
+                                 V1 "cpu.cfs_period_us", "100000\n"),
+                      2);
+}
+END_TEST
+
+START_TEST(missing_unlimited_or_malformed_files_set_no_limit)
+{
+    ck_assert_uint_eq(limit_with(V2 "cpu.max", "100000 100000\n"), UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "max 100000\n"), UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "x\n1:\n0::/", V2 "cpu.max", "100000 0\n"), UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/\n", V1 "cpu.cfs_quota_us", "-1\n",
+                                 V1 "cpu.cfs_period_us", "100000\n"),
+                      UINT32_MAX);
+}
+END_TEST
+
+Suite *suite_cpu_limit(void)
+{
+    Suite *suite = suite_create("cpu_limit");
+    TCase *each = tcase_create("cgroups");
+    tcase_add_test(each, a_quota_is_rounded_up_to_whole_processors);
+    tcase_add_test(each, the_smallest_quota_up_to_the_root_is_the_limit);
+    tcase_add_test(each, version_1_uses_the_cgroup_of_the_cpu_controller);
+    tcase_add_test(each, a_container_may_have_its_cgroup_mounted_as_the_root);
+    tcase_add_test(each, missing_unlimited_or_malformed_files_set_no_limit);
+    suite_add_tcase(suite, each);
+    return suite;
+}
