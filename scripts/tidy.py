@@ -59,6 +59,8 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(malloc|calloc|realloc)\s*\(", "sim/*", "sim/base/base.c", "use allocate, make_room"),
     (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
     (r"\b(at_)?quick_exit\b", PRODUCT, "", "macOS lacks it before version 15"),
+    (r"\b(qsort(_[rs])?|heapsort|mergesort)\b", PRODUCT, "raft/electors/chronik_poll.c",
+     "use stable_sort: the order of equal items must not depend on the C library"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
     (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/steps.c sim/observe/run/state.h",

@@ -102,7 +102,7 @@ static void check(struct chronik *chronik, const struct elector_input *input,
     chronik->due_count = 0;
     look_at_watched(chronik);
     look_at_late(chronik, input->now_ns);
-    if (chronik->due_count)
+    if (chronik->due_count) /* equal numbers are identical, so every qsort gives the same array */
         qsort(chronik->due, chronik->due_count, sizeof *chronik->due, ascending);
     for (uint32_t i = 0; i < chronik->due_count; i++) {
         uint32_t partition = chronik->due[i];

@@ -45,6 +45,62 @@ void *make_room(void *array, size_t *room, size_t need, size_t size)
     return __builtin_expect(need <= *room, 1) ? array : grow(array, room, need, size);
 }
 
+/* Sorts two or more pointers by the items they point to. `spare` has room for half of them. */
+static void merge_sort(char **order, size_t count, char **spare,
+                       int (*compare)(const void *, const void *))
+{
+    size_t half = count / 2;
+    if (half > 1)
+        merge_sort(order, half, spare, compare);
+    if (count - half > 1)
+        merge_sort(order + half, count - half, spare, compare);
+    memcpy(spare, order, half * sizeof *order);
+    char **left = spare, **left_end = spare + half, **right = order + half, **end = order + count;
+    for (;;) {
+        if (compare(*left, *right) <= 0) {
+            *order++ = *left++;
+            if (left == left_end)
+                return;
+        } else {
+            *order++ = *right++;
+            if (right == end)
+                break;
+        }
+    }
+    memcpy(order, left, (size_t)(left_end - left) * sizeof *order);
+}
+
+/* Sorts pointers first, so that each item is moved only once, however large it is. */
+void stable_sort(void *items, size_t count, size_t size, int (*compare)(const void *, const void *))
+{
+    if (count < 2)
+        return;
+    char *first = items, *few[128]; /* short arrays need no allocation */
+    size_t need = count + count / 2 + size / sizeof *few + 1;
+    char **order = need <= countof(few) ? few : allocate(need, sizeof *order);
+    char **spare = order + count;
+    for (size_t i = 0; i < count; i++)
+        order[i] = first + i * size;
+    merge_sort(order, count, spare, compare);
+    /* order[i] is the item that belongs at i. Rotate each cycle of that permutation. */
+    for (size_t i = 0; i < count; i++) {
+        char *start = first + i * size, *to = start;
+        if (order[i] == start)
+            continue;
+        memcpy(spare, start, size);
+        for (char *from = order[i]; from != start;) {
+            char **next = &order[(size_t)(from - first) / size];
+            memcpy(to, from, size);
+            to = from;
+            from = *next;
+            *next = to;
+        }
+        memcpy(to, spare, size);
+    }
+    if (order != few)
+        free(order);
+}
+
 int compare_numbers(const void *a, const void *b)
 {
     uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;

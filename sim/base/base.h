@@ -48,7 +48,12 @@ char *copy_text(const char *text);
 /* Room for `need` items of `size` bytes in a growing array (doubling); new room is not zeroed. */
 void *make_room(void *array, size_t *room, size_t need, size_t size);
 
-/* For qsort: uint64_t, ascending. */
+/* Like qsort, but equal items keep their order, so that the result does not depend on the C
+ * library. `items` may be NULL if `count` is 0. */
+void stable_sort(void *items, size_t count, size_t size,
+                 int (*compare)(const void *, const void *));
+
+/* For stable_sort: uint64_t, ascending. */
 int compare_numbers(const void *a, const void *b);
 
 #endif

@@ -260,7 +260,7 @@ static bool prepare_empirical(struct distribution *distribution, struct error *e
 {
     if (distribution->count == 0)
         return refuse(error, "expected at least one sample");
-    qsort(distribution->samples, distribution->count, sizeof *distribution->samples, compare);
+    stable_sort(distribution->samples, distribution->count, sizeof *distribution->samples, compare);
     return distribution->samples[distribution->count - 1] <= NS_MAX ||
            refuse(error, "expected samples of at most 146 years");
 }

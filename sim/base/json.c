@@ -95,8 +95,7 @@ static const cJSON *second_of_name(const cJSON *object)
         members = make_room(members, &room, count + 1, sizeof *members);
         members[count++] = child;
     }
-    if (count > 1)
-        qsort(members, count, sizeof *members, by_key);
+    stable_sort(members, count, sizeof *members, by_key);
     for (size_t i = 1; i < count && !found; i++)
         if (strcmp(members[i]->string, members[i - 1]->string) == 0)
             found = members[i];

@@ -48,7 +48,7 @@ bool paths_in(struct paths *paths, const char *folder, struct error *error)
     closedir(stream);
     text_close(&path);
     if (paths->count > before + 1)
-        qsort(paths->items + before, paths->count - before, sizeof *paths->items, by_bytes);
+        stable_sort(paths->items + before, paths->count - before, sizeof *paths->items, by_bytes);
     return true;
 }
 

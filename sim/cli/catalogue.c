@@ -444,7 +444,7 @@ static cJSON *scenario_rows(void)
     struct paths paths = {0};
     scenario_paths(&paths);
     if (paths.count)
-        qsort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
+        stable_sort((void *)paths.items, paths.count, sizeof *paths.items, by_name);
     for (size_t i = 0; i < paths.count; i++) {
         const char *path = paths.items[i], *begin = path;
         struct text name = {0};

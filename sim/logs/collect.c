@@ -100,7 +100,7 @@ static void forget_earlier(struct logs *logs)
     uint64_t *times = allocate(logs->count, sizeof *times);
     for (size_t i = 0; i < logs->count; i++)
         times[i] = logs->facts[i].at_ns;
-    qsort(times, logs->count, sizeof *times, compare_numbers);
+    stable_sort(times, logs->count, sizeof *times, compare_numbers);
     logs->forgotten_ns = max_u64(logs->forgotten_ns, times[quota]);
     for (size_t i = 0; times[i] < logs->forgotten_ns && quota; i++)
         quota--;
@@ -332,7 +332,7 @@ static void find_voters(struct logs *logs)
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
         if (fact->kind == FACT_START || fact->kind == FACT_VOTER || fact->point_ns)
             timed[count++] = (struct timed){fact->at_ns, fact};
-    qsort(timed, count, sizeof *timed, by_time);
+    stable_sort(timed, count, sizeof *timed, by_time);
     for (size_t i = 0; i < count; i++) {
         const struct fact *fact = timed[i].fact;
         struct member *voter = fact->kind == FACT_VOTER ? logs_member(logs, fact->peer) : NULL;

@@ -218,8 +218,7 @@ void members_name(struct logs *logs)
     }
     for (size_t i = 0; i < logs->member_count; i++)
         logs->members[i].shown = distinct_name(logs, full_name(&logs->members[i]));
-    if (logs->member_count)
-        qsort(logs->members, logs->member_count, sizeof *logs->members, by_name);
+    stable_sort(logs->members, logs->member_count, sizeof *logs->members, by_name);
 }
 
 struct short_text member_name(const struct logs *logs, uint64_t id)

@@ -417,7 +417,7 @@ static void sort_sources(struct logs *logs)
     uint32_t *positions = allocate(count, sizeof *positions);
     for (size_t i = 0; i < count; i++)
         sorted[i] = &logs->sources[i];
-    qsort(sorted, count, sizeof(const struct log_source *), by_member);
+    stable_sort(sorted, count, sizeof(const struct log_source *), by_member);
     for (size_t i = 0; i < count; i++) {
         sources[i] = *sorted[i];
         positions[sorted[i] - logs->sources] = (uint32_t)i;
@@ -433,7 +433,7 @@ static void sort_sources(struct logs *logs)
 
 static void sort_facts(struct logs *logs, struct placed *placed)
 {
-    qsort(placed, logs->count, sizeof *placed, by_place);
+    stable_sort(placed, logs->count, sizeof *placed, by_place);
     size_t *from = allocate(logs->count, sizeof *from);
     for (size_t i = 0; i < logs->count; i++)
         from[i] = (size_t)(placed[i].fact - logs->facts);

@@ -59,7 +59,8 @@ void logs_index(struct logs *logs)
             index->longest_stall_ns = max_u64(index->longest_stall_ns, fact->took_ns);
     }
     for (enum way way = 0; way < WAYS; way++)
-        qsort(index->entries + way * logs->count, logs->count, sizeof *index->entries, orders[way]);
+        stable_sort(index->entries + way * logs->count, logs->count, sizeof *index->entries,
+                    orders[way]);
 }
 
 static bool is_wanted(const struct search *search, const struct fact *fact)

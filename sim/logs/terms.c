@@ -163,7 +163,7 @@ static void take_from_leaders(struct logs *logs)
         if (fact->kind == FACT_LEADER)
             wins[count++] = (struct win){fact->node, fact->term, fact->at_ns};
     }
-    qsort(wins, count, sizeof *wins, by_winner);
+    stable_sort(wins, count, sizeof *wins, by_winner);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)

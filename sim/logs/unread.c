@@ -204,8 +204,7 @@ static int by_importance(const void *a, const void *b)
 
 void unread_sort(struct unread *groups, size_t count)
 {
-    if (count)
-        qsort(groups, count, sizeof *groups, by_importance);
+    stable_sort(groups, count, sizeof *groups, by_importance);
 }
 
 /* Each level keeps its own share, so that a flood of one leaves the others. */

@@ -205,7 +205,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
     for (size_t i = 0; ok && i < samples->count; i++)
         if (strcmp(samples->items[i].name, name) == 0)
             ok = take_sample(&histogram, &samples->items[i], error);
-    qsort(histogram.buckets, histogram.count, sizeof *histogram.buckets, by_bound);
+    stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets, by_bound);
     ok = ok && check_buckets(&histogram, error);
     if (ok)
         write_buckets(histogram.buckets, histogram.count, written);

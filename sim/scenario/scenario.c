@@ -46,7 +46,7 @@ uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *
     for (uint32_t id = 0; (id = raft_set_next(voters, id));)
         if (id != leader)
             times[count++] = round_trip_ns(scenario, leader, id);
-    qsort(times, count, sizeof *times, compare_numbers);
+    stable_sort(times, count, sizeof *times, compare_numbers);
     /* Of n voters n / 2 others complete the quorum. */
     return count ? times[(count + 1) / 2 - 1] : 0;
 }

@@ -334,7 +334,7 @@ static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
                                    id == PARTITION_LOST_STOP;
         results->failover[results->cause_count++] = cause;
     }
-    qsort(results->failover, results->cause_count, sizeof *results->failover, by_importance);
+    stable_sort(results->failover, results->cause_count, sizeof *results->failover, by_importance);
 }
 
 /* A client that does not wait for answers is seen only when its command reaches a running node. So

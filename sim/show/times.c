@@ -39,7 +39,7 @@ static struct estimate estimate_of(const struct process_times *times, const stru
     struct estimate estimate = {.count = samples.count};
     if (samples.count == 0)
         return estimate;
-    qsort(samples.ns, samples.count, sizeof *samples.ns, compare_numbers);
+    stable_sort(samples.ns, samples.count, sizeof *samples.ns, compare_numbers);
     uint32_t last = samples.count - 1;
     uint64_t median_ns = (samples.ns[last / 2] + samples.ns[samples.count / 2]) / 2;
     estimate.median_ns = median_ns < LEAST_NS ? 0 : round_near(median_ns, 2);

@@ -24,8 +24,7 @@ static int by_value(const void *a, const void *b)
 
 void sample_sort(struct sample *sample)
 {
-    if (sample->count > 1)
-        qsort(sample->items, sample->count, sizeof *sample->items, by_value);
+    stable_sort(sample->items, sample->count, sizeof *sample->items, by_value);
 }
 
 double sample_quantile(const struct sample *sample, uint64_t share, uint64_t of)

@@ -287,8 +287,7 @@ static void find_lanes(struct drawing *drawing)
                               .to_ns = k + 1 < lane.count ? lane.items[k + 1].at_ns : 0};
         }
     }
-    if (drawing->down_count)
-        qsort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_end);
+    stable_sort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_end);
 }
 
 static void add_crash(struct drawing *drawing, const struct down *down)

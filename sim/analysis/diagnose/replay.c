@@ -89,7 +89,7 @@ static void find_marks(struct replay *replay, uint64_t origin_ns)
         add_mark(replay, incident->downs[i].from_ns);
         add_mark(replay, incident->downs[i].to_ns);
     }
-    qsort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged);
+    stable_sort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged);
     size_t kept = 0;
     for (size_t i = 0; i < replay->mark_count; i++)
         if (replay->marks[i].logged_ns >= origin_ns)
@@ -367,7 +367,7 @@ static void find_faults(struct replay *replay)
         fault->any_follower = hits_one_follower(replay, fault);
         replay->duration_ns = over_ns > replay->duration_ns ? over_ns : replay->duration_ns;
     }
-    qsort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
+    stable_sort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
 }
 
 /* ---- the file ---- */

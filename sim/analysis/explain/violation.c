@@ -305,6 +305,6 @@ void violation_lines(const struct explain *explain, struct lines *lines)
     }
     if (first != NOWHERE)
         add_crashes(explain, first, last, &chain);
-    qsort(chain.items, chain.count, sizeof *chain.items, compare_numbers);
+    stable_sort(chain.items, chain.count, sizeof *chain.items, compare_numbers);
     tell(explain, &chain, found, count, lines);
 }

@@ -75,8 +75,7 @@ static int graver_first(const void *a, const void *b)
 
 static void conclude(struct suite_case *one)
 {
-    if (one->failure_count > 1)
-        qsort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
+    stable_sort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
     one->kind = one->failure_count > 0 ? one->failures[0].kind
                 : one->unexpected      ? SUITE_AMBER
                 : one->veto.count      ? SUITE_VETOED

@@ -349,8 +349,7 @@ static void settle_unjudged(struct sweep *sweep)
 static void finish_groups(struct sweep *sweep)
 {
     settle_unjudged(sweep);
-    if (sweep->group_count > 1)
-        qsort(sweep->groups, sweep->group_count, sizeof *sweep->groups, by_seed);
+    stable_sort(sweep->groups, sweep->group_count, sizeof *sweep->groups, by_seed);
     for (size_t i = 0; i < sweep->group_count; i++) {
         struct failure_group *group = &sweep->groups[i];
         group->detail = escaped(group->detail);
@@ -370,8 +369,7 @@ static int by_runs(const void *a, const void *b)
 
 static void finish_later_rules(struct sweep *sweep)
 {
-    if (sweep->later_count > 1)
-        qsort(sweep->later, sweep->later_count, sizeof *sweep->later, by_runs);
+    stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, by_runs);
     for (size_t i = 0; i < sweep->later_count; i++)
         sweep->later[i].rule = escaped(sweep->later[i].rule);
 }

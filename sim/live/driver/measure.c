@@ -54,7 +54,7 @@ static void time_votes(struct live *live, uint32_t id, uint64_t from_ns)
     }
     if (needed == 0 || count < needed)
         return;
-    qsort(trips_ns, count, sizeof *trips_ns, compare_numbers);
+    stable_sort(trips_ns, count, sizeof *trips_ns, compare_numbers);
     uint64_t round_ns = cluster->now_ns - from_ns;
     times_add(&live->facts.times, TIME_STEP,
               (round_ns - min_u64(round_ns, trips_ns[needed - 1])) / 2);

@@ -84,7 +84,7 @@ static void make_list(struct search *search)
             (struct instant){.at = call->answered, .call = i, .answer = true};
         search->left++;
     }
-    qsort(search->instants + 1, count - 1, sizeof *search->instants, by_instant);
+    stable_sort(search->instants + 1, count - 1, sizeof *search->instants, by_instant);
     for (uint32_t i = 0; i < count; i++) {
         struct instant *instant = &search->instants[i];
         instant->before = i ? i - 1 : count - 1;
@@ -328,8 +328,7 @@ struct linear_result linear_check(struct linear_call *calls, size_t count,
 {
     struct linear_result result = {0};
     must(count < UINT32_MAX / 2);
-    if (count > 0)
-        qsort(calls, count, sizeof *calls, by_key_and_time);
+    stable_sort(calls, count, sizeof *calls, by_key_and_time);
     for (size_t first = 0, next; first < count && result.verdict == LINEAR_HOLDS; first = next) {
         for (next = first + 1; next < count && calls[next].key == calls[first].key; next++)
             ;

@@ -199,7 +199,7 @@ size_t evidence_find(const struct evidence *evidence, const struct judge *judge,
         if (count ? contradicts(record, &found[0], rule, &judge->nodes)
                   : concerns(record, rule, &judge->nodes) && record->at_ns <= judge->at_ns)
             count = place(found, count, *record);
-    qsort(found, count, sizeof *found, earlier_first);
+    stable_sort(found, count, sizeof *found, earlier_first);
     return count;
 }
 

@@ -382,8 +382,7 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
     } else {
         add_partitions(measures, ref, &period, &samples);
     }
-    if (samples.count > 0)
-        qsort(measures->items, samples.count, sizeof(double), ascending);
+    stable_sort(measures->items, samples.count, sizeof(double), ascending);
     samples.items = measures->items;
     return samples;
 }

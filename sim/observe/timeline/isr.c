@@ -238,8 +238,7 @@ size_t isr_readings(const struct isr_history *history, const struct metadata_lay
     struct steps steps = {0};
     add_changes(&steps, history, layout);
     add_outages(&steps, measures);
-    if (steps.count > 0)
-        qsort(steps.items, steps.count, sizeof *steps.items, earlier);
+    stable_sort(steps.items, steps.count, sizeof *steps.items, earlier);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);
     size_t last = 0;
     for (size_t i = 0; i < steps.count; i++) {

@@ -491,7 +491,7 @@ static void write_trace(const struct report *report, FILE *out)
     for (uint32_t node = 1; node <= trace.scenario->node_count; node++)
         add_node(&trace, node);
     add_partitions(&trace);
-    qsort(trace.lines, trace.count, sizeof *trace.lines, earlier_first);
+    stable_sort(trace.lines, trace.count, sizeof *trace.lines, earlier_first);
     write_head(&trace, out);
     for (size_t i = 0; i < trace.count; i++) {
         const struct line *line = &trace.lines[i];

@@ -42,8 +42,7 @@ static struct moves read_moves(const struct run *run, const struct isr_history *
             add_move(&moves, (struct move){change->at_ns, change->leader, true});
         }
     }
-    if (moves.count)
-        qsort(moves.items, moves.count, sizeof *moves.items, earlier);
+    stable_sort(moves.items, moves.count, sizeof *moves.items, earlier);
     return moves;
 }
 

@@ -607,10 +607,9 @@ static void end_reading(struct reading *reading)
             brokers->handovers[kept++] = handover;
     }
     brokers->handover_count = kept;
-    if (kept)
-        qsort(brokers->handovers, kept, sizeof *brokers->handovers, by_time);
-    if (brokers->partition_count)
-        qsort(brokers->partitions, brokers->partition_count, sizeof *brokers->partitions, by_name);
+    stable_sort(brokers->handovers, kept, sizeof *brokers->handovers, by_time);
+    stable_sort(brokers->partitions, brokers->partition_count, sizeof *brokers->partitions,
+                by_name);
 }
 
 struct logged_brokers *brokers_open(const struct incident *incident)

@@ -152,9 +152,8 @@ static int by_term(const void *a, const void *b)
 
 static void sort_leaderships(struct incident *incident)
 {
-    if (incident->leadership_count)
-        qsort(incident->leaderships, incident->leadership_count, sizeof *incident->leaderships,
-              by_term);
+    stable_sort(incident->leaderships, incident->leadership_count, sizeof *incident->leaderships,
+                by_term);
 }
 
 /* The term of the leader that a line calls lost. The member may have entered another since, by a

@@ -93,7 +93,7 @@ static enum level level_of(const struct sums *sums, const struct aim *aim,
 
 static uint64_t median(uint64_t *numbers, uint32_t count)
 {
-    qsort(numbers, count, sizeof *numbers, compare_numbers);
+    stable_sort(numbers, count, sizeof *numbers, compare_numbers);
     return count ? numbers[(count - 1) / 2] : 0;
 }
 

@@ -122,7 +122,7 @@ static void add_longer(struct cures *cures)
     uint64_t factors[] = {2, 5, (2 * broadcast_ns(cures) + unit_ns - 1) / unit_ns,
                           (longest_silence_ns(cures) + least_ns + unit_ns - 1) / unit_ns};
     const struct cure_kind *kind = factors[2] > 1 ? &long_enough : &longer;
-    qsort(factors, countof(factors), sizeof *factors, compare_numbers);
+    stable_sort(factors, countof(factors), sizeof *factors, compare_numbers);
     for (size_t i = 0; i < countof(factors); i++)
         if (factors[i] > 1 && factors[i] < FACTOR_MAX)
             scale_timeouts(&cure_add(cures, kind)->variant, cures->scenario, factors[i], 1);
