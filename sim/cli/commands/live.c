@@ -11,6 +11,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/live/driver/accept.h"
+#include "sim/live/lab/lab.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/output.h"
 
@@ -224,7 +225,7 @@ static int work(const char *program, const struct scenario *scenario, const void
     struct error error;
     struct text refusal = {0};
     int status = STATUS_USAGE;
-    if (!check_flags(given, &error) ||
+    if (!lab_is_supported(&error) || !check_flags(given, &error) ||
         !server_find(&prepared.server, given->server ? given->server : system_builtin.name, &error))
         return complain(error.text, STATUS_USAGE);
     if (!live_accepts(&prepared.plan, scenario->file, &given->settings.settings, &refusal))

@@ -74,6 +74,12 @@ static bool build(struct lab *lab, const struct lab_plan *plan, struct error *er
     return lab->sleeper != NULL;
 }
 
+bool lab_is_supported(struct error *error)
+{
+    (void)error;
+    return true;
+}
+
 struct lab *lab_open(const struct lab_plan *plan, struct error *error)
 {
     must(plan->host_count <= LAB_HOSTS_MAX);

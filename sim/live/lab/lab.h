@@ -7,6 +7,9 @@
 
 struct lab;
 
+/* Can this build open a lab? If not, `error` says that it needs Linux. */
+bool lab_is_supported(struct error *error);
+
 /* Moves the calling process into new namespaces, so it works once in a process. NULL: `error` names
  * the kernel setting that forbids it. From here on SIGINT and SIGTERM are only noted: after one,
  * each lab_wait returns LAB_INTERRUPT. */

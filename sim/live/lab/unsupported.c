@@ -4,16 +4,19 @@
 #include "sim/live/lab/lab.h"
 
 #ifndef LAB_LINUX
-static bool refuse_system(struct error *error)
+bool lab_is_supported(struct error *error)
 {
-    return refuse(error, "real processes need network namespaces: build raftsim on Linux, with the "
-                         "kernel's headers (linux-libc-dev)");
+#ifdef __linux__
+    return refuse(error, "live needs a build with the headers of Linux (linux-libc-dev)");
+#else
+    return refuse(error, "live needs Linux, because it runs servers in network namespaces");
+#endif
 }
 
 struct lab *lab_open(const struct lab_plan *plan, struct error *error)
 {
     (void)plan;
-    refuse_system(error);
+    lab_is_supported(error);
     return NULL;
 }
 
@@ -31,21 +34,21 @@ const char *lab_folder(const struct lab *lab, uint32_t host)
 bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
 {
     (void)lab, (void)host;
-    return refuse_system(error);
+    return lab_is_supported(error);
 }
 
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
                    struct error *error)
 {
     (void)lab, (void)links, (void)since_ns;
-    return refuse_system(error);
+    return lab_is_supported(error);
 }
 
 bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
                struct error *error)
 {
     (void)lab, (void)host, (void)process;
-    return refuse_system(error);
+    return lab_is_supported(error);
 }
 
 void lab_signal(struct lab *lab, uint32_t host, int signal)
@@ -61,7 +64,7 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
 
 bool lab_can_hold_syncs(struct error *error)
 {
-    return refuse_system(error);
+    return lab_is_supported(error);
 }
 
 void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
