@@ -61,6 +61,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\b(at_)?quick_exit\b", PRODUCT, "", "macOS lacks it before version 15"),
     (r"\b(qsort(_[rs])?|heapsort|mergesort)\b", PRODUCT, "raft/electors/chronik_poll.c",
      "use stable_sort: the order of equal items must not depend on the C library"),
+    (r"\bstrsignal\b", PRODUCT, "sim/base/system.c", "use system_signal_text: C libraries word it differently"),
     (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
     (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
     (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/steps.c sim/observe/run/state.h",

@@ -205,7 +205,7 @@ static const char *tell(struct guard *guard)
     if (ended)
         snprintf(words, sizeof guard->words, "%s", ended);
     else
-        snprintf(words, sizeof guard->words, "crashed (%s)", strsignal(guard->why));
+        snprintf(words, sizeof guard->words, "crashed (%s)", system_signal_text(guard->why));
     return words;
 }
 
@@ -262,10 +262,11 @@ static const char *tell_end(struct guard *guard, int status)
     else if (WIFEXITED(status))
         snprintf(words, sizeof guard->words, "called _exit()");
     else if (report->inside)
-        snprintf(words, sizeof guard->words, "was killed (%s)", strsignal(WTERMSIG(status)));
+        snprintf(words, sizeof guard->words, "was killed (%s)",
+                 system_signal_text(WTERMSIG(status)));
     else
         snprintf(words, sizeof guard->words, "returned, then raftsim crashed (%s)",
-                 strsignal(WTERMSIG(status)));
+                 system_signal_text(WTERMSIG(status)));
     return words;
 }
 

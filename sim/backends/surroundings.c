@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/system.h"
+
 static const int signals[SURROUNDING_SIGNALS] = {SIGINT, SIGTERM, SIGPIPE, SIGALRM};
 
 /* Pipes but the first three belong to programs, which raftsim starts again in the middle of a run.
@@ -54,7 +56,8 @@ const char *surroundings_changed(const struct surroundings *before, char *words,
     for (size_t i = 0; i < SURROUNDING_SIGNALS; i++) {
         if (sigaction(signals[i], NULL, &action) != 0 || action.sa_handler == before->handlers[i])
             continue;
-        snprintf(words, size, "changed the handler of a signal (%s)", strsignal(signals[i]));
+        snprintf(words, size, "changed the handler of a signal (%s)",
+                 system_signal_text(signals[i]));
         return words;
     }
     if (strncmp(locale_now(), before->locale, sizeof before->locale - 1) == 0)

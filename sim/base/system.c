@@ -174,6 +174,25 @@ bool system_program_path(char *path, size_t size)
     return false;
 }
 
+const char *system_signal_text(int number)
+{
+    static const char *const texts[] = {
+        [SIGABRT] = "Aborted",
+        [SIGALRM] = "Alarm clock",
+        [SIGBUS] = "Bus error",
+        [SIGFPE] = "Floating point exception",
+        [SIGILL] = "Illegal instruction",
+        [SIGINT] = "Interrupt",
+        [SIGKILL] = "Killed",
+        [SIGPIPE] = "Broken pipe",
+        [SIGSEGV] = "Segmentation fault",
+        [SIGSYS] = "Bad system call",
+        [SIGTERM] = "Terminated",
+        [SIGTRAP] = "Trace/breakpoint trap",
+    };
+    return (size_t)number < countof(texts) && texts[number] ? texts[number] : strsignal(number);
+}
+
 void system_prefer_huge_pages(void *memory, size_t bytes)
 {
     (void)memory, (void)bytes;

@@ -25,6 +25,8 @@ uint64_t system_peak_bytes(void);
 /* The file of this program, with symbolic links resolved; false if unknown. Linux and macOS report
  * it. Fallback: the first raftsim in PATH. */
 bool system_program_path(char *path, size_t size);
+/* Like strsignal, but common signals have the same text with every C library. */
+const char *system_signal_text(int number);
 /* Closes this descriptor and all above it. Fallback: those below 65536. */
 void system_close_from(int first);
 /* This process is killed when its parent ends. Fallback: it runs to its own end. */
