@@ -6,6 +6,9 @@ cp "$program" "$folder/root/bin/raftsim"
 cp scenarios/split-vote.json "$folder/root/share/raftsim/scenarios/installed.json"
 expect "a raftsim in PATH finds the scenarios installed with it" 0 \
     env PATH="$folder/none::$folder/root/bin" raftsim run installed
+mkdir -p "$folder/links/bin"
+ln -s ../../root/bin/raftsim "$folder/links/bin/raftsim"
+expect "  also through a symbolic link" 0 env PATH="$folder/links/bin" raftsim run installed
 expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 20
 expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py
 
