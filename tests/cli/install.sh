@@ -83,6 +83,22 @@ rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
 holds "and leaves all else as it was before the installation" diff "$folder/before" <(contents)
 expect "it does nothing a second time" 0 scripts/uninstall "$folder/root"
 
+if busybox=$(command -v busybox); then
+    mkdir "$folder/busybox"
+    for tool in $("$busybox" --list); do ln -s "$busybox" "$folder/busybox/$tool"; done
+    with_busybox() { PATH=$folder/busybox "$busybox" sh "$@"; }
+    prefix="$folder/my \"new\" programs"
+    scripts/install "$RAFTSIM" "$folder/usual"
+    expect "BusyBox's tools alone can install, into a path with spaces and quotes" 0 \
+        with_busybox scripts/install "$RAFTSIM" "$prefix"
+    holds "  the same files as other tools" diff -r -x installed.txt "$folder/usual/share" "$prefix/share"
+    expect "  and a program that finds its scenarios" 0 env -C "$folder/elsewhere" "$prefix/bin/raftsim" run split-vote
+    expect "  they can uninstall it" 0 with_busybox scripts/uninstall "$prefix"
+    holds "  which leaves the folder empty" rmdir "$prefix"
+else
+    echo "skipped: installing with BusyBox's tools, which needs busybox"
+fi
+
 if command -v dpkg-deb >/dev/null; then
     expect "make deb" 0 scripts/deb "$RAFTSIM" "$folder/packages"
     rm -rf "$folder/root" "$folder/unpacked"
