@@ -1,7 +1,6 @@
 # Which settings explain and tune may advise.
 . tests/cli/lib/claims.sh
 
-lacks() { [ -s "$folder/out" ] && ! says "$1"; }
 
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
 night=$folder/night.json

@@ -1,7 +1,6 @@
 # Connections in the scenarios that raftsim draws, shrinks, writes and tunes.
 . tests/cli/lib/claims.sh
 
-lacks() { [ -s "$folder/out" ] && ! said "$1"; }
 tcp_faults() { said block-dial && said new-address && said reset-connection; }
 in_file() # file, a Python expression about its JSON, `it`
 {
@@ -14,7 +13,7 @@ expect "a cluster over tcp holds under drawn faults" 0 \
     "$program" explore scenarios/leader-crash.json --set network.transport=tcp --seeds 1..60
 holds "among them those of connections" tcp_faults
 expect "so does one without connections" 0 "$program" explore scenarios/leader-crash.json --seeds 1..60
-holds "which meets none of these" lacks 'block-dial\|new-address\|reset-connection'
+holds "which meets none of these" lacks -E 'block-dial|new-address|reset-connection'
 expect "drawn clusters hold" 0 "$program" explore --swarm --seeds 1..200
 holds "and some of them have connections" said 'block-dial\|new-address\|reset-connection'
 

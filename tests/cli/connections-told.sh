@@ -2,7 +2,6 @@
 . tests/cli/lib/claims.sh
 
 # The pages wrap their sentences.
-lacks() { [ -s "$folder/out" ] && ! says_like "$1"; }
 first_lines() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 json() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
 scenario() # preset, keys of the network, timeline
@@ -59,7 +58,7 @@ holds "--at does not call a leader working whose outage has begun" says_like 'so
 
 scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
 ask explain
-holds "a crash is not blamed on connections" lacks 'waited|dial|CONNECTIONS'
+holds "a crash is not blamed on connections" lacks -E 'waited|dial|CONNECTIONS'
 
 # ---- dials ----
 

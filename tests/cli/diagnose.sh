@@ -282,7 +282,6 @@ ends() # name, a test by jq of the JSON's "end", logs ...
     "$program" diagnose "${@:3}" --format json >"$folder/end.json"
     holds "$1" jq -e ".end | $2" "$folder/end.json"
 }
-lacks() { ! tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 probed() # member, time, peer, error
 {
     logged "$1" "$2" "health check for peer $3 could not connect: $4"

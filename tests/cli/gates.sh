@@ -20,7 +20,6 @@ opens_with() # pattern of the first verdict, [file]
     grep -m 1 -E '^(\*\*)?(B IS|B HAS|B DIFFERS|BOTH|THE SAME|MIXED|CANNOT|NOT JUDGED|No change)' \
         "${2:-$folder/out}" | grep -- "$1"
 }
-lacks() { ! grep -- "$1" "$folder/out"; }
 
 etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "1ms"}'
 kafka='"cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft-4.3"}},

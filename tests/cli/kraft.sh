@@ -2,15 +2,14 @@
 . tests/cli/lib/claims.sh
 
 # The pages wrap their sentences.
-lacks() { [ -s "$folder/out" ] && ! says_like "$1"; }
 split=scenarios/kraft-split-vote.json
 ask() { "$program" "$1" "$split" "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
 ask explain
 holds "explain says why the votes split" says_like 'The fetch timeout is not random.* each voted for itself'
 holds "explain names the epoch" says_like 'was elected in epoch 3'
-holds "explain speaks of neither terms nor heartbeats" lacks '\<(terms?|heartbeats?)\>'
-holds "explain advises nothing that KRaft lacks" lacks 'check_quorum|async_storage'
+holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms?|heartbeats?)\>'
+holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
 
 ask run --set 'cluster.raft.election_timeout=["4s", "4s"]'
 holds "check quorum follows the fetch timeout" says_like 'fetch timeout 4 s, election 1-2 s, quorum timeout 6 s'

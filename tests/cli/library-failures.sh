@@ -4,7 +4,6 @@
 export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0 # a node that crashed is not freed
 
 in_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
-lacks() { ! grep -q -- "$1" "$folder/out"; }
 library minimal ''
 plan quiet '{"duration": "1s", "cluster": {"nodes": 3}}'
 

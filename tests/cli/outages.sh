@@ -1,7 +1,6 @@
 # What reports of outages tell: lost machines, state machines that stall, snapshots that load a disk.
 . tests/cli/lib/claims.sh
 
-lacks() { ! says "$@" >/dev/null; }
 explained() { "$program" explain "$@" --seeds 3 --jobs 1 >"$folder/out"; }
 measured() # claim, expression in m (the metrics) and harms, words of run ...
 {

@@ -129,19 +129,18 @@ apart() # command, timeline: on four brokers and three controllers; the page is 
         "clients": [{"produce": {"topic": "t", "every": "100ms", "acks": -1}}], "timeline": ['"$2"']}'
     "$program" "$1" "$folder/apart.json" | tr -s '\n ' ' ' >"$folder/out"
 }
-never_said() { test -s "$folder/out" && ! said "$1"; }
 apart run '{"at": "20s", "do": "disk-stall", "node": "n2", "for": "100s"}'
 holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] without a leader for 100 s.* producers waited up to 99[.0-9]* s'
-holds "a broker whose disk hangs is not paused" never_said 'pause'
+holds "a broker whose disk hangs is not paused" lacks 'pause'
 apart run '{"at": "80s", "do": "crash", "node": "all", "power": true, "for": "20s"}'
 holds "the verdict names lost records" said 'PASS, but [0-9,]* acknowledged records lost'
 apart run '{"at": "10s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n4", "n2", "n3"]}'
 holds "a reassignment to a dead broker is listed" said 'not complete when the run ended: reassign t/0'
 apart run '{"at": "40s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3"]}'
-holds "a partition that is given fewer replicas is not under-replicated" never_said 'under-replicated'
+holds "a partition that is given fewer replicas is not under-replicated" lacks 'under-replicated'
 apart explain '{"at": "20s", "do": "crash", "node": ["n5", "n6"], "for": "100s"}, {"at": "40s", "do": "crash", "node": "n1"}'
 holds "the ISR cannot shrink without a controller" said 'only a controller can shrink the ISR'
-holds "controllers that came back are not to be removed" never_said 'remove-controller'
+holds "controllers that came back are not to be removed" lacks 'remove-controller'
 apart explain '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "a controller that is stopped has not crashed" said 'was shut down'
 apart run '{"at": "138s", "do": "crash", "node": "n1", "power": true}'

@@ -4,7 +4,6 @@ plan=scenarios/leader-crash.json
 
 report() { "$program" report "$@" >"$folder/out" 2>"$folder/err"; }
 has() { grep -qF -- "$2" "$folder/$1/index.html"; } # folder, words
-lacks() { ! has "$@"; }
 charts() { (cd "$folder/$1" && echo *.png); }
 # What a browser would stumble over, or fetch: false, and it is named.
 sound()

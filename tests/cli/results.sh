@@ -8,20 +8,20 @@ done
 
 crash=scenarios/leader-crash.json
 json() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['results']; sys.exit(not ($1))"; }
-never() { ! grep -E -- "$1" "${2:-$folder/out}"; }
 
 # ---- what the length of a run would distort ----
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
 expect "a starter with a long duration is swept" 0 "$program" sweep "$folder/new.json" --runs 5 --set duration=90s
-holds "runs that until ends have no rate and no share of time" never "a minute|of the time"
+holds "runs that until ends have no rate and no share of time" lacks -E "a minute|of the time"
 tells "but have their counts" "Term churn 2 terms a run, 0 elected nobody; 1 leader change"
 "$program" test "$folder/new.json" --runs 5 --summary "$folder/summary.md" >"$folder/out"
 holds "the summary for CI has the three results" grep -qx '| scenario | Convergence | Term churn | Failover |' "$folder/summary.md"
 holds "of all seeds" grep -q '^| etcd-3.5-crash | p50 .* | 2 terms a run.* | crash.* p50 .*n = 5' "$folder/summary.md"
-holds "and no share of time" never "of the time" "$folder/summary.md"
+cp "$folder/summary.md" "$folder/out"
+holds "and no share of time" lacks "of the time"
 "$program" run "$crash" >"$folder/out"
-holds "a run of 12 s has no rate" never "a minute|of the time"
+holds "a run of 12 s has no rate" lacks -E "a minute|of the time"
 "$program" run "$crash" --set duration=60s >"$folder/out"
 tells "a run of a minute has both" "2 terms (2 a minute)" "no leader 2.5 % of the time"
 "$program" sweep "$crash" --runs 99 --until-failover --set 'expect={}' >"$folder/out"
@@ -82,7 +82,7 @@ refused "an unknown format" "expected text, json or csv" sweep "$crash" --format
 
 # ---- sentences that must not mislead ----
 
-singular() { never "\b1 (runs|seeds|pairs)\b"; }
+singular() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
 "$program" compare "$crash" --set cluster.raft.pre_vote=false --runs 1 >"$folder/out"
 holds "compare counts one seed in the singular" singular
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
@@ -93,13 +93,13 @@ tells "which calls the failure of a strict run a harm" "1 had an unexpected harm
 tells "as a sweep does" "0 failed a check 2 had an unexpected harm"
 "$program" run "$folder/dead.json" --strict >"$folder/out"
 tells "and a run" "an unexpected harm fails a strict run"
-holds "which counts no check that its file lacks" never "of 1 check"
+holds "which counts no check that its file lacks" lacks -E "of 1 check"
 plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
 "$program" sweep "$folder/late.json" --runs 3 >"$folder/out"
 tells "a green sweep explains its failovers that had not ended" "PASS, and no run has a harm" "3 not ended" \
     "3 runs ended during an election or a wait" "the cluster recovered"
 "$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
-holds "a cluster that stays down has not recovered" never recovered
+holds "a cluster that stays down has not recovered" lacks -E recovered
 "$program" compare "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=["n1", "n2"]' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "not ended in 3 runs under B and 0 under A: those values are lower bounds"

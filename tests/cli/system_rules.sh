@@ -3,7 +3,6 @@
 plan crash '{"duration": "60s", "cluster": {"nodes": 3, "raft": {"preset": "tikv"}},
   "network": {"latency": {"uniform": ["1ms", "3ms"]}}, "timeline": [{"at": "30s", "do": "crash", "node": "leader"}]}'
 crash=$folder/crash.json
-lacks() { ! says "$1"; }
 
 refused "k3s inherits the rules of etcd" "at least 5 heartbeats in k3s" new --preset k3s --election-timeout 1000
 refused "a unit that etcd does not take" "takes no unit: write 5000" new --preset etcd --election-timeout 5s

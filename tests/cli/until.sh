@@ -28,28 +28,27 @@ refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.r
 # ---- --until-failover ----
 
 ask() { sqlite3 "$folder/$1.db" "$2"; }
-lacks() { [ -s "$1" ] && ! grep -E "$2" "$1"; }
 false_words='availability|of the time|a day|a_day|per_minute|announce|disrupted|deposed|leaderless'
 "$program" sweep "$folder/new.json" --runs 20 --store "$folder/whole.db" >"$folder/out"
 expect "runs can stop at their failover" 0 \
     "$program" sweep "$folder/new.json" --runs 20 --store "$folder/cut.db" --until-failover
 holds "the page says so" said "^Each run stopped when its failover was over"
-holds "and has no figure of a whole run" lacks "$folder/out" "$false_words"
+holds "and has no figure of a whole run" lacks -E "$false_words"
 failovers="SELECT seed, at_ms, total_ms, terms FROM episode WHERE cause = 'crash'"
 holds "each failover is that of the whole run" [ "$(ask cut "$failovers")" = "$(ask whole "$failovers")" ]
 holds "and ends its run" [ "$(ask cut "SELECT count(*) FROM run JOIN episode USING (seed)
     WHERE cause = 'crash' AND abs(at_ms + outage_ms - simulated_ms) < 0.001")" = 20 ]
 ask cut "SELECT name FROM pragma_table_info('run') UNION SELECT name FROM pragma_table_info('episode')" >"$folder/out"
-holds "the store has no column of a whole run" lacks "$folder/out" "$false_words"
+holds "the store has no column of a whole run" lacks -E "$false_words"
 "$program" merge "$folder/cut.db" --format json | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"
-holds "nor has the JSON of its merge" lacks "$folder/out" "$false_words"'|"(share|per_day)":.[0-9]'
+holds "nor has the JSON of its merge" lacks -E "$false_words"'|"(share|per_day)":.[0-9]'
 refused "it does not merge with whole runs" "another scenario" merge "$folder/whole.db" "$folder/cut.db"
 holds "an outage before the last fault does not end the run" \
     lasts 8.8 10 --until-failover --set 'timeline[2]={"at": "8s", "do": "crash", "node": "leader"}'
 for format in text json; do
     "$program" compare "$folder/new.json" --runs 20 --until-failover --set cluster.raft.pre_vote=false \
         --format $format | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"
-    holds "compare prints no figure of a whole run as $format" lacks "$folder/out" "$false_words"
+    holds "compare prints no figure of a whole run as $format" lacks -E "$false_words"
 done
 refused "an expectation about the whole run" "cannot check this" \
     sweep "$folder/new.json" --until-failover --set 'expect.availability=>= 0.1'

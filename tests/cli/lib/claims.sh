@@ -61,6 +61,15 @@ says() # words ...: all of them, whatever the line breaks
     done
 }
 says_like() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; } # the same for a regular expression
+lacks() # [-E] words: there is output, and the words (-E: a regular expression) are not in it
+{
+    local syntax=-F words
+    [ $# -eq 1 ] || { syntax=$1 && shift; }
+    grep -q '[^[:space:]]' "$folder/out" || { echo "no output" && return 1; }
+    words=$(printf %s "$1" | tr -s ' \n' ' ') # as in says, line breaks do not matter
+    tr -s ' \n' ' ' <"$folder/out" | grep -o "$syntax" -- "$words"
+    [ "${PIPESTATUS[1]}" -eq 1 ] # 2 is an invalid expression
+}
 tells() { holds "$1" says "${@:2}"; } # name, words ...: a claim of its own, that it says them
 advised() # number, words ...: that advice of explain has them, in its text or its command
 {
