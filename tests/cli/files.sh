@@ -100,3 +100,14 @@ sql "db.execute(\"UPDATE sweep SET raftsim = '0.1.0'\"); db.execute(\"UPDATE run
 refused "a report adds no runs to those of another version" "made by another version" report measured.json --runs 7 --store fast.db --out page
 cp fast.db page/runs.db
 expect "and replaces them in its own folder" 0 env PATH=/none "$program" report measured.json --runs 6 --out page
+
+# ---- names that mean something else to SQLite ----
+
+for name in file:x.db :memory: "file:it's.db?mode=ro"; do
+    expect "a store can be called $name" 0 "$program" sweep small.json --runs 3 --store "$name"
+    holds "  which is the name of its file" test -s "$name" -a ! -e x.db
+    expect "  it can be merged" 0 "$program" merge "$name" --store "$name.all"
+    holds "  with its runs" test "$(sqlite3 "./$name.all" 'SELECT count(*) FROM run')" = 3
+    sqlite3 "./$name" "UPDATE sweep SET raftsim = '0.1.0'"
+    expect "  and read, also if an older version wrote it" 0 env PATH=/none "$program" report "$name" --out named
+done

@@ -112,15 +112,6 @@ static bool copy(struct store *store)
     return ok && store_fill_columns(store) && store_do(store, "COMMIT");
 }
 
-static bool attach(struct store *store, const char *path)
-{
-    char *sql = sqlite3_mprintf("ATTACH %Q AS part", path);
-    must(sql != NULL);
-    bool ok = store_do(store, "%s", sql);
-    sqlite3_free(sql);
-    return ok;
-}
-
 /* An empty store takes results of any version, and then only of that one. */
 static bool adopt_version(struct store *store)
 {
@@ -145,7 +136,7 @@ bool store_absorb(struct store *store, const char *path, bool *two_runs, struct 
 {
     uint64_t seed = 0;
     *two_runs = false;
-    if (!attach(store, path)) {
+    if (!store_attach(store, path)) {
         *error = store->error;
         return false;
     }

@@ -108,10 +108,7 @@ void store_derive_harms(const struct columns *columns, struct result *run)
 bool store_take_older(struct store *store, const char *path)
 {
     static const char *const tables[] = {"run", "episode", "asked"};
-    char *attach = sqlite3_mprintf("ATTACH %Q AS part", path);
-    must(attach != NULL);
-    bool ok = store_do(store, "%s", attach) && store_do(store, "BEGIN");
-    sqlite3_free(attach);
+    bool ok = store_attach(store, path) && store_do(store, "BEGIN");
     for (size_t i = 0; i < countof(tables) && ok; i++)
         ok = store_copy_table(store, tables[i], "");
     return ok && block_copy(store, "") && store_fill_columns(store) &&

@@ -41,6 +41,8 @@ uint32_t store_name_at(const char *text, const char *(*name)(uint32_t), uint32_t
  * The caller closes the handle, also after false. */
 enum { STORE_WAIT_S = 5 };
 bool store_connect(sqlite3 **handle, const char *path, int flags);
+/* Attaches another store's file as the schema "part". */
+bool store_attach(struct store *store, const char *path);
 /* Says why the connection's last call failed. Returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error);
 /* The same into the store's own error, unless it has failed before. Returns false. */

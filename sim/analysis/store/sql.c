@@ -16,12 +16,31 @@ const char *store_error(const struct store *store)
     return store->error.text;
 }
 
+/* SQLite reads "file:x.db" as a URI and ":memory:" as no file. After "./" both are plain paths. */
+static char *literal_path(const char *path)
+{
+    char *literal = sqlite3_mprintf("%s%s", *path == '/' ? "" : "./", path);
+    must(literal != NULL);
+    return literal;
+}
+
 bool store_connect(sqlite3 **handle, const char *path, int flags)
 {
+    char *literal = path ? literal_path(path) : NULL;
     /* One thread: no mutex. */
-    return sqlite3_open_v2(path ? path : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL) ==
-               SQLITE_OK &&
-           sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
+    int code = sqlite3_open_v2(literal ? literal : "", handle, flags | SQLITE_OPEN_NOMUTEX, NULL);
+    sqlite3_free(literal);
+    return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
+}
+
+bool store_attach(struct store *store, const char *path)
+{
+    char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
+    sqlite3_free(literal);
+    must(sql != NULL);
+    bool ok = store_do(store, "%s", sql);
+    sqlite3_free(sql);
+    return ok;
 }
 
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
