@@ -74,6 +74,7 @@ struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
     bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
     bool misnamed;            /* no folder yields its ending: skipped, or with --strict refused */
+    struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
     enum suite_kind kind;
     char *refusal;                   /* why it is refused or skipped; NULL: it was read */

@@ -70,7 +70,7 @@ static uint32_t count_of(const struct suite *suite, const char *element)
 }
 
 /* Folders as packages: "scenarios.incidents" of scenarios/incidents/acks-1.json. */
-static void add_class(struct text *text, const char *file)
+static struct text class_of(const char *file)
 {
     struct text name = {0};
     const char *end = strrchr(file, '/');
@@ -78,8 +78,27 @@ static void add_class(struct text *text, const char *file)
         file++;
     for (; end && file < end; file++)
         text_bytes(&name, *file == '/' ? "." : file, 1);
-    add_attribute(text, "classname", name.count ? text_of(&name) : "scenarios");
-    text_close(&name);
+    text_add(&name, "%s", name.count ? "" : "scenarios");
+    return name;
+}
+
+/* CI systems identify a case by class and name, and keep its history under them. So the file is
+ * added to the name only if the class does not tell two cases apart. */
+static void add_identity(struct text *text, const struct suite *suite, const struct suite_case *one)
+{
+    struct text class = class_of(one->scenario.file);
+    bool unique = true;
+    for (uint32_t i = 0; i < suite->count && unique; i++) {
+        const struct suite_case *other = &suite->cases[i];
+        if (other == one || strcmp(suite_plain_name(other), suite_plain_name(one)) != 0)
+            continue;
+        struct text other_class = class_of(other->scenario.file);
+        unique = strcmp(text_of(&other_class), text_of(&class)) != 0;
+        text_close(&other_class);
+    }
+    add_attribute(text, "classname", text_of(&class));
+    add_attribute(text, "name", unique ? suite_plain_name(one) : suite_name(one));
+    text_close(&class);
 }
 
 /* One line: "safety broken, seed 7". */
@@ -118,8 +137,7 @@ static void add_outcome(struct text *text, const struct suite *suite, const stru
 static void add_case(struct text *text, const struct suite *suite, const struct suite_case *one)
 {
     text_add(text, "    <testcase");
-    add_class(text, one->scenario.file);
-    add_attribute(text, "name", suite_name(one));
+    add_identity(text, suite, one);
     add_attribute(text, "file", one->scenario.file);
     add_count(text, "line", suite_line(one));
     add_time(text, (double)one->work_ns / (double)NS_PER_S);

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
+#include "sim/analysis/suite/words.h"
 #include "sim/scenario/settings.h"
 
 /* Failed runs are slow, above all those that a flood of messages takes to their limit. So the swarm
@@ -277,12 +278,21 @@ static void drop_strict(struct suite *suite)
     suite->lenient = (struct settings){count, items};
 }
 
+static void qualify_name(const struct suite *suite, struct suite_case *one)
+{
+    const char *name = suite_plain_name(one);
+    for (uint32_t i = 0; i < suite->count && !one->qualified.count; i++)
+        if (&suite->cases[i] != one && strcmp(suite_plain_name(&suite->cases[i]), name) == 0)
+            text_add(&one->qualified, "%s (%s)", name, one->scenario.file);
+}
+
 /* Numbers the jobs. The cases no longer move, so that others may point to their scenarios. */
 static void prepare(struct suite *suite)
 {
     drop_strict(suite);
     for (uint32_t i = 0; i < suite->count; i++) {
         struct suite_case *one = &suite->cases[i];
+        qualify_name(suite, one);
         one->first_job = suite->jobs;
         if (one->refusal)
             continue;
@@ -340,6 +350,7 @@ static void close_case(struct suite_case *one)
         free(one->harm[id].words);
     free(one->failures);
     free(one->refusal);
+    text_close(&one->qualified);
     text_close(&one->veto);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         free(one->results[kind]);

@@ -114,9 +114,14 @@ void suite_unchecked(const struct suite *suite, const char *before, struct text 
         text_add(text, "%s.", short_counted(baselines, "baseline").text);
 }
 
-const char *suite_name(const struct suite_case *one)
+const char *suite_plain_name(const struct suite_case *one)
 {
     return one->refusal || one->swarm ? one->scenario.file : one->scenario.name;
+}
+
+const char *suite_name(const struct suite_case *one)
+{
+    return one->qualified.count ? text_of(&one->qualified) : suite_plain_name(one);
 }
 
 const char *suite_key(const struct suite_case *one)

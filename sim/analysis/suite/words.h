@@ -20,6 +20,8 @@ void suite_replay(const struct suite *suite, const struct suite_case *one, struc
 /* The line of the scenario's file where what is wrong stands, or 1. */
 uint32_t suite_line(const struct suite_case *one);
 /* The scenario's name, or the file of one that has none. */
+const char *suite_plain_name(const struct suite_case *one);
+/* The same, followed by the file if another case has that name. */
 const char *suite_name(const struct suite_case *one);
 /* Adds, after `before`, a sentence on the options that scenarios set and the library ignores. */
 void suite_ignored(const struct suite *suite, const char *before, struct text *text);
