@@ -1,0 +1,43 @@
+# scripts/launch/slurm with a mock sbatch, which requires --account and runs each job at once.
+. tests/cli/lib/claims.sh
+
+mkdir "$folder/bin"
+cat >"$folder/bin/sbatch" <<'MOCK'
+#!/usr/bin/env bash
+job=merge account=
+for word; do
+    case $word in
+    --array=*) job=array tasks=${word##*-} ;;
+    --output=*) output=${word#*=} ;;
+    --account=*) account=yes ;;
+    esac
+done
+if [ -z "$account" ] || [ "$MOCK" = "refuse-$job" ]; then
+    echo "sbatch: error: Batch job submission failed" >&2
+    exit 1
+fi
+echo 41
+if [ $job = array ]; then
+    for task in $(seq "$tasks"); do SLURM_ARRAY_TASK_ID=$task sh -c "${!#}" >/dev/null 2>&1; done
+elif [ "$MOCK" = fail-shard ]; then
+    exit 1
+else
+    sh -c "${!#}" >"$output" 2>&1
+fi
+MOCK
+chmod +x "$folder/bin/sbatch"
+plan small '{"duration": "3s", "cluster": {"nodes": 3}}'
+launch() # what the mock does
+{
+    MOCK=$1 PATH=$folder/bin:$PATH SBATCH_FLAGS="--account=lab --time=5" \
+        scripts/launch/slurm "$folder/small.json" 1..6 2 "$folder/shards"
+}
+
+expect "the merge job gets SBATCH_FLAGS too" 0 launch accept
+tells "and prints the result of all shards" "6 runs"
+expect "a refused merge job fails the script" 1 launch refuse-merge
+holds "which names the refusal and the submitted array" complained "refused the merge job.* job 41"
+holds "and blames no shard" test "$(grep -c "shard failed" "$folder/err")" = 0
+holds "and does not print an earlier result" test ! -s "$folder/out"
+expect "a failed shard fails the script" 1 launch fail-shard
+holds "which says so" complained "a shard failed"
