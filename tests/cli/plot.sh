@@ -14,7 +14,7 @@ left() # folder, ending ...: those files, none of them empty, are all that is in
     for ending in "${@:2}"; do
         [ "$(find "$1" -name "*.$ending" -size +0 | wc -l)" -eq 1 ] || return 1
     done
-    [ "$(find "$1" -type f | wc -l)" -eq $(($# - 1)) ]
+    [ "$(find "$1" -type f ! -name .raftsim-names | wc -l)" -eq $(($# - 1)) ]
 }
 is_said() { grep -qF -- "$1" "$folder/$2"; }
 sentences() { [ "$(wc -l <"$folder/err")" -eq "$1" ]; }
@@ -51,6 +51,24 @@ fails() { PATH=$folder/bin:$PATH drawn 74 $plan --out "$folder/failed"; }
 holds "a gnuplot that fails exits 74" fails
 holds "and is told of" is_said "gnuplot failed with status 3" err
 holds "with data and script left" left "$folder/failed" html dat gp
+
+mkdir "$folder/no-cairo"
+cat >"$folder/no-cairo/gnuplot" <<MOCK
+#!/bin/sh
+sed s/pngcairo/absent/g "\$2" | "$(command -v gnuplot)" -d /dev/stdin
+MOCK
+chmod +x "$folder/no-cairo/gnuplot"
+without_cairo() { PATH=$folder/no-cairo:$PATH "$program" "$1" scenarios/leader-crash.json "${@:2}" --out "$folder/svg-$1"; }
+expect "plot works with a gnuplot that lacks cairo" 0 without_cairo plot
+holds "and writes all but the PNG" left "$folder/svg-plot" html dat gp svg
+tells "and says what is missing" "leader-crash-seed1.svg" "no pngcairo terminal"
+holds "and lists no PNG" lacks .png
+for command in "report --runs 5" "compare --runs 5 --set cluster.raft.pre_vote=false" "tune --seeds 1..20"; do
+    read -ra words <<<"$command"
+    expect "${words[0]} works without cairo" 0 without_cairo "${words[@]}"
+    holds "  its page has the charts" grep -q 'gnuplot_plot_1' "$folder/svg-${words[0]}/index.html"
+    holds "  and it says once what is missing" test "$(grep -c pngcairo "$folder/err")" = 1
+done
 
 : >"$folder/file"
 holds "a folder that cannot be made exits 74" drawn 74 $plan --out "$folder/file/below"

@@ -49,6 +49,6 @@ void part_again(const struct leaf *leaf, struct doc *doc)
                  other->range.last);
         text_shell(command, other->path);
     }
-    doc_print(doc, "<p>The charts are beside this page as SVG and PNG, with their data and gnuplot "
+    doc_print(doc, "<p>The charts are beside this page as image files, with their data and gnuplot "
                    "scripts.</p>");
 }

@@ -36,7 +36,7 @@ enum drawn pictures_draw(struct pictures *pictures, const struct study *study, s
         if (drawn == DRAWN_FAILED)
             break;
     }
-    pictures->drawn = all == DRAWN;
+    pictures->drawn = all <= DRAWN_NO_PNG;
     return all;
 }
 

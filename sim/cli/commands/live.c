@@ -148,6 +148,10 @@ static bool draw_study(const struct live_study *study, const struct live_flags *
     text_add(&path, "%s/", folder);
     text_file_name(&path, study->scenario->given_name);
     text_add(&path, "%s.png", text_of(&suffix));
+    if (access(text_of(&path), F_OK) != 0) { /* gnuplot may lack cairo */
+        path.count -= strlen("png");
+        text_add(&path, "svg");
+    }
     if (drawn && !given->json && access(text_of(&path), F_OK) == 0)
         text_shell(doc_command(doc, "chart", 7), text_of(&path));
     text_close(&suffix);

@@ -45,18 +45,11 @@ static void print_file(const char *folder, const char *name)
     text_close(&path);
 }
 
-static void print_files(const char *folder, const char *name, const char *const endings[2])
-{
-    for (int i = 0; i < 2; i++) {
-        struct text file = {0};
-        text_add(&file, "%s.%s", name, endings[i]);
-        print_file(folder, text_of(&file));
-        text_close(&file);
-    }
-}
-
 static int write_and_draw(const struct report *report, const char *folder)
 {
+    static const char *const endings[] = {"dat", "gp", "svg", "png"};
+    static const size_t written[] = {
+        [DRAWN] = 4, [DRAWN_NO_PNG] = 3, [DRAWN_NO_PICTURES] = 2, [DRAWN_FAILED] = 0};
     struct text name = {0}, script = {0}, advice = {0};
     struct error error;
     text_file_name(&name, report->run->scenario->given_name);
@@ -64,15 +57,15 @@ static int write_and_draw(const struct report *report, const char *folder)
     enum drawn drawn = plot_draw(report, folder, text_of(&name), &error);
     if (drawn == DRAWN_FAILED)
         fprintf(stderr, "raftsim plot: %s\n", error.text);
-    else
-        print_files(folder, text_of(&name), (const char *const[]){"dat", "gp"});
-    if (drawn == DRAWN)
-        print_files(folder, text_of(&name), (const char *const[]){"svg", "png"});
-    if (drawn == DRAWN_NO_PICTURES) {
-        text_add(&script, "./%s.gp", text_of(&name));
-        draw_advice(folder, text_of(&script), &advice);
-        fputs(text_of(&advice), stdout);
+    for (size_t i = 0; i < written[drawn]; i++) {
+        struct text file = {0};
+        text_add(&file, "%s.%s", text_of(&name), endings[i]);
+        print_file(folder, text_of(&file));
+        text_close(&file);
     }
+    text_add(&script, "./%s.gp", text_of(&name));
+    draw_advice(drawn, folder, text_of(&script), &advice);
+    fputs(text_of(&advice), stdout);
     text_close(&name);
     text_close(&script);
     text_close(&advice);

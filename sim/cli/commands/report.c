@@ -260,8 +260,7 @@ static int write_report(struct request *request, struct error *error)
     print_verdict(study);
     text_escape(&page, study->folder);
     printf("%s/index.html\n", text_of(&page));
-    if (drawn == DRAWN_NO_PICTURES)
-        draw_advice(study->folder, "*.gp", &advice);
+    draw_advice(drawn, study->folder, "*.gp", &advice);
     fputs(text_of(&advice), stderr);
     text_close(&page);
     text_close(&advice);

@@ -77,7 +77,8 @@ static void write_script(const struct drawing *drawing, FILE *out)
     }
     uint32_t scale = drawing->png_scale;
     fprintf(out,
-            "\nunset output\nset terminal pngcairo size %u,%u " LOOK
+            "\nunset output\nif (strstrt(GPVAL_TERMINALS, 'pngcairo') == 0) exit\n"
+            "set terminal pngcairo size %u,%u " LOOK
             " fontscale %u linewidth %u pointscale %u\nset output name.'.png'\n",
             drawing->width * scale, drawing->height * scale, scale, scale, scale);
     drawing->script(drawing->of, out);
@@ -166,6 +167,15 @@ static bool name_parts(const struct drawing *drawing, const char *ending, struct
     return ok;
 }
 
+static bool has_part(const struct drawing *drawing, const char *ending)
+{
+    struct text path = {0};
+    text_add(&path, "%s/%s.%s", drawing->folder, drawing->name, ending);
+    bool exists = access(text_of(&path), F_OK) == 0;
+    text_close(&path);
+    return exists;
+}
+
 enum drawn draw(const struct drawing *drawing, struct error *error)
 {
     draw_forget(drawing->folder, drawing->name);
@@ -187,13 +197,21 @@ enum drawn draw(const struct drawing *drawing, struct error *error)
         return DRAWN_NO_PICTURES;
     bool ok = status == 0 && name_parts(drawing, "svg", error) &&
               name_parts(drawing, "narrow.svg", error);
-    return ok ? DRAWN : DRAWN_FAILED;
+    if (!ok)
+        return DRAWN_FAILED;
+    return has_part(drawing, "svg") && !has_part(drawing, "png") ? DRAWN_NO_PNG : DRAWN;
 }
 
-void draw_advice(const char *folder, const char *script, struct text *text)
+void draw_advice(enum drawn drawn, const char *folder, const char *script, struct text *text)
 {
-    text_add(text, "gnuplot is not installed: the data and the .gp files are there, the pictures "
-                   "are not.\nOn Debian: apt-get install gnuplot-nox; then: cd ");
+    if (drawn == DRAWN_NO_PNG)
+        text_add(text, "gnuplot has no pngcairo terminal: the SVG files were written, but no PNG.");
+    else if (drawn == DRAWN_NO_PICTURES)
+        text_add(text, "gnuplot is not installed: the data and the .gp files are there, the "
+                       "pictures are not.");
+    else
+        return;
+    text_add(text, "\nOn Debian: apt-get install gnuplot-nox; then: cd ");
     text_shell(text, folder);
     text_add(text, " && gnuplot %s\n", script);
 }
@@ -209,8 +227,7 @@ bool draw_wanted(const struct drawing_wanted *wanted)
                            : DRAWN_FAILED;
     if (drawn == DRAWN_FAILED)
         fprintf(stderr, "raftsim %s: %s\n", wanted->command, error.text);
-    if (drawn == DRAWN_NO_PICTURES)
-        draw_advice(wanted->folder, "*.gp", &advice);
+    draw_advice(drawn, wanted->folder, "*.gp", &advice);
     fputs(text_of(&advice), stderr);
     text_close(&name);
     text_close(&advice);

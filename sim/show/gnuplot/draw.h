@@ -25,8 +25,10 @@ struct drawing {
     uint32_t narrow_width, narrow_height;
 };
 
+/* From best to worst. */
 enum drawn {
     DRAWN,
+    DRAWN_NO_PNG,      /* gnuplot was built without cairo: there is only the SVG */
     DRAWN_NO_PICTURES, /* gnuplot is not installed */
     DRAWN_FAILED,
 };
@@ -45,8 +47,9 @@ struct drawing_wanted {
 bool draw_wanted(const struct drawing_wanted *wanted);
 /* Removes these files, so that none stays from an earlier time. */
 void draw_forget(const char *folder, const char *name);
-/* What a person can do about DRAWN_NO_PICTURES, in two sentences; `script` as "*.gp". */
-void draw_advice(const char *folder, const char *script, struct text *text);
+/* Adds which pictures are missing and how to get them, if gnuplot or its cairo is missing. `script`
+ * is a name or a pattern such as "*.gp". */
+void draw_advice(enum drawn drawn, const char *folder, const char *script, struct text *text);
 
 /* Words as a text of gnuplot's language, quoted. */
 void draw_quoted(const char *words, struct text *text);
