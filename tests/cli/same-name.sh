@@ -23,3 +23,31 @@ CASES
 tells "terminal rows name the file of each" "twin (a/n3.json)" "twin (a/n5.json)" "twin (b/n3.json)"
 holds "but not that of a unique name" lacks "only ("
 holds "Markdown rows name it too" test "$(grep -o 'twin ([ab]/n[35].json)' s.md | sort -u | wc -l)" = 3
+
+writes() # claim, first path printed, words of raftsim ...: without gnuplot, which saves its time
+{
+    holds "$1" diff <(echo "$2") <(PATH=/none "$program" "${@:3}" 2>"$folder/err" | sed -n 1p)
+}
+out=reports/out
+writes "the first file gets the scenario's name" $out/twin-seed1.html plot a/n3.json
+cp $out/twin-seed1.html first.html
+writes "a second file with that name gets a number" $out/twin-2-seed1.html plot a/n5.json
+writes "as does one with the same base name in another folder" $out/twin-3-seed1.html plot b/n3.json
+holds "the first page is untouched" cmp first.html $out/twin-seed1.html
+holds "and each has its own chart data" test -s $out/twin-seed1.dat -a -s $out/twin-2-seed1.dat
+named a/n5 twin 7
+writes "an edited file replaces its own page, however its path is written" $out/twin-2-seed1.html plot "$PWD/b/../a/n5.json"
+writes "report uses the same names" $out/twin-2/index.html report a/n5.json --runs 2
+"$program" sweep b/n3.json --runs 2 --store b.db >/dev/null
+writes "also for the store of a file" $out/twin-3/index.html report b.db
+writes "a piped scenario gets its own name" $out/twin-4-seed1.html plot - <a/n3.json
+writes "and so does a different one" $out/twin-5-seed1.html plot - <a/n5.json
+writes "names are counted per folder" other/twin-seed1.html plot a/n5.json --out other
+mkdir scenarios
+named scenarios/shipped shipped
+named copy shipped
+writes "a copy leaves a shipped scenario its name" $out/shipped-2-seed1.html plot copy.json
+writes "even if that is drawn later" $out/shipped-seed1.html plot shipped
+mv "$folder/project" "$folder/moved"
+cd "$folder/moved" || exit 1
+writes "a moved project keeps its names" $out/twin-2-seed1.html plot a/n5.json

@@ -26,7 +26,8 @@ bool run_pages_write(struct run_pages *pages, const struct study *study, struct 
                                     .seed = page->seed,
                                     .program = study->report.program,
                                     .settings = study->report.settings,
-                                    .folder = text_of(&folder)};
+                                    .folder = text_of(&folder),
+                                    .name = study->own.scenario.given_name};
         ok = picture_write(&plan, &page->name, error);
     }
     text_close(&folder);

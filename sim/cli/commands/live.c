@@ -14,6 +14,7 @@
 #include "sim/live/lab/lab.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/output.h"
+#include "sim/show/output_name.h"
 
 enum { RUNS_MAX = 100000, JOBS_MAX = 256, JOBS_A_PROCESSOR = 8 };
 
@@ -141,19 +142,19 @@ static bool draw_study(const struct live_study *study, const struct live_flags *
                        struct doc *doc)
 {
     const char *folder = given->out ? given->out : "reports/out";
-    struct text suffix = {0}, path = {0};
+    struct text name = {0}, suffix = {0}, path = {0};
+    output_name(study->scenario, study->scenario->file, folder, &name);
     text_add(&suffix, "-live-%s", study->plan.server->system->name);
-    bool drawn = draw_wanted(&(struct drawing_wanted){"live", folder, study->scenario->given_name,
+    bool drawn = draw_wanted(&(struct drawing_wanted){"live", folder, text_of(&name),
                                                       text_of(&suffix), study, live_study_draw});
-    text_add(&path, "%s/", folder);
-    text_file_name(&path, study->scenario->given_name);
-    text_add(&path, "%s.png", text_of(&suffix));
+    text_add(&path, "%s/%s%s.png", folder, text_of(&name), text_of(&suffix));
     if (access(text_of(&path), F_OK) != 0) { /* gnuplot may lack cairo */
         path.count -= strlen("png");
         text_add(&path, "svg");
     }
     if (drawn && !given->json && access(text_of(&path), F_OK) == 0)
         text_shell(doc_command(doc, "chart", 7), text_of(&path));
+    text_close(&name);
     text_close(&suffix);
     text_close(&path);
     return drawn;

@@ -5,6 +5,7 @@
 #include "sim/base/file.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/show/output_name.h"
 #include "sim/show/plot/plot.h"
 
 struct plot_flags {
@@ -45,15 +46,14 @@ static void print_file(const char *folder, const char *name)
     text_close(&path);
 }
 
-static int write_and_draw(const struct report *report, const char *folder)
+static int write_and_draw(const struct report *report, const char *folder, const char *prefix)
 {
     static const char *const endings[] = {"dat", "gp", "svg", "png"};
     static const size_t written[] = {
         [DRAWN] = 4, [DRAWN_NO_PNG] = 3, [DRAWN_NO_PICTURES] = 2, [DRAWN_FAILED] = 0};
     struct text name = {0}, script = {0}, advice = {0};
     struct error error;
-    text_file_name(&name, report->run->scenario->given_name);
-    text_add(&name, "-seed%" PRIu64, report->run->seed);
+    text_add(&name, "%s-seed%" PRIu64, prefix, report->run->seed);
     enum drawn drawn = plot_draw(report, folder, text_of(&name), &error);
     if (drawn == DRAWN_FAILED)
         fprintf(stderr, "raftsim plot: %s\n", error.text);
@@ -72,11 +72,11 @@ static int write_and_draw(const struct report *report, const char *folder)
     return drawn == DRAWN_FAILED ? STATUS_OUTPUT : STATUS_HELD;
 }
 
-static int write_page(const struct report *report, const char *folder)
+static int write_page(const struct report *report, const char *folder, const char *prefix)
 {
     const struct run *run = report->run;
-    struct picture_plan picture = {run->scenario, run->seed, report->program, report->settings,
-                                   folder};
+    struct picture_plan picture = {run->scenario,    run->seed, report->program,
+                                   report->settings, folder,    prefix};
     struct text name = {0};
     struct error error;
     bool written = directories_make(folder, &error) && picture_write(&picture, &name, &error);
@@ -103,9 +103,12 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
     run_execute(run, scenario, seed,
                 &(struct run_options){.subscribe = strip_open, .context = strip});
     const char *folder = given->folder ? given->folder : "reports/out";
-    int status = write_page(&report, folder);
+    struct text name = {0};
+    output_name(scenario, scenario->file, folder, &name);
+    int status = write_page(&report, folder, text_of(&name));
     if (status == STATUS_HELD)
-        status = write_and_draw(&report, folder);
+        status = write_and_draw(&report, folder, text_of(&name));
+    text_close(&name);
     strip_free(strip);
     run_free(run);
     return status;

@@ -13,6 +13,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/output_name.h"
 
 struct report_flags {
     struct seeds_flag seeds;
@@ -101,7 +102,7 @@ static int status_of(enum store_end end)
 }
 
 /* Before hours of runs: can a page be written there? */
-static int make_folder(struct request *request, struct error *error)
+static int make_folder(struct request *request, const char *scenario_file, struct error *error)
 {
     struct text *folder = &request->folder, page = {0};
     struct file_out probe = {0};
@@ -109,7 +110,7 @@ static int make_folder(struct request *request, struct error *error)
         text_add(folder, "%s", request->given->folder);
     } else {
         text_add(folder, "reports/out/");
-        text_file_name(folder, request->study.own.scenario.given_name);
+        output_name(&request->study.own.scenario, scenario_file, "reports/out", folder);
     }
     request->study.folder = text_of(folder);
     text_add(&page, "%s/index.html", text_of(folder));
@@ -152,7 +153,9 @@ static int sweep_plan_of(struct request *request, struct error *error)
         return STATUS_USAGE;
     struct seeds_flag seeds = range_of(&given->seeds, &own->scenario);
     own->range = (struct seed_range){seeds.first, seeds.last, 0, 1};
-    int status = sweep_can_run(&own->range, error) ? make_folder(request, error) : STATUS_USAGE;
+    if (!sweep_can_run(&own->range, error))
+        return STATUS_USAGE;
+    int status = make_folder(request, own->scenario.file, error);
     if (status != STATUS_HELD)
         return status;
     if (given->store)
@@ -181,7 +184,7 @@ static int take_store(struct request *request, struct error *error)
     if (given->seeds.given)
         own->range = (struct seed_range){given->seeds.first, given->seeds.last, 0, 1};
     request->study.report.settings = &own->plan.settings;
-    return make_folder(request, error);
+    return make_folder(request, own->plan.file, error);
 }
 
 /* ---- what they are compared with ---- */

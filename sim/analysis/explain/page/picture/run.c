@@ -56,7 +56,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     for (bool goes_on = true; goes_on; states_note(observers.states, run->cluster))
         goes_on = watch_step(watch);
     film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
-    text_file_name(name, picture->scenario->given_name);
+    text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));
     bool ok =

@@ -11,6 +11,7 @@ struct picture_plan {
     const char *program;             /* as it was called, */
     const struct settings *settings; /* and the changes made by --set: for the page's commands */
     const char *folder;              /* it exists */
+    const char *name;                /* the NAME of the page's file */
 };
 
 /* Runs the scenario and writes NAME-seedN.html into the folder. `name` gets the file's name, which

@@ -1,0 +1,96 @@
+#define _XOPEN_SOURCE 700 /* for realpath and lockf */
+#include "sim/show/output_name.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/file.h"
+#include "sim/scenario/find.h"
+
+/* The file's path from the folder, which stays the same when a project is moved. A scenario that
+ * has no file, such as one from a pipe, is identified by its content. */
+static void add_owner(const struct scenario *scenario, const char *file, const char *folder,
+                      struct text *owner)
+{
+    char *to = realpath(file, NULL), *from = realpath(folder, NULL);
+    if (to && from) {
+        struct text base = {0};
+        text_add(&base, "%s/", from);
+        size_t common = 0;
+        for (size_t i = 0; to[i] && to[i] == base.data[i]; i++)
+            common = to[i] == '/' ? i + 1 : common;
+        for (const char *at = base.data + common; *at; at++)
+            text_add(owner, "%s", *at == '/' ? "../" : "");
+        text_escape(owner, to + common);
+        text_close(&base);
+    } else {
+        text_add(owner, "digest %016" PRIx64, scenario->digest);
+    }
+    text_add(owner, "\n");
+    free(to);
+    free(from);
+}
+
+static const char *base_name(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash ? slash + 1 : path;
+}
+
+static bool is_reserved(const char *name, const char *file)
+{
+    char *found = NULL;
+    struct error error;
+    bool reserved = scenario_find(name, &found, &error) &&
+                    scenario_stem_size(found) < strlen(found) &&
+                    strcmp(base_name(found), base_name(file)) != 0;
+    free(found);
+    return reserved;
+}
+
+/* Returns whether the name is the owner's, and records it if it was free. Lines: "NAME OWNER". */
+static bool claim(FILE *names, const char *name, const char *owner, const char *file)
+{
+    char *line = NULL;
+    size_t room = 0, size = strlen(name);
+    bool taken = false;
+    rewind(names);
+    while (!taken && getline(&line, &room, names) > 0)
+        taken = starts_with(line, name) && line[size] == ' ';
+    bool own = taken ? strcmp(line + size + 1, owner) == 0 : !is_reserved(name, file);
+    if (own && !taken)
+        fprintf(names, "%s %s", name, owner);
+    free(line);
+    return own;
+}
+
+void output_name(const struct scenario *scenario, const char *file, const char *folder,
+                 struct text *name)
+{
+    struct text path = {0}, owner = {0}, plain = {0}, candidate = {0};
+    struct error error;
+    text_file_name(&plain, scenario->given_name);
+    text_add(&candidate, "%s", text_of(&plain));
+    text_add(&path, "%s/.raftsim-names", folder);
+    FILE *names = directories_make(folder, &error) ? fopen(text_of(&path), "a+") : NULL;
+    if (names) {
+        /* Commands may run in parallel. A file system without locks is used unlocked. */
+        rewind(names);
+        int locked = lockf(fileno(names), F_LOCK, 0);
+        (void)locked;
+        add_owner(scenario, file, folder, &owner);
+        for (uint32_t n = 2; !claim(names, text_of(&candidate), text_of(&owner), file); n++) {
+            text_clear(&candidate);
+            /* Short enough that text_file_name would not cut the number off. */
+            text_add(&candidate, "%.88s-%" PRIu32, text_of(&plain), n);
+        }
+        fclose(names);
+    }
+    text_add(name, "%s", text_of(&candidate));
+    text_close(&path);
+    text_close(&owner);
+    text_close(&plain);
+    text_close(&candidate);
+}
