@@ -7,8 +7,6 @@
 #include "tests/unit/unit.h"
 
 #define SELF "proc/self/cgroup"
-#define V1 "sys/fs/cgroup/cpu/"
-#define V2 "sys/fs/cgroup/"
 
 /* The limit in a temporary folder with these files: path, content, path, content ... */
 #define limit_with(...) limit_with_files((const char *const[]){__VA_ARGS__, NULL})
@@ -38,18 +36,19 @@ static uint32_t limit_with_files(const char *const *files)
 
 START_TEST(a_quota_is_rounded_up_to_whole_processors)
 {
-    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "200000 100000\n"), 2);
-    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "200001 100000\n"), 3);
-    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "1000 100000\n"), 1);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "200000 100000\n"), 2);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "200001 100000\n"), 3);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "1000 100000\n"), 1);
 }
 END_TEST
 
 START_TEST(the_smallest_quota_up_to_the_root_is_the_limit)
 {
-    ck_assert_uint_eq(limit_with(SELF, "0::/a/b/c\n", V2 "a/b/c/cpu.max", "max 100000\n",
-                                 V2 "a/b/cpu.max", "800000 100000\n", V2 "a/cpu.max",
-                                 "150000 50000\n", V2 "cpu.max", "500000 100000\n",
-                                 V2 "other/cpu.max", "1000 100000\n"),
+    ck_assert_uint_eq(limit_with(SELF, "0::/a/b/c\n", "sys/fs/cgroup/a/b/c/cpu.max", "max 100000\n",
+                                 "sys/fs/cgroup/a/b/cpu.max", "800000 100000\n",
+                                 "sys/fs/cgroup/a/cpu.max", "150000 50000\n",
+                                 "sys/fs/cgroup/cpu.max", "500000 100000\n",
+                                 "sys/fs/cgroup/other/cpu.max", "1000 100000\n"),
                       3);
 }
 END_TEST
@@ -57,28 +56,31 @@ END_TEST
 START_TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
 {
     ck_assert_uint_eq(limit_with(SELF, "3:cpuset:/b\n2:cpu,cpuacct:/a\n0::/\n",
-                                 V1 "a/cpu.cfs_quota_us", "400000\n", V1 "a/cpu.cfs_period_us",
-                                 "100000\n", V1 "b/cpu.cfs_quota_us", "100000\n",
-                                 V1 "b/cpu.cfs_period_us", "100000\n"),
+                                 "sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "400000\n",
+                                 "sys/fs/cgroup/cpu/a/cpu.cfs_period_us", "100000\n",
+                                 "sys/fs/cgroup/cpu/b/cpu.cfs_quota_us", "100000\n",
+                                 "sys/fs/cgroup/cpu/b/cpu.cfs_period_us", "100000\n"),
                       4);
 }
 END_TEST
 
 START_TEST(a_container_may_have_its_cgroup_mounted_as_the_root)
 {
-    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/docker/1f\n", V1 "cpu.cfs_quota_us", "200000\n",
-                                 V1 "cpu.cfs_period_us", "100000\n"),
+    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/docker/1f\n", "sys/fs/cgroup/cpu/cpu.cfs_quota_us",
+                                 "200000\n", "sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n"),
                       2);
 }
 END_TEST
 
 START_TEST(missing_unlimited_or_malformed_files_set_no_limit)
 {
-    ck_assert_uint_eq(limit_with(V2 "cpu.max", "100000 100000\n"), UINT32_MAX);
-    ck_assert_uint_eq(limit_with(SELF, "0::/\n", V2 "cpu.max", "max 100000\n"), UINT32_MAX);
-    ck_assert_uint_eq(limit_with(SELF, "x\n1:\n0::/", V2 "cpu.max", "100000 0\n"), UINT32_MAX);
-    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/\n", V1 "cpu.cfs_quota_us", "-1\n",
-                                 V1 "cpu.cfs_period_us", "100000\n"),
+    ck_assert_uint_eq(limit_with("sys/fs/cgroup/cpu.max", "100000 100000\n"), UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "max 100000\n"),
+                      UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "x\n1:\n0::/", "sys/fs/cgroup/cpu.max", "100000 0\n"),
+                      UINT32_MAX);
+    ck_assert_uint_eq(limit_with(SELF, "1:cpu:/\n", "sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n",
+                                 "sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n"),
                       UINT32_MAX);
 }
 END_TEST
