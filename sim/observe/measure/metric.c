@@ -167,15 +167,19 @@ static const char *take_scope(const char *name, const struct scopes *scopes, str
 
 static bool find(const char *name, enum metric_kind kind, struct metric_ref *ref)
 {
-    for (size_t i = 0; i < metric_count(); i++) {
-        struct metric_ref found = metric_ref_at(i);
-        if (found.metric->kind != kind || strcmp(found.metric->name, name) != 0)
-            continue;
-        found.startup = ref->startup;
-        found.one_cause = ref->one_cause;
-        found.cause = ref->cause;
-        *ref = found;
-        return true;
+    size_t index = 0;
+    for (size_t family = 0; family < countof(families); family++) {
+        for (size_t row = 0; row < families[family]->count; row++, index++) {
+            const struct metric *metric = &families[family]->metrics[row];
+            if (metric->kind != kind || strcmp(metric->name, name) != 0)
+                continue;
+            struct metric_ref found = metric_ref_at(index);
+            found.startup = ref->startup;
+            found.one_cause = ref->one_cause;
+            found.cause = ref->cause;
+            *ref = found;
+            return true;
+        }
     }
     return false;
 }
