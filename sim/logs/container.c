@@ -63,6 +63,13 @@ static void drain(struct log_stream *stream)
         ;
 }
 
+/* macOS puts a file's attributes into a second file, ._NAME, in archives and on foreign disks. */
+static bool is_apple_double(const struct log_stream *stream)
+{
+    static const char magic[] = {0, 5, 0x16, 7};
+    return stream->head_size >= sizeof magic && memcmp(stream->head, magic, sizeof magic) == 0;
+}
+
 static bool open_stream(void *context, struct log_stream *stream)
 {
     struct walk *walk = context;
@@ -74,7 +81,10 @@ static bool open_stream(void *context, struct log_stream *stream)
     if ((!stream->outer || stream->name != stream->outer->name) && !allow_file(walk))
         return false;
     stream_peek(stream);
-    if (!is_packed(stream)) {
+    if (is_apple_double(stream)) {
+        if (stream->name == walk->path)
+            skip(walk, stream->name, "macOS keeps the attributes of another file in it");
+    } else if (!is_packed(stream)) {
         walk->visitor->file(walk->visitor->context, stream);
     } else if (walk->depth == CONTAINER_DEPTH) {
         walk->refused = !refuse(walk->error, "%.300s: is packed more than %d times over: unpack it",

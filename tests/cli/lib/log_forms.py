@@ -190,6 +190,8 @@ FORMS: dict[str, Callable[[Logs], Files]] = {
     "in a tar.gz": lambda logs: {"all.tar.gz": gzip.compress(tar_of(plain(logs)), 1)},
     "in a tar.xz": lambda logs: {"all.tar.xz": lzma.compress(tar_of(plain(logs)), preset=0)},
     "packed by zstd": lambda logs: {name + ".zst": zstd_of(content) for name, content in plain(logs).items()},
+    "in a zip of macOS": lambda logs: {"all.zip": zip_of(plain(logs) | {
+        f"__MACOSX/._{name}": b"\0\5\x16\7\0\2\0\0Mac OS X" for name in plain(logs)})},
     "as gzip in tar in zip": lambda logs: {"all.zip": zip_of({"README": b"logs\n", "all.tar": tar_of(
         {name + ".gz": gzip.compress(content, 1) for name, content in plain(logs).items()})})},
 }
