@@ -19,8 +19,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const char *const files[] = {"a",         "a.yaml", "a.properties", "a.sh",
                                         "a.service", "a.hcl",  "a.toml"};
-    static const struct wanted wanted[] = {
-        {"election-timeout", false}, {"pre-vote", true}, {"min.insync.replicas", false}};
+    static const struct wanted wanted[] = {{.name = "election-timeout"},
+                                           {.name = "pre-vote", .is_switch = true},
+                                           {.name = "min.insync.replicas"}};
     char *text = allocate(size + 1, 1);
     memcpy(text, data, size);
     const struct program_table programs = system_programs();

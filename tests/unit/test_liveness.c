@@ -55,7 +55,8 @@ START_TEST(a_core_owes_progress_unless_others_can_keep_it_from_that)
              outsiders[_i].raft, outsiders[_i].timeline, outsiders[_i].asked);
     stage_open(&stage, plan);
     stage_run(&stage);
-    ck_assert_str_eq(run_liveness(stage.run).text, outsiders[_i].says);
+    struct liveness_words words = run_liveness(stage.run);
+    ck_assert_str_eq(words.text, outsiders[_i].says);
     stage_close(&stage);
 }
 END_TEST

@@ -174,7 +174,8 @@ START_TEST(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes)
     stage_run(&stage);
     ck_assert_uint_gt(stage.run->cluster->nodes[3]->term, stage.run->cluster->nodes[1]->term);
     ck_assert_double_eq(run_metric(stage.run, "outage.count"), 0);
-    ck_assert_str_eq(run_liveness(stage.run).text, "holds");
+    struct liveness_words words = run_liveness(stage.run);
+    ck_assert_str_eq(words.text, "holds");
     stage_close(&stage);
 }
 END_TEST
