@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/embedded.h"
 #include "sim/base/temporary.h"
 
 bool is_utf16(const char *bytes, size_t size)
@@ -45,6 +46,11 @@ static int read_stream(FILE *stream, size_t limit, struct text *text)
 
 bool input_read(const char *path, size_t limit, struct text *text, struct error *error)
 {
+    const char *embedded = embedded_text(path);
+    if (embedded) {
+        text_bytes(text, embedded, strlen(embedded));
+        return check_text(path, limit, text, error);
+    }
     FILE *stream = fopen(path, "rb");
     if (!stream)
         return refuse(error, "cannot read %.300s: %s", path, strerror(errno));

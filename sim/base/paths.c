@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "sim/base/embedded.h"
 #include "sim/base/text.h"
 
 void paths_add(struct paths *paths, const char *path)
@@ -25,6 +26,12 @@ void paths_close(struct paths *paths)
 static int by_bytes(const void *a, const void *b)
 {
     return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+bool path_is_folder(const char *path)
+{
+    struct stat status;
+    return embedded_next(path, NULL) || (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
 bool paths_in(struct paths *paths, const char *folder, struct error *error)
@@ -63,10 +70,27 @@ bool starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
+static void embedded_below(struct paths *paths, const char *folder,
+                           bool (*is_wanted)(const char *path))
+{
+    struct text path = {0};
+    for (const char *name = NULL; (name = embedded_next(folder, name)) != NULL;) {
+        text_clear(&path);
+        text_add(&path, "%s%s%s", folder, ends_with(folder, "/") ? "" : "/", name);
+        if (is_wanted(text_of(&path)))
+            paths_add(paths, text_of(&path));
+    }
+    text_close(&path);
+}
+
 /* A link to a folder is not followed: it may lead back. */
 bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
                  struct error *error)
 {
+    if (embedded_next(folder, NULL)) {
+        embedded_below(paths, folder, is_wanted);
+        return true;
+    }
     struct paths inside = {0};
     struct stat status;
     bool read = paths_in(&inside, folder, error);

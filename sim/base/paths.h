@@ -14,6 +14,9 @@ struct paths {
 void paths_add(struct paths *paths, const char *path);
 void paths_close(struct paths *paths);
 
+/* Is it a folder, a link to one, or a folder of embedded files? */
+bool path_is_folder(const char *path);
+
 /* Adds what is in a folder and not hidden, in the same order on every machine. */
 bool paths_in(struct paths *paths, const char *folder, struct error *error);
 /* Adds the wanted files in the folder and in those below it. */

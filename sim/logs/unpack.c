@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
-#if __has_include(<archive.h>)
+/* The build defines one of the two if it finds libarchive. */
+#if defined RAFTSIM_ARCHIVE_LOADED || defined RAFTSIM_ARCHIVE_LINKED
 #include <archive.h>
 #include <archive_entry.h>
 #endif
@@ -14,23 +15,25 @@
 
 enum { CHUNK = 1 << 16 };
 
+enum packing_kind { GZIP, ZSTD, XZ, BZIP2, ZIP, TAR };
+
 struct packing {
     const char *name, *magic;
     size_t offset;
-    const char *support; /* libarchive's function that turns it on; NULL: gzip */
+    enum packing_kind kind;
     bool has_files;
 };
 
 static const struct packing *packing_of(const struct log_stream *stream)
 {
     static const struct packing packings[] = {
-        {"gzip", "\x1f\x8b", 0, NULL, false},
-        {"zstd", "\x28\xb5\x2f\xfd", 0, "archive_read_support_filter_zstd", false},
-        {"zstd", "\x50\x2a\x4d\x18", 0, "archive_read_support_filter_zstd", false}, /* pzstd */
-        {"xz", "\3757zXZ", 0, "archive_read_support_filter_xz", false},
-        {"bzip2", "1AY&SY", 4, "archive_read_support_filter_bzip2", false},
-        {"zip", "PK\3\4", 0, "archive_read_support_format_zip_streamable", true},
-        {"tar", "ustar", 257, "archive_read_support_format_tar", true},
+        {"gzip", "\x1f\x8b", 0, GZIP, false},
+        {"zstd", "\x28\xb5\x2f\xfd", 0, ZSTD, false},
+        {"zstd", "\x50\x2a\x4d\x18", 0, ZSTD, false}, /* pzstd */
+        {"xz", "\3757zXZ", 0, XZ, false},
+        {"bzip2", "1AY&SY", 4, BZIP2, false},
+        {"zip", "PK\3\4", 0, ZIP, true},
+        {"tar", "ustar", 257, TAR, true},
     };
     for (const struct packing *one = packings; one < packings + countof(packings); one++) {
         size_t size = strlen(one->magic), end = one->offset + size;
@@ -115,6 +118,11 @@ static bool unpack_gzip(struct unpacking *unpacking, struct error *why)
 
 #define FUNCTIONS(X)                                                                               \
     X(read_new)                                                                                    \
+    X(read_support_filter_zstd)                                                                    \
+    X(read_support_filter_xz)                                                                      \
+    X(read_support_filter_bzip2)                                                                   \
+    X(read_support_format_zip_streamable)                                                          \
+    X(read_support_format_tar)                                                                     \
     X(read_support_format_raw)                                                                     \
     X(read_open)                                                                                   \
     X(read_next_header)                                                                            \
@@ -129,10 +137,21 @@ struct library {
 #define X(name) __typeof__(archive_##name) *(name);
     FUNCTIONS(X)
 #undef X
-    int (*support)(struct archive *);
     struct archive *archive;
     const char *format;
 };
+
+#ifdef RAFTSIM_ARCHIVE_LINKED
+
+static bool load(struct library *library)
+{
+#define X(name) library->name = archive_##name;
+    FUNCTIONS(X)
+#undef X
+    return true;
+}
+
+#else
 
 static bool find_function(void *handle, const char *name, void *function)
 {
@@ -142,16 +161,29 @@ static bool find_function(void *handle, const char *name, void *function)
 }
 
 /* The library stays loaded, for the next archive. */
-static bool load(struct library *library, const struct packing *packing)
+static bool load(struct library *library)
 {
     void *handle = dlopen("libarchive.so.13", RTLD_LAZY | RTLD_LOCAL);
-    if (!handle)
-        handle = dlopen("libarchive.13.dylib", RTLD_LAZY | RTLD_LOCAL);
-    bool found = handle && find_function(handle, packing->support, (void *)&library->support);
+    bool found = handle != NULL;
 #define X(name) found = found && find_function(handle, "archive_" #name, (void *)&library->name);
     FUNCTIONS(X)
 #undef X
     return found;
+}
+
+#endif
+
+static int turn_on(const struct library *library, enum packing_kind kind)
+{
+    int (*const support[])(struct archive *) = {
+        [ZSTD] = library->read_support_filter_zstd,
+        [XZ] = library->read_support_filter_xz,
+        [BZIP2] = library->read_support_filter_bzip2,
+        [ZIP] = library->read_support_format_zip_streamable,
+        [TAR] = library->read_support_format_tar,
+    };
+    must(kind != GZIP);
+    return support[kind](library->archive);
 }
 
 static la_ssize_t feed_library(struct archive *archive, void *context, const void **bytes)
@@ -236,7 +268,7 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
 {
     const struct packing *packing = unpacking->packing;
     struct library library = {.format = packing->name};
-    if (!load(&library, packing))
+    if (!load(&library))
         return refuse(why, "%s files need libarchive: install libarchive13, or unpack the file",
                       packing->name);
     library.archive = library.read_new();
@@ -245,7 +277,7 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
         library.read_support_format_raw(library.archive);
     bool read;
     /* With a warning, libarchive would run another program to unpack. */
-    if (library.support(library.archive) != ARCHIVE_OK)
+    if (turn_on(&library, packing->kind) != ARCHIVE_OK)
         read = refuse(why, "this libarchive cannot read %s: unpack the file", packing->name);
     else if (library.read_open(library.archive, unpacking, NULL, feed_library, NULL) != ARCHIVE_OK)
         read = refuse_archive(&library, why);
@@ -276,7 +308,8 @@ bool unpack(struct log_stream *packed, bool (*take)(void *context, struct log_st
     unpacking->take = take;
     unpacking->context = context;
     must(unpacking->packing != NULL);
-    bool read = (unpacking->packing->support ? unpack_by_library : unpack_gzip)(unpacking, why);
+    bool read =
+        (unpacking->packing->kind == GZIP ? unpack_gzip : unpack_by_library)(unpacking, why);
     if (!read && *packed->problem.text)
         *why = packed->problem;
     free(unpacking);

@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "sim/base/embedded.h"
 #include "sim/base/input.h"
 #include "sim/base/scan.h"
 #include "sim/base/suggest.h"
@@ -115,12 +116,17 @@ static void cut_name(struct text *path)
 }
 
 /* What stands before "scenarios/": nothing, PREFIX/ of PREFIX/build/raftsim, PREFIX/share/raftsim/
- * of PREFIX/bin/raftsim. */
+ * of PREFIX/bin/raftsim. A program that has the scenarios inside it uses those instead: the folders
+ * around a copied file are not raftsim's. */
 static void add_places(struct paths *places)
 {
     char program[4096];
     struct text place = {0};
     paths_add(places, "");
+    if (path_is_folder(EMBEDDED_ROOT "scenarios")) {
+        paths_add(places, EMBEDDED_ROOT);
+        return;
+    }
     if (!system_program_path(program, sizeof program))
         return;
     text_add(&place, "%s", program);
@@ -136,7 +142,8 @@ static void add_places(struct paths *places)
 static bool is_there(const char *path)
 {
     struct stat status;
-    return stat(path, &status) == 0 || (errno != ENOENT && errno != ENOTDIR);
+    return embedded_text(path) || path_is_folder(path) || stat(path, &status) == 0 ||
+           (errno != ENOENT && errno != ENOTDIR);
 }
 
 /* Is it the path's end: "split-vote", "incidents/split-vote.json"? */

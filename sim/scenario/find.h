@@ -6,8 +6,8 @@
 
 /* The path of a file or a folder that a person names: as it stands, or without its ending, or by
  * its name alone if it is in scenarios/: of the current folder, of the checkout that the program
- * was built in, or of where `make install` put it. "-" is standard input. The caller frees *path.
- * False: there is none, and `error` names the nearest; *path is NULL. */
+ * was built in, of where `make install` put it, or built into it. "-" is standard input. The caller
+ * frees *path. False: there is none, and `error` names the nearest; *path is NULL. */
 bool scenario_find(const char *name, char **path, struct error *error);
 
 /* The size of a path without ".json" or ".scenario.yaml". */

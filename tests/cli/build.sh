@@ -1,10 +1,10 @@
 # The Makefile and scripts/check, in a small tree of their own.
 . tests/cli/lib/claims.sh
-unset WERROR BUILD CC CFLAGS
+unset WERROR BUILD CC CFLAGS OPTIMIZE
 
 mkdir -p "$folder"/tree/{raft,sim,scripts,reports,bin}
 cp Makefile "$folder/tree"
-cp scripts/{check,embed} "$folder/tree/scripts"
+cp scripts/{build.mk,check,embed,find-libraries} "$folder/tree/scripts"
 cp -r reports/page.* reports/picture "$folder/tree/reports"
 cp --parents sim/live/servers/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
@@ -23,7 +23,32 @@ expect "the checks keep an object that a user's build compiled without a warning
     make --question WERROR=1 build/raftsim
 rm -r build
 make CFLAGS=-O0 &>/dev/null
-expect "  unless the user chose the flags" 1 make --question WERROR=1 build/raftsim
+expect "  unless the user chose the flags" 1 make --question WERROR=1 CFLAGS=-O0 build/raftsim
+
+echo 'int main(void) { return STATUS; }' >sim/main.c
+exits() { make "$@" && build/raftsim; }
+expect "a program is built with the flags given" 3 exits CPPFLAGS=-DSTATUS=3
+expect "  and again when they change" 4 exits "CPPFLAGS=-DSTATUS='(2 + 2)'"
+expect "  but not when they stay" 0 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" build/raftsim
+for change in OPTIMIZE=full CC=clang LDFLAGS=-s; do
+    expect "  $change counts as a change" 1 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" $change build/raftsim
+done
+expect "an unknown level of optimization is refused" 2 make OPTIMIZE=fast
+holds "  with the known ones" complained "expected quick, default or full"
+
+echo 'int main(void) { return 0; }' >sim/main.c
+for number in $(seq 20); do echo "int f$number(void);" >"raft/$number.c"; done
+expect "a build of many files" 0 make BUILD=quiet
+holds "  prints a line for the first and one for the link" test "$(wc -l <"$folder/out")" -eq 2
+rm raft/*.c
+expect "a program is linked again when a source is gone" 1 make --question BUILD=quiet quiet/raftsim
+
+mkdir -p prefix/{include/raft,lib} pkgconfig
+: >prefix/include/raft/fixture.h
+printf 'Name: raft\nDescription:\nVersion: 1\nCflags: -I%s/include\nLibs: -L%s/lib -lraft\n' "$PWD"/prefix{,} >pkgconfig/raft.pc
+expect "libraries are looked for" 0 env PKG_CONFIG_LIBDIR="$PWD/pkgconfig" scripts/find-libraries cc -nostdinc
+holds "  and one outside the compiler's path is found through pkg-config" \
+    said "^raft/fixture.h -isystem$PWD/prefix/include -L$PWD/prefix/lib$"
 echo 'int main(void) { return missing; }' >sim/main.c
 expect "an error stops a user's build" 2 make BUILD=undeclared
 holds "  and is shown once" test "$(grep -c 'error: .*missing' "$folder/err")" -eq 1

@@ -3,7 +3,7 @@
 
 tree=$folder/tree
 mkdir -p "$tree"/{scripts,docs,scenarios,tests/golden,examples/own-raft,reports/out}
-cp scripts/{readme,*.py} "$tree/scripts"
+cp scripts/{readme,*.py,build.mk,find-libraries} "$tree/scripts"
 cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"

@@ -38,12 +38,18 @@ ci_runs() # stage ...: and every build and stage of check
     done
 }
 holds "ci runs check, the sanitizers and regress" ci_runs asan-units asan-cli regress
+holds "ci-extra runs the stages that check lacks, and no other" \
+    grep -q 'build/asan asan-cli regress asan-units$' <(make --no-print-directory --dry-run ci-extra)
 holds "setup has nothing to do if everything is installed" \
     grep -q 'everything is installed' <(make --no-print-directory setup)
 holds "sim runs a scenario by its file's name" \
     with_program sim SCENARIO=split-vote.json SEED=7
 holds "sim runs a scenario by any path" \
     with_program sim SCENARIO=./scenarios/split-vote.json
+mkdir "$folder/My Code"
+cp scenarios/split-vote.json "$folder/My Code/it's mine.json"
+holds "  also one with blanks and quotes" with_program sim SCENARIO="$folder/My Code/it's mine.json"
+HOME=$folder holds "  or a ~ that the shell has left" with_program sim SCENARIO="~""/My Code/it's mine.json"
 holds "sim says the real exit status" fails_with 2 sim SCENARIO=no-such-scenario.json
 echo '{' >"$folder/broken.json"
 holds "sim refuses a broken scenario with status 2" fails_with 2 sim SCENARIO="$folder/broken.json"

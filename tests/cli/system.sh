@@ -9,6 +9,11 @@ expect "a raftsim in PATH finds the scenarios installed with it" 0 \
 mkdir -p "$folder/links/bin"
 ln -s ../../root/bin/raftsim "$folder/links/bin/raftsim"
 expect "  also through a symbolic link" 0 env PATH="$folder/links/bin" raftsim run installed
+mkdir -p "$folder/copied/bin"
+cp "$program" "$folder/copied/bin/raftsim"
+copied() { (cd "$folder/copied" && PATH=$PWD/bin raftsim "$@"); }
+expect "a copy of the program has no scenarios to search" 2 copied list scenarios churn
+holds "  and says so" complained "there are no scenarios"
 expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 20
 expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py
 

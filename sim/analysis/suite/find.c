@@ -2,7 +2,6 @@
 #define _XOPEN_SOURCE 700 /* for realpath */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
@@ -151,10 +150,9 @@ static bool add_folder(struct paths *files, struct paths *misnamed, const char *
 static bool add_paths(struct paths *files, struct paths *misnamed, const char *name, bool *folder,
                       struct error *error)
 {
-    struct stat status;
     char *path = NULL;
     bool read = scenario_find(name, &path, error);
-    *folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+    *folder = read && path_is_folder(path);
     if (*folder)
         read = add_folder(files, misnamed, path, error);
     else if (read)

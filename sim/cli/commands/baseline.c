@@ -3,10 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/suite.h"
+#include "sim/base/embedded.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
 #include "sim/cli/command.h"
@@ -351,11 +351,15 @@ static bool add_files(struct paths *files, const char *path, bool saves)
                     ? suite_files_add(files, &misnamed, path, &error)
                     : refuse(&error, "a baseline is kept beside its scenario's file, and standard "
                                      "input has none: save the scenario as a file");
+    if (read && files->count > first && embedded_text(files->items[first]))
+        read = refuse(&error,
+                      "a baseline is kept beside its scenario's file, and %.200s is built into "
+                      "raftsim: write a file with `raftsim new`",
+                      path);
     for (size_t i = 0; read && i < misnamed.count; i++)
         fprintf(stderr, "%s\n", scenario_renaming(misnamed.items[i]).text);
     paths_close(&misnamed);
-    struct stat status;
-    bool folder = read && stat(path, &status) == 0 && S_ISDIR(status.st_mode);
+    bool folder = read && path_is_folder(path);
     for (size_t i = first; folder && !saves && i < files->count; i++) {
         if (baseline_exists(files->items[i]))
             files->items[kept++] = files->items[i];

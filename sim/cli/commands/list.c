@@ -362,9 +362,23 @@ static cJSON *search(const struct catalogue *catalogue, struct suggestion *sugge
     return found;
 }
 
+static bool has_rows(const struct catalogue *catalogue)
+{
+    cJSON *rows = catalogue_rows(catalogue);
+    bool any = rows->child != NULL;
+    cJSON_Delete(rows);
+    return any;
+}
+
 /* Without words, a line for each scenario. */
 static int list_scenarios(const struct catalogue *catalogue, const char *words, bool json)
 {
+    if (!has_rows(catalogue) && (*words || !json)) {
+        fputs("raftsim list: there are no scenarios in ./scenarios, and none were installed with "
+              "this program\n",
+              stderr);
+        return *words ? STATUS_USAGE : STATUS_HELD;
+    }
     struct suggestion suggestion = {.word = words};
     struct text text = {0};
     cJSON *rows = search(catalogue, &suggestion);

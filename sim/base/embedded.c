@@ -1,0 +1,44 @@
+#include "sim/base/embedded.h"
+
+#include <string.h>
+
+/* NULL if the path is an ordinary one. */
+static const char *without_root(const char *path)
+{
+    size_t length = strlen(EMBEDDED_ROOT);
+    return strncmp(path, EMBEDDED_ROOT, length) == 0 ? path + length : NULL;
+}
+
+static const char *text_after(const char *name)
+{
+    return name + strlen(name) + 1;
+}
+
+static const char *next_file(const char *name)
+{
+    return text_after(text_after(name));
+}
+
+const char *embedded_text(const char *path)
+{
+    const char *wanted = without_root(path);
+    for (const char *name = embedded_files; wanted && *name; name = next_file(name))
+        if (strcmp(name, wanted) == 0)
+            return text_after(name);
+    return NULL;
+}
+
+const char *embedded_next(const char *folder, const char *previous)
+{
+    const char *wanted = without_root(folder);
+    if (!wanted)
+        return NULL;
+    size_t length = strlen(wanted);
+    while (length && wanted[length - 1] == '/')
+        length--;
+    for (const char *name = previous ? next_file(previous) : embedded_files; *name;
+         name = next_file(name))
+        if (strncmp(name, wanted, length) == 0 && name[length] == '/')
+            return name + length + 1;
+    return NULL;
+}

@@ -1,0 +1,51 @@
+/* Debian's static SQLite, libyaml and zlib call these functions of glibc, which musl lacks.
+ * scripts/portable links them in, so that it need not compile those libraries again. */
+#include <fcntl.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+/* The symbol is given apart from the name, because C reserves names that begin with "__". */
+void *checked_memcpy(void *to, const void *from, size_t size) __asm__("__memcpy_chk");
+void *checked_memset(void *to, int byte, size_t size) __asm__("__memset_chk");
+int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *format,
+                     ...) __asm__("__snprintf_chk");
+int checked_sprintf(char *to, int flag, size_t room, const char *format,
+                    ...) __asm__("__sprintf_chk");
+int large_fcntl(int file, int command, void *argument) __asm__("fcntl64");
+
+void *checked_memcpy(void *to, const void *from, size_t size)
+{
+    return memcpy(to, from, size);
+}
+
+void *checked_memset(void *to, int byte, size_t size)
+{
+    return memset(to, byte, size);
+}
+
+int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *format, ...)
+{
+    va_list values;
+    (void)flag, (void)room;
+    va_start(values, format);
+    int count = vsnprintf(to, size, format, values);
+    va_end(values);
+    return count;
+}
+
+int checked_sprintf(char *to, int flag, size_t room, const char *format, ...)
+{
+    va_list values;
+    (void)flag;
+    va_start(values, format);
+    int count = vsnprintf(to, room < INT_MAX ? room : INT_MAX, format, values);
+    va_end(values);
+    return count;
+}
+
+int large_fcntl(int file, int command, void *argument)
+{
+    return fcntl(file, command, argument);
+}
