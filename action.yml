@@ -25,13 +25,16 @@ runs:
   using: composite
   steps:
     - run: |
-        # A container may have no sudo. Without root, setup only checks that all is installed.
-        if [ "$(id -u)" -ne 0 ] && sudo -n true 2>/dev/null; then
-          sudo -n "$GITHUB_ACTION_PATH/scripts/setup"
-        else
-          "$GITHUB_ACTION_PATH/scripts/setup"
-        fi
+        "$GITHUB_ACTION_PATH/scripts/setup"
+        echo "key=$("$GITHUB_ACTION_PATH/scripts/ci/build-key")" >>"$GITHUB_OUTPUT"
+      id: setup
       shell: bash
+    # Restored and saved in steps of their own, because a job that fails saves no cache at its end.
+    - uses: actions/cache/restore@v4
+      id: cache
+      with:
+        path: ${{ runner.temp }}/raftsim-cache
+        key: raftsim-${{ steps.setup.outputs.key }}
     - run: |
         case $STRICT in
         true) strict=--strict ;;
@@ -46,6 +49,12 @@ runs:
         SCENARIOS: ${{ inputs.scenarios }}
         STRICT: ${{ inputs.strict }}
         JUNIT: ${{ inputs.junit }}
+        RAFTSIM_CACHE: ${{ runner.temp }}/raftsim-cache
         RAFTSIM_SETTINGS: ${{ inputs.settings }}
         RAFTSIM_SETTINGS_BEFORE: ${{ inputs.settings-before }}
         TOLERANCE: ${{ inputs.tolerance }}
+    - uses: actions/cache/save@v4
+      if: ${{ !cancelled() && steps.setup.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
+      with:
+        path: ${{ runner.temp }}/raftsim-cache
+        key: raftsim-${{ steps.setup.outputs.key }}

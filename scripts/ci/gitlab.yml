@@ -7,6 +7,11 @@ raftsim:
     RAFTSIM_URL: https://example.org/raftsim.git # where your copy of raftsim is
     RAFTSIM_REF: main                            # better: a tag, so that a red run is your change
     JUNIT: junit/raftsim.xml
+    RAFTSIM_CACHE: .raftsim-cache                # the program is built again only when it has changed
+  cache:
+    key: raftsim
+    paths: [.raftsim-cache/]
+    when: always
   before_script:
     - apt-get update && apt-get install -y --no-install-recommends git ca-certificates
     - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" raftsim

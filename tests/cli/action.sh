@@ -1,22 +1,19 @@
 # The GitHub action and its examples, by running the scripts of action.yml. The action's tree is a
-# copy in which setup, id and sudo are stand-ins: nothing is installed.
+# copy in which setup is a stand-in: nothing is installed.
 . tests/cli/lib/claims.sh
 RAFTSIM=$(realpath "$RAFTSIM")
 top=$PWD
 cd "$folder" || exit 1
 
-mkdir -p action/scripts/ci bin scenarios deploy base/deploy
+mkdir -p action/scripts/ci scenarios deploy base/deploy
 cp "$top/action.yml" action
-cp "$top/scripts/ci/raftsim-check" action/scripts/ci
+cp "$top/scripts/ci/"{raftsim-check,build-key} action/scripts/ci
 stand_in() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; } # file, script
-# shellcheck disable=SC2016 # the stand-in expands it
-stand_in action/scripts/setup 'echo "setup ran${THROUGH-}"'
-stand_in bin/id 'echo 0'
-stand_in bin/sudo 'echo "sudo: command not found" >&2; exit 127'
+stand_in action/scripts/setup 'echo setup ran'
 
 workflow() # file, event
 {
-    PATH=$PWD/bin:$PATH GITHUB_ACTION_PATH=$PWD/action GITHUB_STEP_SUMMARY=step.md \
+    RUNNER_TEMP=$PWD/temp GITHUB_OUTPUT=outputs GITHUB_ACTION_PATH=$PWD/action GITHUB_STEP_SUMMARY=step.md \
         python3 "$top/tests/cli/lib/workflow.py" "$@"
 }
 action() # inputs
@@ -31,16 +28,30 @@ plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3
 plan scenarios/quorum-lost '{"duration": "9s", "cluster": {"nodes": 3},
     "timeline": [{"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
 
-# ---- installing ----
+# ---- installing and caching ----
 
-expect "root needs no sudo" 0 action "scenarios: mine.json"
-holds "  to run setup" said '^setup ran$'
-stand_in bin/id 'echo 1001'
-expect "another user needs none if all is installed" 0 action "scenarios: mine.json"
-holds "  which setup checks" said '^setup ran$'
-stand_in bin/sudo 'shift; THROUGH=" through sudo" exec "$@"'
-expect "a hosted runner has sudo" 0 action "scenarios: mine.json"
-holds "  and uses it" said '^setup ran through sudo$'
+expect "the action runs" 0 action "scenarios: mine.json"
+holds "  setup first" said '^setup ran$'
+
+# A tree whose build counts how often it runs.
+mkdir -p action/{raft,sim,reports/picture}
+touch action/{raft/raft.h,scripts/build.mk,scripts/embed,reports/page.html}
+printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
+builds() # count: after one more run on a new machine that has the cache
+{
+    rm -rf action/build
+    (unset RAFTSIM && action "scenarios: mine.json") && [ "$(wc -l <builds)" -eq "$1" ]
+}
+holds "the first run builds the program" builds 1
+holds "the next takes it from the cache" builds 1
+echo >>action/raft/raft.h
+holds "a change of the sources builds it again" builds 2
+holds "  under a new key" test "$(sort -u outputs | wc -l)" -eq 3
+holds "  and replaces the cached program" test "$(find temp -type f | wc -l)" -eq 1
+echo broken | tee temp/raftsim-cache/* >/dev/null
+holds "a cached program that does not start is built again" builds 3
+holds "the example for GitLab keeps that folder" \
+    test "$(grep -c '\.raftsim-cache' "$top/scripts/ci/gitlab.yml")" -eq 2
 
 # ---- strict ----
 

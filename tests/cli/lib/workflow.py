@@ -28,6 +28,8 @@ def run_action(given):
     for step in items(steps, "run"):
         script = textwrap.dedent(re.findall(r"^run: \|\n((?: {8}.*\n)+)", step)[0])
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
+        env |= {name: os.environ["RUNNER_TEMP"] + path
+                for name, path in re.findall(r"([A-Z_]+): \$\{\{ runner\.temp \}\}(\S+)", step)}
         shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
         status = subprocess.run(shell, env=os.environ | env, check=False).returncode
         if status:
