@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/embedded.h"
 #include "sim/base/file.h"
 #include "sim/scenario/find.h"
 
@@ -25,6 +26,8 @@ static void add_owner(const struct scenario *scenario, const char *file, const c
             text_add(owner, "%s", *at == '/' ? "../" : "");
         text_escape(owner, to + common);
         text_close(&base);
+    } else if (embedded_text(file)) {
+        text_escape(owner, file);
     } else {
         text_add(owner, "digest %016" PRIx64, scenario->digest);
     }
@@ -43,7 +46,7 @@ static bool is_reserved(const char *name, const char *file)
 {
     char *found = NULL;
     struct error error;
-    bool reserved = scenario_find(name, &found, &error) &&
+    bool reserved = scenario_find(name, &found, &error) && strstr(found, "scenarios/") &&
                     scenario_stem_size(found) < strlen(found) &&
                     strcmp(base_name(found), base_name(file)) != 0;
     free(found);
@@ -88,6 +91,9 @@ void output_name(const struct scenario *scenario, const char *file, const char *
         }
         fclose(names);
     }
+    if (strcmp(text_of(&candidate), text_of(&plain)) != 0)
+        fprintf(stderr, "raftsim: another scenario is called %s, so these files are called %s\n",
+                text_of(&plain), text_of(&candidate));
     text_add(name, "%s", text_of(&candidate));
     text_close(&path);
     text_close(&owner);

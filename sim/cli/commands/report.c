@@ -8,6 +8,7 @@
 #include "sim/analysis/report/report.h"
 #include "sim/analysis/report/verdict.h"
 #include "sim/base/file.h"
+#include "sim/base/input.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
@@ -101,6 +102,19 @@ static int status_of(enum store_end end)
     return end == STORE_OPEN ? STATUS_HELD : end == STORE_FAILED ? STATUS_OUTPUT : STATUS_USAGE;
 }
 
+/* The store's path to its scenario is relative to where the sweep ran. It names that scenario only
+ * if the file there still holds it; else the result is "". */
+static const char *file_of_store(const struct source *source)
+{
+    struct scenario now = {0};
+    struct error ignored;
+    bool same = strcmp(source->plan.file, INPUT_STANDARD) != 0 &&
+                scenario_read(&now, source->plan.file, &source->plan.settings, &ignored) &&
+                now.digest == source->scenario.digest;
+    scenario_close(&now);
+    return same ? source->plan.file : "";
+}
+
 /* Before hours of runs: can a page be written there? */
 static int make_folder(struct request *request, const char *scenario_file, struct error *error)
 {
@@ -184,7 +198,7 @@ static int take_store(struct request *request, struct error *error)
     if (given->seeds.given)
         own->range = (struct seed_range){given->seeds.first, given->seeds.last, 0, 1};
     request->study.report.settings = &own->plan.settings;
-    return make_folder(request, own->plan.file, error);
+    return make_folder(request, file_of_store(own), error);
 }
 
 /* ---- what they are compared with ---- */
