@@ -15,6 +15,11 @@
 
 #if __has_include(<raft.h>) /* `make lint` reads this file without it, too */
 #include <raft.h>
+#endif
+
+#if defined RAFT_VERSION_NUMBER && !defined __clang_analyzer__
+#error "this adapter needs libraft 0.15, as in Debian 12; cowsql's fork has another interface"
+#elif defined RAFT_H && !defined RAFT_VERSION_NUMBER
 
 enum { NS_PER_MS = 1000000, BARRIER_SIZE = 8 };
 

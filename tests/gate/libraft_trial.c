@@ -23,7 +23,9 @@ static bool start(struct raft_fixture *fixture, struct raft_fsm *fsm)
     for (unsigned i = 0; i < NODES; i++) {
         if (raft_fixture_grow(fixture, fsm) != 0)
             return false;
+#ifndef RAFT_VERSION_NUMBER /* scripts/bench-libraft leaves out the fork that defines this */
         fixture->servers[i].tracer.enabled = false;
+#endif
     }
     if (raft_fixture_configuration(fixture, NODES, &members) != 0)
         return false;

@@ -67,7 +67,8 @@ class Page:
         served = [one for one in served if one["at_ns"] <= self.begin]
         if len(served) > 1 and served[-1]["at_ns"] == self.end:
             served.pop()
-        self.lost, self.term = (served[-1]["node"], served[-1]["term"]) if served else (None, 0)
+        self.lost = served[-1]["node"] if served else None
+        self.term = served[-1]["term"] if served else 0
         self.node = self.campaign = self.timeout = None
         self.label, self.paragraph, self.sentences = "", "", []
         self.during = Range(self.begin, self.end - 1)

@@ -36,13 +36,14 @@ int syncs_intercept(void)
                         SECCOMP_FILTER_FLAG_NEW_LISTENER | ONLY_KILLS_INTERRUPT, &filter);
 }
 
+/* Not by ioctl(): musl declares its request as an int, which these numbers overflow. */
 bool syncs_receive(int listener, uint64_t *sync)
 {
     struct pollfd waiting = {.fd = listener, .events = POLLIN};
     struct seccomp_notif call = {.id = 0};
     /* The ioctl fails if a signal has interrupted the call since; the kernel then repeats it. */
     if (poll(&waiting, 1, 0) <= 0 || !(waiting.revents & POLLIN) ||
-        ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call))
+        syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_RECV, &call))
         return false;
     *sync = call.id;
     return true;
@@ -51,7 +52,7 @@ bool syncs_receive(int listener, uint64_t *sync)
 void syncs_release(int listener, uint64_t sync)
 {
     struct seccomp_notif_resp answer = {.id = sync, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-    while (ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer) && errno == EINTR)
+    while (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SEND, &answer) && errno == EINTR)
         continue;
 }
 #else
