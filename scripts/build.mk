@@ -1,14 +1,14 @@
 # How objects and programs are compiled and linked. The Makefile includes this file.
 # A variant is a folder and flags: make BUILD=build/o0 CFLAGS=-O0 CC=clang
 BUILD    ?= build
-OPTIMIZE ?= default
+OPTIMIZE := default
 compiler := $(filter __clang__ __x86_64__ __APPLE__,$(shell $(CC) -dM -E -x c /dev/null 2>/dev/null))
 clang    := $(filter __clang__,$(compiler))
 
 # ---- libraries ----
 
 language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
-found    := $(shell scripts/find-libraries $(CC) $(CPPFLAGS))
+found    := $(shell scripts/find-libraries $(CC) $(CPPFLAGS) $(filter -I%,$(CFLAGS)))
 includes := $(filter -isystem%,$(found))
 searched := $(foreach flag,$(filter -L%,$(found)),$(flag) -Wl,-rpath,$(flag:-L%=%))
 # Live nodes need Linux, libuv and OpenSSL 3. Where this program does not link, no_io.c stands in.
@@ -109,7 +109,11 @@ ifneq ($$(strip $$($(1)_command)),$$(shell cat $(BUILD)/flags/$(1) 2>/dev/null))
 $(BUILD)/flags/$(1): FORCE
 endif
 endef
+# `make install` without flags installs what was built: sudo and packagers do not repeat them.
+given    := $(filter command,$(foreach name,CC CFLAGS CPPFLAGS LDFLAGS OPTIMIZE,$(origin $(name))))
+ifneq ($(goals)$(given),install)
 $(foreach name,compile archive link,$(eval $(call remember,$(name))))
+endif
 $(addprefix $(BUILD)/flags/,compile archive link):
 	@mkdir -p $(@D) && printf '%s\n' $(call quoted,$(strip $($(@F)_command))) >$@
 $(BUILD)/sim/logs/unpack.o: $(BUILD)/flags/archive

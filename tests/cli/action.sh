@@ -35,7 +35,7 @@ holds "  setup first" said '^setup ran$'
 
 # A tree whose build counts how often it runs.
 mkdir -p action/{raft,sim,reports/picture}
-touch action/{raft/raft.h,scripts/build.mk,scripts/embed,reports/page.html}
+touch action/{raft/raft.h,scripts/build.mk,scripts/embed,scripts/find-libraries,reports/page.html}
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
 builds() # count: after one more run on a new machine that has the cache
 {

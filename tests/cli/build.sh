@@ -33,6 +33,9 @@ expect "  but not when they stay" 0 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'
 for change in OPTIMIZE=full CC=clang LDFLAGS=-s; do
     expect "  $change counts as a change" 1 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" $change build/raftsim
 done
+printf '#!/bin/sh\n"$1"\n' >scripts/install && chmod +x scripts/install
+expect "make install" 2 make install PREFIX="$folder/prefix"
+holds "  installs what was built, although the flags are not repeated" complained 'install.*Error 4'
 expect "an unknown level of optimization is refused" 2 make OPTIMIZE=fast
 holds "  with the known ones" complained "expected quick, default or full"
 

@@ -33,6 +33,10 @@ system apt-get 1000 "$most" && with_sudo
 expect "a user with sudo needs no root" 0 setup
 holds "  the lists are updated through it" called "sudo apt-get update"
 holds "  and the packages installed" called "sudo apt-get install .*"
+stand_in sudo 'shift; exec env -i PATH="$PATH" "$@"'
+stand_in apt-get "echo \"\$http_proxy\" >'$folder/calls'"
+http_proxy="a 'proxy'" setup >/dev/null
+holds "  with the user's proxy, which sudo drops" called "a 'proxy'"
 system brew 501 "$most" && with_sudo
 expect "setup knows Homebrew" 0 setup
 holds "  which must not run as root" called "brew install libyaml pkgconf gnuplot libarchive"
