@@ -3,8 +3,8 @@
 #define RAFT_MUST_H
 
 /* Raised when an allocation has failed. The program's handler prints that and exits; a worker's
- * leaves the message to its parent. Needs <signal.h>. */
-#define SIGNAL_OUT_OF_MEMORY SIGUSR2
+ * leaves the message to its parent. Unlike SIGUSR2, no job scheduler sends it. Needs <signal.h>. */
+#define SIGNAL_OUT_OF_MEMORY SIGVTALRM
 
 /* EX_SOFTWARE of sysexits.h */
 enum { MUST_STATUS = 70 };
