@@ -53,7 +53,8 @@ bool input_read(const char *path, size_t limit, struct text *text, struct error 
     }
     FILE *stream = fopen(path, "rb");
     if (!stream)
-        return refuse(error, "cannot read %.300s: %s", path, strerror(errno));
+        return refuse(error, "cannot read %.300s: %s", path,
+                      strerror(embedded_next(path, NULL) ? EISDIR : errno));
     int reason = read_stream(stream, limit, text);
     fclose(stream);
     if (reason)

@@ -19,14 +19,17 @@ expect "a library is tested with the scenarios for libraries" 0 \
     "$program" test library --quick --backend "$folder/minimal.so"
 holds "  all of them" says "$(find "$top/scenarios/library" -name '*.json' | wc -l) scenarios"
 for archive in logs.tar.xz logs.zip; do
-    expect "logs are read from $archive" 0 "$program" diagnose --advice-seeds 1 "$folder/$archive"
-    holds "  of all members" says n1 n2 n3
+    expect "logs are read from $archive" 6 "$program" diagnose --advice-seeds 1 "$folder/$archive"
+    holds "  and explained" says "TLS certificate"
 done
 expect "the scenarios are listed" 0 "$program" list scenarios --format json
 holds "  all of them" test "$(jq length "$folder/out")" -eq "$(find "$top/scenarios" -name '*.json' | wc -l)"
 refused "a misspelled name gets the nearest" "did you mean built-in:scenarios/split-vote.json?" run split-vot
 refused "a baseline cannot be saved beside a built-in scenario" "is built into raftsim" baseline save split-vote
 holds "nothing was written" test "$(ls -A)" = raftsim
+
+page() { PATH=/none "$program" plot split-vote "$@" 2>/dev/null | head -n 1; }
+holds "a built-in scenario keeps its page when a setting changes" test "$(page)" = "$(page --set duration=5s)"
 
 mkdir scenarios
 sed 's/"split-vote"/"my-own"/' "$top/scenarios/split-vote.json" >scenarios/split-vote.json

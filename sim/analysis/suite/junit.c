@@ -1,4 +1,6 @@
 #include "sim/analysis/suite/junit.h"
+#include "sim/base/embedded.h"
+#include "sim/base/paths.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -74,6 +76,8 @@ static struct text class_of(const char *file)
 {
     struct text name = {0};
     const char *end = strrchr(file, '/');
+    if (starts_with(file, EMBEDDED_ROOT))
+        file += strlen(EMBEDDED_ROOT);
     while (*file == '.' || *file == '/')
         file++;
     for (; end && file < end; file++)

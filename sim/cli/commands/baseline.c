@@ -351,11 +351,14 @@ static bool add_files(struct paths *files, const char *path, bool saves)
                     ? suite_files_add(files, &misnamed, path, &error)
                     : refuse(&error, "a baseline is kept beside its scenario's file, and standard "
                                      "input has none: save the scenario as a file");
-    if (read && files->count > first && embedded_text(files->items[first]))
+    if (read && files->count > first && embedded_text(files->items[first])) {
+        while (files->count > first)
+            free(files->items[--files->count]);
         read = refuse(&error,
                       "a baseline is kept beside its scenario's file, and %.200s is built into "
                       "raftsim: write a file with `raftsim new`",
                       path);
+    }
     for (size_t i = 0; read && i < misnamed.count; i++)
         fprintf(stderr, "%s\n", scenario_renaming(misnamed.items[i]).text);
     paths_close(&misnamed);
