@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The symbol is given apart from the name, because C reserves names that begin with "__". */
@@ -13,6 +14,7 @@ int checked_snprintf(char *to, size_t size, int flag, size_t room, const char *f
                      ...) __asm__("__snprintf_chk");
 int checked_sprintf(char *to, int flag, size_t room, const char *format,
                     ...) __asm__("__sprintf_chk");
+void unused_vsnprintf(void) __asm__("__vsnprintf_chk");
 int large_fcntl(int file, int command, void *argument) __asm__("fcntl64");
 
 void *checked_memcpy(void *to, const void *from, size_t size)
@@ -43,6 +45,12 @@ int checked_sprintf(char *to, int flag, size_t room, const char *format, ...)
     int count = vsnprintf(to, room < INT_MAX ? room : INT_MAX, format, values);
     va_end(values);
     return count;
+}
+
+/* Only gzprintf calls it, which raftsim does not use. */
+void unused_vsnprintf(void)
+{
+    abort();
 }
 
 int large_fcntl(int file, int command, void *argument)
