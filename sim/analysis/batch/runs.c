@@ -19,7 +19,8 @@ bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
 void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
     *runs = (struct runs){.first = first, .last = last, .jobs = 1};
-    bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL);
+    bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL) &&
+                 metric_resolve("elections.unplanned", &runs->unplanned, NULL);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         known = known && metric_resolve(harm_at(id)->metric, &runs->harm_metrics[id], NULL);
     must(known);
@@ -271,6 +272,7 @@ static void take_run_metrics(struct runs *runs, struct side *side, uint64_t job,
 {
     struct source source = {side->columns.run, side->columns.run_count, values};
     side->facts[job].failed_terms = (uint32_t)value_in(&source, runs->failed_terms.index);
+    side->facts[job].unplanned = (uint32_t)value_in(&source, runs->unplanned.index);
     for (uint32_t i = 0; i < source.count; i++)
         side->largest[i] = fmax(side->largest[i], values[i]);
     for (uint32_t table = 0; table < runs->table_count; table++)
@@ -283,7 +285,6 @@ static void take_episode(struct runs *runs, struct side *side, uint64_t job, uin
     struct episode_result one = unpack_episode(&runs->unpacking);
     struct source source = {side->columns.episode, side->columns.episode_count, one.values};
     struct episode episode = {.cause = one.cause};
-    side->facts[job].unplanned += is_unplanned_election(one.cause, one.outcome);
     side->facts[job].deposed += position > 0 && is_deposed(one.cause, one.outcome);
     side->facts[job].leaderless |= one.outcome == OUTCOME_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {

@@ -105,7 +105,7 @@ struct runs {
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];
     struct table tables[METRICS_MAX];
-    struct metric_ref failed_terms, harm_metrics[HARM_COUNT];
+    struct metric_ref failed_terms, unplanned, harm_metrics[HARM_COUNT];
     struct unpacking unpacking;
 };
 

@@ -70,7 +70,7 @@ static void harmless_headline(const struct explain *explain, struct text *text)
     const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
-    const struct client_wait *wait = run_long_wait(run);
+    const struct service_wait *wait = run_long_wait(run);
     if (open && !count)
         text_add(text, "the run ends before the first %s works",
                  has_controller(run) ? "controller" : "leader");
@@ -103,6 +103,12 @@ void headline_text(const struct explain *explain, struct text *text)
                  judge->rule);
         return;
     }
+    /* The wait is that harm, and its own words have the cause. */
+    if (account_most_serious(&run->account) == HARM_client_outage && run_long_wait(run) &&
+        run->account.signs[HARM_client_outage].count == 1 && latency == UINT32_MAX) {
+        long_wait_headline(explain, run_long_wait(run), text);
+        return;
+    }
     if (run->account.harms)
         account_harm_text(run, account_most_serious(&run->account), text);
     if (run->liveness_absent)
@@ -112,7 +118,8 @@ void headline_text(const struct explain *explain, struct text *text)
                  run->findings[latency].got_text);
     else if (!run->account.harms)
         harmless_headline(explain, text);
-    if (run->account.harms && run_long_wait(run)) {
+    if (run->account.harms && run_long_wait(run) &&
+        account_most_serious(&run->account) != HARM_client_outage) {
         text_add(text, "; ");
         long_wait_text(run, run_long_wait(run), text);
     }
@@ -358,7 +365,7 @@ void gist_text(const struct explain *explain, struct text *text)
         return;
     }
     gravest_harm_gist(explain, text);
-    const struct client_wait *wait = run_long_wait(run);
+    const struct service_wait *wait = run_long_wait(run);
     if (wait)
         long_wait_gist(explain, wait, text);
     if (latency_missed(run) != UINT32_MAX) {

@@ -3,6 +3,7 @@
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/cluster/sets.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/account.h"
 
@@ -93,7 +94,7 @@ static bool held_commands(const struct explain *explain, const struct episode *e
 
 /* The fault of the node with one of these effects that lasted for most of the wait; NULL: none. */
 static const struct deed *fault_through(const struct explain *explain,
-                                        const struct client_wait *wait, uint32_t node,
+                                        const struct service_wait *wait, uint32_t node,
                                         uint64_t effects)
 {
     const struct fault_query query = {
@@ -103,7 +104,7 @@ static const struct deed *fault_through(const struct explain *explain,
 
 /* Adds `joint` and what kept the leader from answering, or the nodes beside the client. False: that
  * is not known. */
-static bool wait_cause_text(const struct explain *explain, const struct client_wait *wait,
+static bool wait_cause_text(const struct explain *explain, const struct service_wait *wait,
                             const char *joint, struct text *text)
 {
     static const struct {
@@ -121,7 +122,7 @@ static bool wait_cause_text(const struct explain *explain, const struct client_w
         {EFFECT(STALLS_APPLY), "the state machine of the leader ", " stalled", true},
         {EFFECT(STALLS_APPLY), "it reaches only ", ", where the state machine stalled", false},
     };
-    const struct client_plan *plan = &explain->page.scenario->clients[wait->client - 1];
+    const struct client_plan *plan = &explain->page.scenario->clients[wait->flow.number - 1];
     struct raft_set leader = {{0}};
     uint64_t middle_ns = wait->from_ns + (wait->to_ns - wait->from_ns) / 2;
     const struct episode *episode = episode_at(explain, middle_ns);
@@ -141,26 +142,26 @@ static bool wait_cause_text(const struct explain *explain, const struct client_w
         text_add(text, "%s", causes[i].after);
         return true;
     }
-    if (wait->reads || !held_commands(explain, episode, middle_ns))
+    if (wait->flow.kind == FLOW_READS || !held_commands(explain, episode, middle_ns))
         return false;
     text_add(text, "%sthe new leader %s held commands while it waited for a missing server", joint,
              name_of(explain, id));
     return true;
 }
 
-void long_wait_headline(const struct explain *explain, const struct client_wait *wait,
+void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text)
 {
     long_wait_text(explain->run, wait, text);
     wait_cause_text(explain, wait, ": ", text);
 }
 
-void long_wait_gist(const struct explain *explain, const struct client_wait *wait,
+void long_wait_gist(const struct explain *explain, const struct service_wait *wait,
                     struct text *text)
 {
     text_add(text, "No %s of client %u succeeded between %s and %s",
-             wait->reads ? "read" : "command", wait->client, short_at(wait->from_ns).text,
-             short_at(wait->to_ns).text);
+             wait->flow.kind == FLOW_READS ? "read" : "command", wait->flow.number,
+             short_at(wait->from_ns).text, short_at(wait->to_ns).text);
     if (!wait_cause_text(explain, wait, ", because ", text))
         text_add(text, ", although there was a leader for most of that time");
     text_add(text, ". ");
@@ -172,8 +173,8 @@ void long_wait_gist(const struct explain *explain, const struct client_wait *wai
 static uint64_t waits_since_ns(const struct explain *explain, uint32_t client)
 {
     const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
-    return client_waits_since_ns(view.measures, view.cluster, client,
-                                 harm_failover_ns(&view, view.cluster->brokers));
+    return min_u64(flow_waits_since_ns(&view, (struct flow_id){client, FLOW_COMMANDS}),
+                   flow_waits_since_ns(&view, (struct flow_id){client, FLOW_READS}));
 }
 
 static void client_text(const struct explain *explain, uint32_t client, struct text *text)
@@ -196,9 +197,9 @@ static void client_text(const struct explain *explain, uint32_t client, struct t
     }
     if (running || !plan->placed)
         wait_cause_text(explain,
-                        &(struct client_wait){.from_ns = since_ns,
-                                              .to_ns = explain->run->simulated_ns,
-                                              .client = client},
+                        &(struct service_wait){.from_ns = since_ns,
+                                               .to_ns = explain->run->simulated_ns,
+                                               .flow = {client, FLOW_COMMANDS}},
                         ", because ", text);
     text_add(text, ". ");
 }
@@ -289,6 +290,8 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     const uint32_t always =
         HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(long_outage);
     const struct catch_up *catch_up = troubled_catch_up(explain->run);
+    if (id == HARM_client_outage)
+        return run_long_wait(explain->run) || measures_of_topics(explain->run->measures);
     if (id == HARM_data_lost)
         return records_lost_gist(explain, NULL) > 0;
     if (id == HARM_followers_behind)

@@ -7,7 +7,7 @@
 #include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 #include "sim/show/ending.h"
 
 /* One outage, and what the sentences about it share. */

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "sim/analysis/explain/partitions.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 
 uint32_t slow_replica(const struct explain *explain)
 {

@@ -8,7 +8,7 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 
 /* An outage that ended by itself within a few timeouts needs no operator. */
 static const struct no_quorum *lasting(const struct explain *explain)

@@ -48,8 +48,8 @@ static void pack_longest_wait(const struct run *run, struct bytes *packed)
     measures_episodes(run->measures, &start);
     struct value wait = {0};
     if (run->scenario->client_count > 0)
-        wait = clients_longest_wait(run->measures, run->scenario->client_count,
-                                    start->outcome == OUTCOME_OPEN ? 0 : start->end_ns);
+        wait =
+            clients_longest_wait(run->measures, start->outcome == OUTCOME_OPEN ? 0 : start->end_ns);
     pack_numbers(&wait.number, wait.known, packed);
 }
 

@@ -412,6 +412,7 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 static void expect(const struct schedule *schedule, uint64_t end_ns)
 {
     static const char *const harms[] = {"clients-unserved", "followers-behind", "long-outage",
+                                        "client-outage",    "requests-failed",  "backlog",
                                         "term-churn"};
     uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
     uint64_t judged_ns = (schedule->brief ? BRIEF_JUDGED_TIMEOUTS : JUDGED_TIMEOUTS) * timeout_ns;

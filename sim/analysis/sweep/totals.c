@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/sweep/parts.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 
 uint32_t pools_find(const struct pools *pools, const char *name)
 {
@@ -32,6 +32,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
     totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
     totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
+    totals->at.unplanned = pools_find(&pools[METRIC_RUN], "elections.unplanned");
     totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
@@ -160,6 +161,8 @@ static void add_run(struct totals *totals, const struct result *run)
     const double *value = run->values;
     for (struct pool *pool = pools->items, *end = pool + pools->count; pool < end; pool++)
         spool_add(&pool->values, &totals->file, *value++);
+    if (run->values[totals->at.unplanned] > 0)
+        sweep->unplanned += (uint32_t)fmin(run->values[totals->at.unplanned], UINT32_MAX);
     if (run->open)
         add_cut_short(totals, run);
     if (totals->at.partition_longest < pools->count &&
@@ -187,7 +190,6 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
             row[i].unended++;
         else
             spool_add(&row[i].values, &totals->file, episode.values[i]);
-    totals->sweep.unplanned += is_unplanned_election(episode.cause, episode.outcome);
     if (number == 0 && !open)
         return;
     double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
@@ -378,7 +380,7 @@ static void finish_later_rules(struct sweep *sweep)
 static const struct ranking *choose_worst(const struct totals *totals)
 {
     const struct ranking *partitions = &totals->worst_partitions;
-    double least_ms = fmin(totals->worst.items[0].ms, value_ms(STALL_MIN_NS).number);
+    double least_ms = fmin(totals->worst.items[0].ms, value_ms(LONG_WAIT_NS).number);
     return partitions->count > 0 && partitions->items[0].ms >= least_ms ? partitions
                                                                         : &totals->worst;
 }

@@ -36,7 +36,7 @@ enum harm_id harm_find(const char *name)
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
 {
-    return (struct harm_view){cluster, measures, health_of(cluster)->stall.timeout_ns};
+    return (struct harm_view){cluster, measures, health_of(cluster)->stall.typical_timeout_ns};
 }
 
 struct harm_sign harm_look(enum harm_id id, const struct harm_view *view)

@@ -26,7 +26,7 @@ enum harm_kind {
 struct harm_view {
     const struct cluster_state *cluster;
     const struct measures *measures;
-    uint64_t timeout_ns; /* the longest election timeout of any node */
+    uint64_t timeout_ns; /* the longest election timeout of the median voter */
 };
 
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures);
@@ -116,6 +116,9 @@ uint32_t harms_read(const char *names);
 uint32_t harms_read_outweighed(const char *names);
 
 /* ---- for the rows ---- */
+
+/* What clients also get while an outage is a harm. */
+#define CLIENT_TROUBLE (HARM_BIT(requests_failed) | HARM_BIT(backlog))
 
 /* An ordinary failover, with a split vote or two, takes at most so many election timeouts. */
 enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };

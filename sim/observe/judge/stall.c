@@ -5,15 +5,36 @@
 /* A lost heartbeat is answered only with the next one, though a command would commit at once. */
 enum { ROUNDS_UNANSWERED = 3 };
 
+static uint64_t timeout_of(const struct scenario *scenario, uint32_t id)
+{
+    const struct raft_options *options = &scenario->nodes[id].options;
+    return raft_longest_timeout(options) * timer_unit_ns(options);
+}
+
 uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
-    for (uint32_t id = 1; id <= scenario->node_count; id++) {
-        const struct raft_options *options = &scenario->nodes[id].options;
-        uint64_t timeout_ns = raft_longest_timeout(options) * timer_unit_ns(options);
-        longest_ns = timeout_ns > longest_ns ? timeout_ns : longest_ns;
-    }
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        longest_ns = max_u64(longest_ns, timeout_of(scenario, id));
     return longest_ns;
+}
+
+/* Steps down from the longest timeout while at least half of the voters have a shorter one. */
+static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t longest_ns)
+{
+    for (uint64_t median_ns = longest_ns, next_ns;; median_ns = next_ns) {
+        uint32_t shorter = 0;
+        next_ns = 0;
+        for (uint32_t id = 1; id <= scenario->node_count; id++) {
+            uint64_t timeout_ns = timeout_of(scenario, id);
+            if (timeout_ns >= median_ns || !members_vote(&scenario->members, id))
+                continue;
+            shorter++;
+            next_ns = max_u64(next_ns, timeout_ns);
+        }
+        if (!shorter || 2 * shorter < raft_set_count(&scenario->members.voters))
+            return median_ns;
+    }
 }
 
 /* Twice what a commit takes over the slowest link, with that quantile of each delay: a message, a
@@ -47,6 +68,7 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
     uint64_t longest_ns = longest_timeout_ns(cluster->scenario);
     *stall =
         (struct stall_watch){.timeout_ns = longest_ns,
+                             .typical_timeout_ns = median_timeout_ns(cluster->scenario, longest_ns),
                              .usual_ns = usual_wait_ns(cluster->scenario),
                              .patience_ns = patience_ns(cluster, cluster->scenario, longest_ns)};
     if (cluster->yardstick)

@@ -12,6 +12,7 @@ struct stall_watch {
     uint64_t waiting_ns; /* entries have waited since then without any commit; NS_MAX: none wait */
     uint64_t behind_ns, noted_ns; /* since when it was behind with its work, as of noted_ns */
     uint64_t timeout_ns;          /* the longest election timeout of any node */
+    uint64_t typical_timeout_ns;  /* the same of the median voter */
     uint64_t heartbeat_ns;        /* between two of its heartbeats */
     uint64_t usual_ns;    /* a wait up to this length is normal for the network and the disks */
     uint64_t patience_ns; /* the usual wait and the shortest election timeout */

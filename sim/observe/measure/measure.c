@@ -7,7 +7,6 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/partition_log.h"
-#include "sim/observe/measure/produce_waits.h"
 
 /* Where a window begins or ends. */
 struct edge {
@@ -242,20 +241,6 @@ size_t measures_partition_gaps(const struct measures *measures, const struct par
     const struct partition_episodes *all = measures_state(measures, &family_partitions);
     *gaps = all->gaps;
     return measures_of_topics(measures) ? all->gap_count : 0;
-}
-
-size_t measures_long_waits(const struct measures *measures, const struct stall **stalls)
-{
-    const struct produce_waits *waits = measures_state(measures, &family_produce_waits);
-    *stalls = waits->long_waits;
-    return measures_of_topics(measures) ? waits->long_count : 0;
-}
-
-uint32_t measures_stalls(const struct measures *measures, const struct stalled **partitions)
-{
-    const struct produce_waits *waits = measures_state(measures, &family_produce_waits);
-    *partitions = waits->partitions;
-    return measures_of_topics(measures) ? waits->partition_count : 0;
 }
 
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses)

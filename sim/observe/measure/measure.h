@@ -3,6 +3,7 @@
 #define SIM_OBSERVE_MEASURE_MEASURE_H
 
 #include "sim/base/suggest.h"
+#include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 #include "sim/observe/judge/health.h"
 
@@ -82,12 +83,6 @@ static inline bool term_failed(const struct term_begun *term)
 
 enum outcome { OUTCOME_OPEN, OUTCOME_ELECTED, OUTCOME_RESUMED };
 
-/* A stall that the leader outlasts is an outage, but no election. */
-static inline bool is_unplanned_election(enum cause cause, enum outcome outcome)
-{
-    return cause == CAUSE_UNPLANNED && outcome != OUTCOME_RESUMED;
-}
-
 /* What a leader waited for in vain when its outage began. */
 enum awaited { AWAITED_NOTHING, AWAITED_ANSWERS, AWAITED_COMMIT };
 
@@ -113,6 +108,20 @@ struct episode {
     uint32_t split_votes;
     uint32_t by; /* another node that deposed the leader, or whose fault did; 0: none, or unknown */
 };
+
+/* Did no item of the scenario take the leader away? A slow write or step of the scenario's own
+ * hardware is no item. A transfer or an exit always follows from one, if only indirectly. */
+static inline bool is_unplanned(const struct episode *episode)
+{
+    const uint32_t on_purpose = CAUSE_BIT(START) | CAUSE_BIT(TRANSFER) | CAUSE_BIT(CRASH);
+    return !episode->item && !(on_purpose >> episode->cause & 1);
+}
+
+/* A stall that the leader outlasts is an outage, but no election. */
+static inline bool is_unplanned_election(const struct episode *episode)
+{
+    return is_unplanned(episode) && episode->outcome != OUTCOME_RESUMED;
+}
 
 /* The parts of an outage that ended with an election, one after the other. X(id, name, words): the
  * metric of a part is name_ms. */

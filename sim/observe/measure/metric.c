@@ -249,8 +249,8 @@ void metric_each(const struct measures *measures,
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
 {
     static const char *const of_elections[] = {
-        "terms.failed", "terms.begun",     "split_votes",      "campaigns",
-        "outage.count", "outage.total_ms", "outage.longest_ms"};
+        "terms.failed", "terms.begun",     "split_votes",       "campaigns",
+        "outage.count", "outage.total_ms", "outage.longest_ms", "elections.unplanned"};
     if (!scenario->until_failover)
         return true;
     if (metric->kind != METRIC_RUN)

@@ -109,11 +109,12 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
     if (!state->leader)
         return;
     enum leader_state leader = state_of_leader(episodes, cluster, partition);
-    struct partition_gap next = {cluster->now_ns, NS_MAX, cluster->now_ns, partition,
-                                 leader == LEADER_WAITS};
+    struct partition_gap next = {cluster->now_ns,        NS_MAX, cluster->now_ns, partition,
+                                 leader == LEADER_WAITS, false};
     struct partition_gap *gap = state->gap ? &episodes->gaps[state->gap - 1] : NULL;
     if (gap && (leader == LEADER_WORKS || gap->waits != next.waits)) {
         gap->to_ns = cluster->now_ns;
+        gap->continued = leader != LEADER_WORKS;
         next.since_ns = gap->since_ns;
         state->gap = 0;
     }

@@ -80,7 +80,8 @@ struct partition_gap {
     uint64_t from_ns, to_ns; /* to_ns: NS_MAX while it lasts */
     uint64_t since_ns;       /* from_ns of the first of the gaps that it continues */
     uint32_t partition;
-    bool waits; /* the leader is well, and waits for followers */
+    bool waits;     /* the leader is well, and waits for followers */
+    bool continued; /* by the partition's next gap, which has another reason */
 };
 
 /* One partition, as far as episodes need it. */

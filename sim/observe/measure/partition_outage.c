@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 
 static uint64_t overlap_ns(const struct partition_outage *a, const struct partition_outage *b)
 {
@@ -74,14 +74,14 @@ static struct partition_outage of_episode(const struct measures *measures,
                                      .episode = episode};
 }
 
-static struct partition_outage of_stall(const struct stalled *stalled, uint32_t partition)
+static struct partition_outage of_stall(const struct measures *measures, uint32_t partition)
 {
-    const struct stall *longest = &stalled[partition].longest;
-    return (struct partition_outage){.from_ns = longest->from_ns,
-                                     .to_ns = longest->to_ns,
-                                     .length_ns = longest->to_ns - longest->from_ns,
+    const struct stall longest = partition_longest_wait(measures, partition);
+    return (struct partition_outage){.from_ns = longest.from_ns,
+                                     .to_ns = longest.to_ns,
+                                     .length_ns = longest.to_ns - longest.from_ns,
                                      .partition = partition,
-                                     .open = longest->open};
+                                     .open = longest.open};
 }
 
 static bool is_outage(const struct partition_episode *episode)
@@ -109,21 +109,20 @@ static void put_losses_first(struct partition_outage *outages, uint32_t count)
 static bool is_part_of(const struct partition_outage *loss, const struct partition_outage *wait)
 {
     return loss->episode->outcome == PARTITION_RESUMED &&
-           loss->from_ns > wait->from_ns + STALL_MIN_NS &&
-           loss->to_ns <= wait->to_ns + STALL_MIN_NS;
+           loss->from_ns > wait->from_ns + LONG_WAIT_NS &&
+           loss->to_ns <= wait->to_ns + LONG_WAIT_NS;
 }
 
 uint32_t measures_partition_outages(const struct measures *measures,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
     const struct partition_episode *episodes;
-    const struct stalled *stalled;
     uint32_t episode_count = measures_partitions(measures, &episodes), count = 0;
-    uint32_t partitions = measures_stalls(measures, &stalled);
+    uint32_t partitions = measures_service(measures)->cluster->scenario->layout.partition_count;
     uint64_t *leaderless_ns = allocate(partitions + 1u, sizeof *leaderless_ns);
     for (uint32_t i = 0; i < episode_count; i++) {
         struct partition_outage outage = of_episode(measures, &episodes[i]);
-        struct partition_outage wait = of_stall(stalled, episodes[i].partition);
+        struct partition_outage wait = of_stall(measures, episodes[i].partition);
         if (is_part_of(&outage, &wait))
             continue;
         leaderless_ns[outage.partition] += overlap_ns(&outage, &wait);
@@ -131,8 +130,8 @@ uint32_t measures_partition_outages(const struct measures *measures,
             count = add(outages, count, outage);
     }
     for (uint32_t partition = 0; partition < partitions; partition++) {
-        struct partition_outage wait = of_stall(stalled, partition);
-        if (wait.length_ns >= STALL_MIN_NS && 2 * leaderless_ns[partition] < wait.length_ns)
+        struct partition_outage wait = of_stall(measures, partition);
+        if (wait.length_ns >= LONG_WAIT_NS && 2 * leaderless_ns[partition] < wait.length_ns)
             count = add(outages, count, wait);
     }
     free(leaderless_ns);

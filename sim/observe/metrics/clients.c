@@ -1,299 +1,171 @@
-/* What an outage is to a client: it goes on until one of its own commands succeeds. */
+/* What clients got, by the record of service. */
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/state.h"
-#include "sim/cluster/faults.h"
-#include "sim/observe/judge/witness.h"
-#include "sim/observe/measure/metric.h"
-#include "sim/observe/metrics/waits.h"
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/service.h"
 
-enum row { OUTAGE, ROWS };
+enum row { OUTAGE, WAIT, COLD_START, UNSERVED, FAILED, SLOWEST, ROWS };
 
 static const struct metric metrics[] = {
     [OUTAGE] = {"client.outage_ms",
                 "longest time in which a client had sent commands or records and none of its own "
                 "succeeded; of the client that waited longest",
                 UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [WAIT] = {"client.wait_ms",
+              "how long clients or producers waited after the cold start: the longest time without "
+              "a success of a client or a partition, or the slowest success",
+              UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [COLD_START] =
+        {"client.cold_start_wait_ms",
+         "how long a client that sent before there was a leader waited for the first one", UNIT_MS,
+         METRIC_RUN, WORSE_HIGHER},
+    [UNSERVED] = {"client.unserved_ms",
+                  "all waits of 1 s or more together, of the client or partition that had most; a "
+                  "partition needs no producer",
+                  UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [FAILED] = {"client.failed_share",
+                "share of requests that were refused, timed out or were given up; of the client "
+                "with the highest",
+                UNIT_FRACTION, METRIC_RUN, WORSE_HIGHER},
+    [SLOWEST] = {"client.slowest_ms", "latency of the slowest success after the cold start",
+                 UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* `since_ns`: its first command after its last success. */
-struct patient {
-    bool waits;
-    uint64_t since_ns, last_ns;
-    /* For harms, by enum call_kind: since when it has asked in vain; NS_MAX: it has not. These
-     * also count reads, and commands that never reached a node. */
-    uint64_t asking_ns[2];
-    uint64_t asked_ns[2]; /* when it last asked */
-    bool served;
-    uint64_t first_from_ns, first_to_ns; /* its wait before any success, if that was notable */
+/* When the first leader worked and, with topics, the partitions had theirs. */
+static uint64_t cold_start_end_ns(const struct measures *measures)
+{
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    measures_episodes(measures, &episodes);
+    uint64_t end_ns = episodes[0].outcome == OUTCOME_OPEN ? 0 : episodes[0].end_ns;
+    for (uint32_t i = measures_partitions(measures, &partitions); i-- > 0;)
+        if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
+            end_ns = max_u64(end_ns, partitions[i].end_ns);
+    return end_ns;
+}
+
+struct split_waits {
+    uint64_t start_end_ns, retry_ns; /* of the cold start; until a client has tried again */
+    uint64_t cold_ns, later_ns;      /* the longest of each part */
 };
 
-struct clients {
-    struct patient *items; /* [client] */
-    size_t room;
-    bool any;             /* some client has sent something */
-    struct packed owners; /* [command - 1], in a plan without calls: its client */
-    uint64_t committed;   /* highest index committed by anyone */
-    uint64_t *longest_ns; /* [0] of the run, [1 + window] */
-    size_t longest_room;
-    uint64_t later_ns;         /* the longest wait that was not its client's first */
-    uint64_t notable_ns;       /* a wait up to this is neither the longest nor a long one */
-    struct client_wait *waits; /* the long ones */
-    size_t wait_count, wait_room;
-    bool ended;
-};
-
-static const struct row_type owner_type = {.size = sizeof(uint32_t)};
-
-static void open(void *state, const struct cluster_state *cluster)
+/* A first wait belongs to the cold start if the client's next try after it succeeded. */
+static void split_first_wait(struct split_waits *split, struct interval wait, bool ended)
 {
-    struct clients *clients = state;
-    const struct scenario *scenario = cluster->scenario;
-    clients->items = make_room(clients->items, &clients->room, scenario->client_count + 1u,
-                               sizeof *clients->items);
-    clients->longest_ns = make_room(clients->longest_ns, &clients->longest_room,
-                                    scenario->window_count + 1u, sizeof *clients->longest_ns);
-    for (uint32_t i = 0; i <= scenario->client_count; i++)
-        clients->items[i] = (struct patient){.asking_ns = {NS_MAX, NS_MAX}};
-    for (uint32_t i = 0; i <= scenario->window_count; i++)
-        clients->longest_ns[i] = 0;
-    clients->any = clients->ended = false;
-    clients->notable_ns = clients->later_ns = clients->wait_count = 0;
-    clients->committed = 0;
-    packed_clear(&clients->owners);
+    uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
+    if (ended && wait.from_ns < cut_ns && wait.to_ns - cut_ns <= split->retry_ns)
+        cut_ns = wait.to_ns;
+    split->cold_ns = max_u64(split->cold_ns, cut_ns - wait.from_ns);
+    split->later_ns = max_u64(split->later_ns, wait.to_ns - cut_ns);
 }
 
-/* ---- what happens to a client ---- */
-
-static void on_asked(struct clients *clients, uint32_t client, enum call_kind kind, uint64_t at_ns)
+static struct split_waits split_waits(const struct service *service,
+                                      const struct measures *measures)
 {
-    uint64_t *asking_ns = &clients->items[client].asking_ns[kind];
-    *asking_ns = min_u64(*asking_ns, at_ns);
-    clients->items[client].asked_ns[kind] = at_ns;
-}
-
-static void on_sent(struct clients *clients, uint32_t client, uint64_t at_ns)
-{
-    struct patient *patient = &clients->items[client];
-    if (client == 0)
-        return;
-    on_asked(clients, client, CALL_COMMAND, at_ns);
-    if (!patient->waits)
-        patient->since_ns = at_ns;
-    patient->waits = clients->any = true;
-    patient->last_ns = at_ns;
-}
-
-static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
-{
-    if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
-        *longest_ns = to_ns - from_ns;
-}
-
-static void keep_long(struct clients *clients, uint32_t client, enum call_kind kind,
-                      uint64_t from_ns, uint64_t to_ns)
-{
-    if (to_ns <= from_ns || to_ns - from_ns <= LONG_WAIT_NS)
-        return;
-    clients->waits = make_room(clients->waits, &clients->wait_room, clients->wait_count + 1,
-                               sizeof *clients->waits);
-    clients->waits[clients->wait_count++] =
-        (struct client_wait){from_ns, to_ns, client, kind == CALL_READ, clients->ended};
-}
-
-static void end_waiting(struct clients *clients, const struct cluster_state *cluster,
-                        uint32_t client, uint64_t to_ns)
-{
-    struct patient *patient = &clients->items[client];
-    const struct scenario *scenario = cluster->scenario;
-    uint64_t from_ns = patient->since_ns;
-    if (!patient->waits)
-        return;
-    patient->waits = false;
-    if (to_ns - from_ns > clients->notable_ns) {
-        keep_longest(&clients->longest_ns[0], from_ns, to_ns);
-        keep_long(clients, client, CALL_COMMAND, from_ns, to_ns);
-        if (patient->served) {
-            keep_longest(&clients->later_ns, from_ns, to_ns);
-        } else {
-            patient->first_from_ns = from_ns;
-            patient->first_to_ns = to_ns;
+    const struct scenario *scenario = service->cluster->scenario;
+    struct split_waits split = {.start_end_ns = cold_start_end_ns(measures),
+                                .later_ns = service->slowest_ns};
+    for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
+        split.later_ns = max_u64(split.later_ns, service->later_ns[kind]);
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *plan = &scenario->clients[i];
+        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
+            const struct client_flow *client = &service->clients[i][kind];
+            split.retry_ns = LONG_WAIT_NS + flow_pause_ns(plan, kind) +
+                             (plan->one_at_a_time ? plan->timeout_ns : 0);
+            split_first_wait(&split, client->first, client->flow.served);
         }
-        clients->notable_ns = min_u64(clients->later_ns, LONG_WAIT_NS);
     }
-    for (uint32_t i = 0; i < scenario->window_count; i++) {
-        const struct window *window = &scenario->windows[i];
-        keep_longest(&clients->longest_ns[i + 1],
-                     from_ns > window->from_ns ? from_ns : window->from_ns,
-                     to_ns < window->to_ns ? to_ns : window->to_ns);
+    split.retry_ns = LONG_WAIT_NS;
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        if (wait->first && wait->flow.kind == FLOW_PARTITION)
+            split_first_wait(&split, (struct interval){wait->from_ns, wait->to_ns}, true);
+    return split;
+}
+
+static uint64_t part_in(const struct period *period, uint64_t from_ns, uint64_t to_ns)
+{
+    from_ns = max_u64(from_ns, period->from_ns);
+    return max_u64(min_u64(to_ns, period->to_ns), from_ns) - from_ns;
+}
+
+static uint64_t most_unserved_ns(const struct service *service, const struct measures *measures,
+                                 const struct period *period)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    const struct partition_gap *gaps;
+    size_t gap_count = measures_partition_gaps(measures, &gaps);
+    if (!gap_count && !service->wait_count)
+        return 0;
+    /* By client or partition: the sums of each kind of flow, and that of the gaps. */
+    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(
+        max_u64(scenario->client_count + 1u, scenario->layout.partition_count), sizeof *sums_ns);
+    uint64_t most_ns = 0;
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        most_ns = max_u64(most_ns, sums_ns[wait->flow.number][wait->flow.kind] +=
+                                   part_in(period, wait->from_ns, wait->to_ns));
+    for (size_t i = 0; i < gap_count; i++) {
+        uint64_t to_ns = min_u64(gaps[i].to_ns, measures_end_ns(measures));
+        if (to_ns - gaps[i].since_ns >= LONG_WAIT_NS)
+            most_ns = max_u64(most_ns, sums_ns[gaps[i].partition][FLOW_KINDS] +=
+                                       part_in(period, gaps[i].from_ns, to_ns));
     }
+    free(sums_ns);
+    return most_ns;
 }
 
-static void on_served(struct clients *clients, const struct cluster_state *cluster, uint32_t client,
-                      enum call_kind kind)
+/* A client without answers never learns of a failure, so it has no share. */
+static struct value failed_share(const struct service *service)
 {
-    if (kind == CALL_READ)
-        keep_long(clients, client, kind, clients->items[client].asking_ns[kind], cluster->now_ns);
-    clients->items[client].asking_ns[kind] = NS_MAX;
-    if (kind == CALL_COMMAND)
-        end_waiting(clients, cluster, client, cluster->now_ns);
-    clients->items[client].served = true;
-}
-
-/* A client waits for its last command no longer than until it gives up. */
-static void on_end(struct clients *clients, const struct cluster_state *cluster)
-{
-    clients->ended = true;
-    for (uint32_t client = 1; client <= cluster->scenario->client_count; client++) {
-        const struct client_plan *plan = &cluster->scenario->clients[client - 1];
-        uint64_t patience_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
-        uint64_t to_ns = clients->items[client].last_ns + patience_ns;
-        end_waiting(clients, cluster, client, to_ns < cluster->now_ns ? to_ns : cluster->now_ns);
-    }
-}
-
-/* ---- a plan without calls: a command has succeeded once it is committed ---- */
-
-static void on_proposed(struct clients *clients, const struct record *record)
-{
-    uint32_t *owner = packed_reach(&clients->owners, &owner_type, record->value - 1);
-    *owner = (uint32_t)record->index;
-    on_sent(clients, (uint32_t)record->index, record->at_ns);
-}
-
-static void on_committed(struct clients *clients, const struct cluster_state *cluster,
-                         const struct record *record)
-{
-    const struct node_state *node = cluster->nodes[record->node];
-    for (; clients->committed < record->index; clients->committed++) {
-        uint64_t index = clients->committed + 1;
-        uint64_t id = index < node->view->first ? 0 : node_entry(node, index).id;
-        if (id == 0 || id > clients->owners.count)
+    struct value highest = {0};
+    for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
+        if (!service->cluster->calls &&
+            service->cluster->scenario->clients[i].kind != CLIENT_PRODUCES)
             continue;
-        const uint32_t *owner = packed_at(&clients->owners, &owner_type, id - 1);
-        on_served(clients, cluster, *owner, CALL_COMMAND);
+        for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
+            const struct client_flow *client = &service->clients[i][kind];
+            double all = (double)(client->failed + client->succeeded);
+            if (all > 0 && (double)client->failed / all >= highest.number)
+                highest = value_of((double)client->failed / all);
+        }
     }
-}
-
-/* ---- all that it is told ---- */
-
-static const struct produced *produced_of(const struct cluster_state *cluster,
-                                          const struct record *record)
-{
-    return produced_at(cluster->brokers, record->value);
-}
-
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
-{
-    struct clients *clients = state;
-    if (record->kind == RECORD_END)
-        on_end(clients, cluster);
-    else if (record->kind == RECORD_PRODUCED && produced_of(cluster, record)->acks != ACKS_NONE)
-        on_sent(clients, produced_of(cluster, record)->client, record->at_ns);
-    else if (record->kind == RECORD_ACKED)
-        on_served(clients, cluster, produced_of(cluster, record)->client, CALL_COMMAND);
-    else if (record->kind == RECORD_CALLED && record->detail == CALL_COMMAND)
-        on_sent(clients, (uint32_t)record->index, record->at_ns);
-    else if (record->kind == RECORD_CALLED)
-        on_asked(clients, (uint32_t)record->index, CALL_READ, record->at_ns);
-    else if (record->kind == RECORD_ANSWERED && record->detail == CALL_OK)
-        on_served(clients, cluster, witness_call(cluster, record)->client,
-                  witness_call(cluster, record)->kind);
-    else if (record->kind == RECORD_SENT && !cluster->calls)
-        on_asked(clients, (uint32_t)record->index, CALL_COMMAND, record->at_ns);
-    else if (record->kind == RECORD_PROPOSED && !cluster->calls)
-        on_proposed(clients, record);
-    else if (record->kind == RECORD_COMMITTED && !cluster->calls)
-        on_committed(clients, cluster, record);
-}
-
-/* Did it ask in vain for longer than that, after the last beginning or end of a fault and the time
- * that connections need to recover? */
-static bool kept_failing(const struct patient *patient, size_t kind,
-                         const struct cluster_state *cluster, uint64_t long_ns)
-{
-    uint64_t from_ns = patient->asking_ns[kind];
-    if (from_ns == NS_MAX)
-        return false;
-    for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        from_ns = max_u64(from_ns, deed->running ? deed->began_ns : fault_end_ns(deed));
-    }
-    return patient->asked_ns[kind] > from_ns + cluster->scenario->connections.recovery_ns + long_ns;
-}
-
-uint64_t client_waits_since_ns(const struct measures *measures, const struct cluster_state *cluster,
-                               uint32_t client, uint64_t long_ns)
-{
-    const struct clients *clients = measures_state(measures, &family_clients);
-    const struct patient *patient = &clients->items[client];
-    const struct client_plan *plan = &cluster->scenario->clients[client - 1];
-    const uint64_t until_ns[] = {
-        [CALL_COMMAND] = plan->until_ns, [CALL_READ] = plan->read.until_ns};
-    uint64_t since_ns = NS_MAX;
-    for (size_t kind = 0; kind < countof(until_ns); kind++)
-        if (!patient->served || until_ns[kind] == 0 || until_ns[kind] >= cluster->now_ns ||
-            kept_failing(patient, kind, cluster, long_ns))
-            since_ns = min_u64(since_ns, patient->asking_ns[kind]);
-    return since_ns;
-}
-
-uint64_t client_stops_ns(const struct client_plan *plan)
-{
-    return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
-                   distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
-}
-
-bool client_was_served(const struct measures *measures, uint32_t client)
-{
-    const struct clients *clients = measures_state(measures, &family_clients);
-    return clients->items[client].served;
-}
-
-struct value clients_longest_wait(const struct measures *measures, uint32_t count, uint64_t from_ns)
-{
-    const struct clients *clients = measures_state(measures, &family_clients);
-    uint64_t longest_ns = clients->later_ns;
-    for (uint32_t client = 1; client <= count; client++)
-        keep_longest(&longest_ns, max_u64(clients->items[client].first_from_ns, from_ns),
-                     clients->items[client].first_to_ns);
-    return clients->any ? value_ms(longest_ns) : (struct value){0};
-}
-
-size_t clients_long_waits(const struct measures *measures, const struct client_wait **waits)
-{
-    const struct clients *clients = measures_state(measures, &family_clients);
-    *waits = clients->waits;
-    return clients->wait_count;
+    return highest;
 }
 
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    const struct clients *clients = state;
-    (void)measures;
-    (void)row;
-    return clients->any ? value_ms(clients->longest_ns[period->window]) : (struct value){0};
-}
-
-static void close(void *state)
-{
-    struct clients *clients = state;
-    free(clients->items);
-    packed_close(&clients->owners);
-    free(clients->longest_ns);
-    free(clients->waits);
+    const struct service *service = state;
+    const uint64_t *longest_ns = service->longest_ns[period->window];
+    const struct value none = {0};
+    bool any = service->any[FLOW_COMMANDS] || service->any[FLOW_READS];
+    if (row == OUTAGE)
+        return service->any[FLOW_COMMANDS] ? value_ms(longest_ns[FLOW_COMMANDS]) : none;
+    if (row == UNSERVED && (any || measures_of_topics(measures)))
+        return value_ms(most_unserved_ns(service, measures, period));
+    if (row == WAIT && any && period->window > 0)
+        return value_ms(max_u64(max_u64(longest_ns[FLOW_COMMANDS], longest_ns[FLOW_READS]),
+                                longest_ns[FLOW_PARTITION]));
+    if (!any || period->window > 0)
+        return none;
+    if (row == FAILED)
+        return failed_share(service);
+    if (row == SLOWEST)
+        return service->slowest_ns ? value_ms(service->slowest_ns) : none;
+    struct split_waits split = split_waits(service, measures);
+    return row == WAIT ? value_ms(split.later_ns) : split.cold_ns ? value_ms(split.cold_ns) : none;
 }
 
 const struct family family_clients = {
     .metrics = metrics,
     .count = ROWS,
-    .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_CALLED, RECORD_ANSWERED, RECORD_PROPOSED,
-                   RECORD_COMMITTED, RECORD_SENT, RECORD_END),
-    .messages = RAFT_MSG_BIT(CALL),
-    .state_size = sizeof(struct clients),
-    .open = open,
-    .observe = observe,
+    .kinds = KINDS(SERVICE_RECORDS),
+    .state_size = sizeof(struct service),
+    .open = service_open,
+    .observe = service_observe,
+    .finish = service_finish,
     .value = value,
-    .close = close,
+    .close = service_close,
 };

@@ -6,8 +6,9 @@ static const struct metric metrics[] = {
     [COUNT] = {"leaders.count", "elections won", UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
     [DISRUPTED] = {"leaders.disrupted", "healthy leaders deposed: they ran and reached a quorum",
                    UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
-    [UNPLANNED] = {"elections.unplanned", "leaders lost though nothing was done to them",
-                   UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [UNPLANNED] = {"elections.unplanned",
+                   "elections that no item of the timeline or of chaos caused", UNIT_COUNT,
+                   METRIC_RUN, WORSE_HIGHER},
     [RESUMED] = {"leaders.resumed", "leaders that worked again without an election", UNIT_COUNT,
                  METRIC_RUN, WORSE_NEITHER},
     [TWO_LEADERS] = {"two_leaders_ms", "time with two running nodes in the role of leader", UNIT_MS,
@@ -91,8 +92,8 @@ static uint32_t count_episodes(const struct measures *measures, const struct per
     for (uint32_t i = 0; i < all; i++) {
         if (period->window > 0 && !period_has(period, episodes[i].begin_ns))
             continue;
-        count += resumed ? episodes[i].outcome == OUTCOME_RESUMED
-                         : is_unplanned_election(episodes[i].cause, episodes[i].outcome);
+        count +=
+            resumed ? episodes[i].outcome == OUTCOME_RESUMED : is_unplanned_election(&episodes[i]);
     }
     return count;
 }

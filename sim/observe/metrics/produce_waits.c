@@ -1,6 +1,11 @@
-#include "sim/observe/measure/produce_waits.h"
+/* How long clients waited until their records were acknowledged. */
+#include <stdlib.h>
+#include <string.h>
 
+#include "sim/base/latencies.h"
 #include "sim/base/statistics.h"
+#include "sim/cluster/brokers/state.h"
+#include "sim/observe/measure/service.h"
 
 enum row { LATENCY_P99, STALL, ROWS };
 
@@ -16,7 +21,72 @@ static const struct metric metrics[] = {
                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* A record belongs to the period in which it was first sent. */
+/* From first sent to acknowledged or given up. [0] of the run, [1 + window] of the records that
+ * were first sent in it. */
+struct produce_waits {
+    struct latencies *latencies;
+    size_t room;
+    uint64_t pending; /* records without an outcome */
+};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct produce_waits *waits = state;
+    size_t before = waits->room, periods = cluster->scenario->window_count + 1u;
+    waits->latencies = make_room(waits->latencies, &waits->room, periods, sizeof *waits->latencies);
+    memset(waits->latencies + before, 0, (waits->room - before) * sizeof *waits->latencies);
+    for (size_t i = 0; i < periods; i++)
+        latencies_clear(&waits->latencies[i]);
+    waits->pending = 0;
+}
+
+static void add_latency(struct produce_waits *waits, const struct cluster_state *cluster,
+                        uint64_t sent_ns)
+{
+    if (sent_ns >= cluster->end_ns) /* the last instant is outside the run, as of a window */
+        return;
+    latencies_add(&waits->latencies[0], cluster->now_ns - sent_ns);
+    for (uint32_t i = 0; i < cluster->scenario->window_count; i++) {
+        const struct window *window = &cluster->scenario->windows[i];
+        if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
+            latencies_add(&waits->latencies[i + 1], cluster->now_ns - sent_ns);
+    }
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct produce_waits *waits = state;
+    const struct produced *produced = produced_at(brokers_of(cluster), record->value);
+    if (record->kind == RECORD_PRODUCED) {
+        waits->pending += produced->acks != ACKS_NONE;
+        return;
+    }
+    waits->pending--;
+    add_latency(waits, cluster, produced->first_ns);
+}
+
+/* Records that still wait have waited until now. */
+static void finish(void *state, const struct cluster_state *cluster)
+{
+    uint64_t pending = ((struct produce_waits *)state)->pending;
+    for (uint64_t number = brokers_of(cluster)->records.count; pending > 0; number--) {
+        const struct produced *produced = produced_at(brokers_of(cluster), number);
+        if (produced->acks == ACKS_NONE || produced->outcome != PRODUCE_PENDING)
+            continue;
+        pending--;
+        if (produced->first_ns < cluster->now_ns)
+            add_latency(state, cluster, produced->first_ns);
+    }
+}
+
+static void close(void *state)
+{
+    struct produce_waits *waits = state;
+    for (size_t i = 0; i < waits->room; i++)
+        latencies_close(&waits->latencies[i]);
+    free(waits->latencies);
+}
+
 static struct value latency_p99(const struct produce_waits *waits, const struct period *period)
 {
     const struct latencies *latencies = &waits->latencies[period->window];
@@ -28,10 +98,12 @@ static struct value value(const void *state, const struct measures *measures, ui
                           const struct period *period)
 {
     const struct produce_waits *waits = state;
-    (void)measures;
+    const struct service *service = measures_service(measures);
     if (row == LATENCY_P99)
         return latency_p99(waits, period);
-    return waits->any ? value_ms(waits->longest_ns[period->window]) : (struct value){0};
+    return service->any[FLOW_PARTITION]
+               ? value_ms(service->longest_ns[period->window][FLOW_PARTITION])
+               : (struct value){0};
 }
 
 const struct family family_produce_waits = {
@@ -40,9 +112,9 @@ const struct family family_produce_waits = {
     .of_topics = true,
     .kinds = KINDS(RECORD_PRODUCED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
     .state_size = sizeof(struct produce_waits),
-    .open = produce_waits_open,
-    .observe = produce_waits_observe,
-    .finish = produce_waits_finish,
+    .open = open,
+    .observe = observe,
+    .finish = finish,
     .value = value,
-    .close = produce_waits_close,
+    .close = close,
 };

@@ -51,6 +51,12 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
     return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
+/* Over the whole run, the harm's own metric has all of it. */
+static bool is_own_metric(enum harm_id id, const struct expectation *expectation)
+{
+    return strcmp(harm_at(id)->metric, expectation->text) == 0;
+}
+
 /* How much the harm adds to the metric of a finding. */
 static double share_of(const struct harm_sign *sign, const struct bound *bound)
 {
@@ -71,9 +77,10 @@ static bool word_admits(const char *word, const struct expectation *expectation)
 static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *sign,
                                      const struct finding *finding)
 {
-    const struct harm *harm = harm_at(id);
     const struct expectation *expectation = finding->expectation;
-    if (harm->kind == HARM_STATE && strcmp(harm->metric, expectation->text) == 0)
+    bool is_share =
+        !finding->bound->time && finding->bound->number > 0 && finding->bound->number < 1;
+    if ((harm_at(id)->kind == HARM_STATE || is_share) && is_own_metric(id, expectation))
         return true;
     for (uint32_t i = 0; i < expectation->bound_count; i++)
         if (account_bounds(id, expectation, &expectation->bounds[i]))
@@ -108,16 +115,19 @@ static bool demands(const struct run *run, enum harm_id id, const struct finding
            asks_for_more_than_usual(id, &run->account.signs[id], finding);
 }
 
-/* Has the finding, which holds, seen all of the harm and found it small enough? */
+/* Has the finding, which holds, seen all of the harm and found it small enough? Two metrics of one
+ * outage differ a little, so a bound that covers the harm needs to have seen only most of it. */
 static bool tolerates(const struct run *run, enum harm_id id, const struct finding *finding)
 {
     const double rounding_ms = 1e-3;
     struct harm_sign whole = run->account.signs[id];
     whole.length_ns += run->account.lasted_on_ns[id];
-    return finding->bound && is_upper(finding->bound) && !finding->at_least &&
-           !harms_have(run->account.open, id) &&
-           lists(harm_at(id)->counts_in, finding->expectation) &&
-           finding->got.number + rounding_ms >= share_of(&whole, finding->bound);
+    if (!finding->bound || !is_upper(finding->bound) || finding->at_least ||
+        harms_have(run->account.open, id) || !lists(harm_at(id)->counts_in, finding->expectation))
+        return false;
+    double share = share_of(&whole, finding->bound), seen = finding->got.number + rounding_ms;
+    return (!finding->bound->time && is_own_metric(id, finding->expectation)) || seen >= share ||
+           (finding->bound->number >= share && seen >= share / 2);
 }
 
 static uint32_t named_harms(const struct scenario *scenario)

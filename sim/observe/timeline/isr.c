@@ -4,7 +4,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/partition_episode.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 
 struct latest {
     uint32_t change; /* 1 + position of the partition's latest; 0: none */
@@ -212,15 +212,17 @@ static void add_changes(struct steps *steps, const struct isr_history *history,
 static void add_outages(struct steps *steps, const struct measures *measures)
 {
     const struct partition_gap *gaps;
-    const struct stall *waits;
+    const struct service *service = measures_service(measures);
+    const struct service_wait *waits = service->waits;
     size_t gap_count = measures_partition_gaps(measures, &gaps);
-    size_t wait_count = measures_long_waits(measures, &waits);
     for (size_t i = 0; i < gap_count; i++) {
         add_step(steps, (struct step){gaps[i].from_ns, GAUGE_NO_ACKS, true});
         if (gaps[i].to_ns != NS_MAX)
             add_step(steps, (struct step){gaps[i].to_ns, GAUGE_NO_ACKS, false});
     }
-    for (size_t i = 0; i < wait_count; i++) {
+    for (size_t i = 0; i < service->wait_count; i++) {
+        if (waits[i].flow.kind != FLOW_PARTITION || waits[i].first)
+            continue;
         add_step(steps, (struct step){waits[i].from_ns, GAUGE_WAITING, true});
         add_step(steps, (struct step){waits[i].to_ns, GAUGE_WAITING, false});
     }

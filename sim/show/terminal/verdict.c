@@ -4,8 +4,7 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/partition_outage.h"
-#include "sim/observe/measure/produce_waits.h"
-#include "sim/observe/run/long_wait.h"
+#include "sim/observe/measure/service.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
@@ -46,42 +45,36 @@ static void add_partitions(const struct run *run, bool loss_is_told, struct text
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = measures_partition_outages(run->measures, outages), at = 0;
-    const struct stalled *stalled;
-    uint32_t partitions = measures_stalls(run->measures, &stalled), worst = 0;
+    struct stall longest = {0};
+    uint32_t worst = 0;
     uint64_t wait_ns = 0;
     while (at < count && !(outages[at].episode &&
                            (outages[at].length_ns || partition_outage_is_late(&outages[at]))))
         at++;
     if (at < count && !loss_is_told)
         add_loss(run, &outages[at], text);
-    for (uint32_t i = 0; i < partitions; i++)
-        if (stalled[i].longest.to_ns - stalled[i].longest.from_ns > wait_ns) {
-            wait_ns = stalled[i].longest.to_ns - stalled[i].longest.from_ns;
+    for (uint32_t i = 0; i < run->scenario->layout.partition_count; i++) {
+        struct stall stall = partition_longest_wait(run->measures, i);
+        if (stall.to_ns - stall.from_ns > wait_ns) {
+            wait_ns = stall.to_ns - stall.from_ns;
+            longest = stall;
             worst = i;
         }
+    }
     uint64_t gap_ns = (uint64_t)(run_metric(run, "partition.longest_outage_ms") * NS_PER_MS);
     const char *comma = text->count ? ", " : "";
-    bool together = wait_ns && at < count && stalled[worst].longest.from_ns <= outages[at].to_ns &&
-                    stalled[worst].longest.to_ns >= outages[at].from_ns;
-    const char *least = wait_ns && stalled[worst].longest.open ? "at least " : "";
-    if (wait_ns && *least && harms_have(run->account.harms, HARM_clients_unserved))
+    bool together = wait_ns && at < count && longest.from_ns <= outages[at].to_ns &&
+                    longest.to_ns >= outages[at].from_ns;
+    const char *least = wait_ns && longest.open ? "at least " : "";
+    if (harms_have(run->account.harms, *least ? HARM_clients_unserved : HARM_client_outage))
         return;
-    if (wait_ns >= STALL_MIN_NS && together)
+    if (wait_ns >= LONG_WAIT_NS && together)
         text_add(text, ", the producer waited %s%s", least, harm_time(wait_ns).text);
-    else if (wait_ns >= STALL_MIN_NS)
+    else if (wait_ns >= LONG_WAIT_NS)
         text_add(text, "%s%s without an acknowledgement for %s%s", comma,
                  partition_name(run->scenario, worst).text, least, harm_time(wait_ns).text);
-    else if (at == count && gap_ns >= STALL_MIN_NS)
+    else if (at == count && gap_ns >= LONG_WAIT_NS)
         text_add(text, "%sa partition could not acknowledge for %s", comma, harm_time(gap_ns).text);
-}
-
-static void add_long_wait(const struct run *run, struct text *text)
-{
-    const struct client_wait *wait = run_long_wait(run);
-    if (!wait)
-        return;
-    text_add(text, "%s", text->count ? ", " : "");
-    long_wait_text(run, wait, text);
 }
 
 void run_outages_text(const struct run *run, struct text *text)
@@ -98,7 +91,6 @@ void run_outages_text(const struct run *run, struct text *text)
     if (leaderless.count)
         text_add(text, "%s%s", text->count ? ", " : "", text_of(&leaderless));
     text_close(&leaderless);
-    add_long_wait(run, text);
 }
 
 /* "safe, live, 4 of 4 checks passed", after what the text has. */
@@ -159,7 +151,6 @@ static void print_headline(const struct page *page)
     bool amber = run_light(run) == LIGHT_AMBER;
     struct text words = {0};
     account_text(run, &words);
-    add_long_wait(run, &words);
     add_checks(run, &words);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
         text_add(&words, ", two runs were identical");

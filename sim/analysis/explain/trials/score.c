@@ -2,10 +2,10 @@
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/analysis/explain/trials/trial.h"
 #include "sim/observe/measure/partition_episode.h"
-#include "sim/observe/run/long_wait.h"
 
 static uint64_t metric_ns(const struct run *run, const char *name)
 {
@@ -26,7 +26,7 @@ static uint64_t longest_wait_ns(const struct run *run)
                        metric_ns(run, "partition.longest_outage_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
-    const struct client_wait *other = run_long_wait(run); /* which may be for a read */
+    const struct service_wait *other = run_long_wait(run); /* which may be for a read */
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
@@ -38,8 +38,7 @@ static uint32_t needless_terms(const struct run *run)
     uint32_t count = measures_terms(run->measures, &terms), needless = 0;
     measures_episodes(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++)
-        needless += terms[i].episode == UINT32_MAX ||
-                    episodes[terms[i].episode].cause == CAUSE_UNPLANNED ||
+        needless += terms[i].episode == UINT32_MAX || is_unplanned(&episodes[terms[i].episode]) ||
                     (i > 0 && terms[i - 1].episode == terms[i].episode);
     return needless;
 }

@@ -1,31 +1,24 @@
-#include "sim/observe/harms/harm.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Short outages are a harm together if they take a third of the run, and more than so many ordinary
- * failovers could. */
-enum { MANY_OUTAGES = 3 };
-
-/* An outage that has not ended is long after one election timeout already. */
 static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
-        bool open = episodes[i].outcome == OUTCOME_OPEN;
-        uint64_t length_ns =
-            (open ? view->cluster->now_ns : episodes[i].end_ns) - episodes[i].begin_ns;
-        if (length_ns <= (open ? view->timeout_ns : harm_failover_ns(view, false)))
+        struct interval outage = outage_of_episode(view, i);
+        uint64_t length_ns = outage.to_ns - outage.from_ns;
+        if (length_ns <= harm_failover_ns(view, false))
             continue;
         sign->count++;
         sign->cost_ns += length_ns;
         sign->length_ns = max_u64(sign->length_ns, length_ns);
     }
-    if (sign->count || count <= MANY_OUTAGES)
+    if (sign->count || !outages_are_many(view))
         return;
     uint64_t all_ns = harm_leaderless_ns(view);
-    if (all_ns > MANY_OUTAGES * harm_failover_ns(view, false) && all_ns > view->cluster->now_ns / 3)
-        *sign = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
+    *sign = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
 }
 
 /* The subject is 1 + the partition, if a partition had the longest outage. */
@@ -68,10 +61,11 @@ const struct harm harm_long_outage = {
     .name = "long-outage",
     .title = "long time without a leader",
     .help =
-        "an outage took more than 3 election timeouts, or had not ended after 1; or many outages "
-        "took a third of the run. A partition is allowed a broker's session timeout more",
+        "an outage of the leader or a partition's leader took longer than an ordinary failover, or "
+        "many outages took a third of the run",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
+    .implies = CLIENT_TROUBLE,
     .counts_in = TIMES,
     .admitted_by = {.word = "liveness=absent", .low = "availability", .high = TIMES},
     .find = find,

@@ -4,16 +4,20 @@
  * each timeout. */
 enum { TERMS_LIMIT = 10, WITHIN_TIMEOUTS = 30 };
 
+/* An operator would look into a cluster that loses its leader so often without a reason. */
+enum { UNPLANNED_LIMIT = 4 };
+#define UNPLANNED_WITHIN_NS (3600 * NS_PER_S)
+
 /* The start, and each fault that takes the leader away, needs one term. */
 static bool was_needed(const struct term_begun *terms, uint32_t at, const struct episode *episodes)
 {
     uint32_t episode = terms[at].episode;
-    return episode != UINT32_MAX && episodes[episode].cause != CAUSE_UNPLANNED &&
+    return episode != UINT32_MAX && !is_unplanned(&episodes[episode]) &&
            (at == 0 || terms[at - 1].episode != episode);
 }
 
 /* The count is of all terms that were not needed, once some stretch has too many of them. */
-static struct harm_sign find(const struct harm_view *view)
+static struct harm_sign find_terms(const struct harm_view *view)
 {
     const struct term_begun *terms;
     const struct episode *episodes;
@@ -27,17 +31,47 @@ static struct harm_sign find(const struct harm_view *view)
         if (was_needed(terms, i, episodes))
             continue;
         recent_ns[needless++ % TERMS_LIMIT] = terms[i].at_ns;
-        churns |= needless >= TERMS_LIMIT && terms[i].at_ns - recent_ns[needless % TERMS_LIMIT] <=
-                                                 WITHIN_TIMEOUTS * view->timeout_ns;
+        churns |= needless >= TERMS_LIMIT &&
+                  terms[i].at_ns - recent_ns[needless % TERMS_LIMIT] <=
+                      WITHIN_TIMEOUTS * health_of(view->cluster)->stall.timeout_ns;
     }
     return (struct harm_sign){.count = churns ? needless : 0, .limit_count = TERMS_LIMIT};
+}
+
+/* The same for unplanned elections. The subject is 1. */
+static struct harm_sign find_unplanned(const struct harm_view *view)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes), unplanned = 0;
+    uint64_t recent_ns[UNPLANNED_LIMIT];
+    bool churns = false;
+    for (uint32_t i = 0; i < count; i++) {
+        if (!is_unplanned_election(&episodes[i]))
+            continue;
+        recent_ns[unplanned++ % UNPLANNED_LIMIT] = episodes[i].begin_ns;
+        churns |=
+            unplanned >= UNPLANNED_LIMIT &&
+            episodes[i].begin_ns - recent_ns[unplanned % UNPLANNED_LIMIT] <= UNPLANNED_WITHIN_NS;
+    }
+    return (struct harm_sign){
+        .count = churns ? unplanned : 0, .subject = 1, .limit_count = UNPLANNED_LIMIT};
+}
+
+static struct harm_sign find(const struct harm_view *view)
+{
+    struct harm_sign sign = find_terms(view);
+    return sign.count ? sign : find_unplanned(view);
 }
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
-    (void)sign;
+    if (sign->subject) {
+        text_add(text, "term churn: %s unplanned elections in %s", short_count(sign->count).text,
+                 harm_time(view->cluster->now_ns).text);
+        return;
+    }
     for (uint32_t i = 0; i < count; i++)
         failed += term_failed(&terms[i]);
     text_add(text, "term churn: %s terms in %s", short_count(count).text,
@@ -49,11 +83,12 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
-    .help = "10 terms began within 30 election timeouts. The first term after the start, and the "
-            "first after each fault of the leader, do not count",
+    .help = "4 unplanned elections happened within an hour, or 10 terms began within 30 election "
+            "timeouts. The first term after the start, and the first after each fault of the "
+            "leader, do not count",
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
-    .counts_in = "terms.begun term.last",
+    .counts_in = "terms.begun term.last elections.unplanned",
     .admitted_by = {.high = "terms.* term.last campaigns split_votes leaders.count "
                             "leaders.disrupted elections.unplanned"},
     .find = find,

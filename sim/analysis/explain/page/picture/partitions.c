@@ -5,7 +5,7 @@
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
-#include "sim/observe/measure/produce_waits.h"
+#include "sim/observe/measure/service.h"
 #include "sim/show/ending.h"
 #include "sim/show/json/tree.h"
 
@@ -198,14 +198,11 @@ static void add_groups(const struct facts *facts, cJSON *outages)
 
 /* ---- rows ---- */
 
-/* The longest wait of the partition's producers, if it was long enough to count; else NULL. */
-static const struct stall *stall_of(const struct run *run, uint32_t partition)
+/* The longest wait of the partition's producers, if it was long enough to count; else 0. */
+static uint64_t stall_ns(const struct run *run, uint32_t partition)
 {
-    const struct stalled *stalled;
-    if (partition >= measures_stalls(run->measures, &stalled))
-        return NULL;
-    const struct stall *stall = &stalled[partition].longest;
-    return stall->to_ns - stall->from_ns >= STALL_MIN_NS ? stall : NULL;
+    struct stall stall = partition_longest_wait(run->measures, partition);
+    return stall.to_ns - stall.from_ns >= LONG_WAIT_NS ? stall.to_ns - stall.from_ns : 0;
 }
 
 /* Marks those that were longest without a leader or an acknowledgement, then the first of the
@@ -219,7 +216,7 @@ static bool *choose(const struct facts *facts)
     uint64_t *worth = allocate(count, sizeof *worth);
     bool *chosen = allocate(count, sizeof *chosen);
     for (uint32_t i = 0; i < count; i++)
-        worth[i] = stall_of(run, i) ? stall_of(run, i)->to_ns - stall_of(run, i)->from_ns : 0;
+        worth[i] = stall_ns(run, i);
     for (uint32_t i = 0; i < episodes; i++) {
         uint64_t *most = &worth[items[i].partition];
         if (is_loss(&items[i]) && length_of(run, &items[i]) > *most)
@@ -263,10 +260,11 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
             cJSON_AddItemToArray(changes, tree_of_change(facts, move));
     }
-    if (stall_of(run, partition)) {
+    if (stall_ns(run, partition)) {
+        struct stall longest = partition_longest_wait(run->measures, partition);
         cJSON *stall = cJSON_AddArrayToObject(row, "stall");
-        cJSON_AddItemToArray(stall, tree_of_us(stall_of(run, partition)->from_ns));
-        cJSON_AddItemToArray(stall, tree_of_us(stall_of(run, partition)->to_ns));
+        cJSON_AddItemToArray(stall, tree_of_us(longest.from_ns));
+        cJSON_AddItemToArray(stall, tree_of_us(longest.to_ns));
     }
     cJSON *without = cJSON_AddArrayToObject(row, "without");
     for (uint32_t i = 0; i < count; i++) {

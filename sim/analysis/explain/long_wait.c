@@ -1,8 +1,8 @@
-#include "sim/observe/run/long_wait.h"
+#include "sim/analysis/explain/long_wait.h"
 
-#include "sim/observe/judge/health.h"
+#include "sim/observe/harms/outages.h"
 
-static uint64_t leaderless_in(const struct run *run, const struct client_wait *wait)
+static uint64_t leaderless_in(const struct run *run, const struct service_wait *wait)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
@@ -15,11 +15,13 @@ static uint64_t leaderless_in(const struct run *run, const struct client_wait *w
 }
 
 /* A client whose request fails waits for its next one, and then for a usual answer. */
-static bool is_unexplained(const struct run *run, const struct client_wait *wait)
+static bool is_unexplained(const struct run *run, const struct service_wait *wait)
 {
-    const struct client_plan *plan = &run->scenario->clients[wait->client - 1];
-    uint64_t pause_ns = distribution_high(wait->reads ? &plan->read.every : &plan->every);
-    uint64_t usual_ns = min_u64(pause_ns, NS_MAX) + 2 * health_of(run->cluster)->stall.usual_ns;
+    if (wait->flow.kind == FLOW_PARTITION)
+        return false;
+    const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
+    uint64_t usual_ns =
+        flow_pause_ns(plan, wait->flow.kind) + 2 * health_of(run->cluster)->stall.usual_ns;
     uint64_t length_ns = wait->to_ns - wait->from_ns;
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)
@@ -28,23 +30,22 @@ static bool is_unexplained(const struct run *run, const struct client_wait *wait
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 
-const struct client_wait *run_long_wait(const struct run *run)
+const struct service_wait *run_long_wait(const struct run *run)
 {
-    const struct client_wait *waits, *longest = NULL;
-    size_t count = clients_long_waits(run->measures, &waits);
-    for (const struct client_wait *wait = waits; count-- > 0; wait++)
+    const struct service *service = measures_service(run->measures);
+    const struct service_wait *longest = NULL;
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
         if ((!longest || wait->to_ns - wait->from_ns > longest->to_ns - longest->from_ns) &&
             is_unexplained(run, wait))
             longest = wait;
     return longest;
 }
 
-void long_wait_text(const struct run *run, const struct client_wait *wait, struct text *text)
+void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
 {
-    if (run->scenario->client_count == 1)
-        text_add(text, "the client");
-    else
-        text_add(text, "client %u", wait->client);
-    text_add(text, " %s for %s%s", wait->reads ? "could not read" : "was not served",
+    flow_text(run->scenario, wait->flow, text);
+    text_add(text, " %s for %s%s",
+             wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
              wait->open ? "at least " : "", harm_time(wait->to_ns - wait->from_ns).text);
 }

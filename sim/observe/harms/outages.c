@@ -1,0 +1,120 @@
+#include "sim/observe/harms/outages.h"
+
+#include "sim/cluster/faults.h"
+#include "sim/observe/judge/promise.h"
+
+/* Short outages are a harm together if they take a third of the run, and more than so many ordinary
+ * failovers could. */
+enum { MANY_OUTAGES = 3 };
+/* A client's own timeout excuses at most so many more ordinary failovers. */
+enum { TIMEOUT_FAILOVERS_MAX = 2 };
+
+/* The earliest start by which a quorum of the first voters has started. */
+static uint64_t quorum_start_ns(const struct scenario *scenario)
+{
+    uint64_t earliest_ns = NS_MAX;
+    for (uint32_t last = 1; last <= scenario->node_count; last++) {
+        struct raft_set started = {{0}};
+        for (uint32_t id = 1; id <= scenario->node_count; id++)
+            if (scenario->nodes[id].start_ns <= scenario->nodes[last].start_ns)
+                raft_set_add(&started, id);
+        if (members_quorum(&scenario->members, &started))
+            earliest_ns = min_u64(earliest_ns, scenario->nodes[last].start_ns);
+    }
+    return earliest_ns;
+}
+
+struct interval outage_of_episode(const struct harm_view *view, uint32_t position)
+{
+    const struct episode *episodes;
+    measures_episodes(view->measures, &episodes);
+    struct interval outage = {episodes[position].begin_ns,
+                              min_u64(episodes[position].end_ns, view->cluster->now_ns)};
+    /* The search is needed only for a start that seems long. */
+    if (position == 0 && outage.to_ns - outage.from_ns > harm_failover_ns(view, false))
+        outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
+    return outage;
+}
+
+bool outages_are_many(const struct harm_view *view)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_episodes(view->measures, &episodes);
+    uint64_t all_ns = 0;
+    for (uint32_t i = 0; count > MANY_OUTAGES && i < count; i++) {
+        struct interval outage = outage_of_episode(view, i);
+        all_ns += outage.to_ns - outage.from_ns;
+    }
+    return all_ns > MANY_OUTAGES * harm_failover_ns(view, false) &&
+           all_ns > view->cluster->now_ns / 3;
+}
+
+/* The longest timeout of the clients that send the flow's requests and wait for answers. */
+static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
+{
+    uint64_t longest_ns = 0;
+    for (uint32_t number = 1; number <= scenario->client_count; number++) {
+        const struct client_plan *plan = &scenario->clients[number - 1];
+        bool produces = plan->kind == CLIENT_PRODUCES;
+        if (id.kind == FLOW_PARTITION
+                ? produces && plan->topic == scenario->layout.topic_of[id.number]
+                : number == id.number && (produces || plan->listens))
+            longest_ns = max_u64(longest_ns, plan->timeout_ns);
+    }
+    return longest_ns;
+}
+
+/* A client that has asked a silent node waits for its timeout, and then for its next request. */
+uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
+    uint64_t pause_ns =
+        id.kind == FLOW_PARTITION ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind);
+    return max_u64(failover_ns, service_usual_ns(view->cluster)) + pause_ns +
+           min_u64(timeout_ns(scenario, id), TIMEOUT_FAILOVERS_MAX * failover_ns);
+}
+
+/* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a
+ * fault and the time that connections need to recover? */
+static bool kept_failing(const struct harm_view *view, const struct client_flow *client)
+{
+    const struct cluster_state *cluster = view->cluster;
+    uint64_t from_ns = client->flow.since_ns;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        from_ns = max_u64(from_ns, deed->running ? deed->began_ns : fault_end_ns(deed));
+    }
+    return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
+                                  harm_failover_ns(view, cluster->brokers);
+}
+
+uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
+{
+    const struct service *service = measures_service(view->measures);
+    const struct client_flow *client = client_flow_at(service, id);
+    bool waits = client->flow.since_ns != NS_MAX &&
+                 (!flow_has_stopped(view->cluster, id) || !client_was_served(service, id.number) ||
+                  kept_failing(view, client));
+    return waits ? client->flow.since_ns : NS_MAX;
+}
+
+uint32_t flow_subject(struct flow_id id)
+{
+    return id.number * FLOW_KINDS + id.kind;
+}
+
+struct flow_id flow_of_subject(uint32_t subject)
+{
+    return (struct flow_id){subject / FLOW_KINDS, (uint8_t)(subject % FLOW_KINDS)};
+}
+
+void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text)
+{
+    if (id.kind == FLOW_PARTITION)
+        text_add(text, "%s", partition_name(scenario, id.number).text);
+    else if (scenario->client_count == 1)
+        text_add(text, "the client");
+    else
+        text_add(text, "client %u", id.number);
+}

@@ -1,0 +1,41 @@
+#include "sim/observe/harms/outages.h"
+
+/* The length is the latency of the slowest success. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct backlog *backlog = &measures_service(view->measures)->backlog;
+    if (backlog->stretch.to_ns - backlog->stretch.from_ns <=
+        max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS))
+        return (struct harm_sign){0};
+    return (struct harm_sign){.count = backlog->stretch.count,
+                              .length_ns = backlog->slowest_ns,
+                              .subject = flow_subject(backlog->flow),
+                              .limit_ns = LONG_WAIT_NS};
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct backlog *backlog = &measures_service(view->measures)->backlog;
+    text_add(text, "requests %s ", backlog->flow.kind == FLOW_PARTITION ? "to" : "of");
+    flow_text(view->cluster->scenario, backlog->flow, text);
+    text_add(text, " were slow for %s, and took up to %s",
+             harm_time(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
+             harm_time(sign->length_ns).text);
+}
+
+#define LATENCIES                                                                                  \
+    "client.wait_ms client.slowest_ms read.slowest_ms produce.latency_p99_ms produce.latency_ms "  \
+    "command.latency_ms read.latency_ms"
+
+const struct harm harm_backlog = {
+    .name = "backlog",
+    .title = "requests queued up",
+    .help = "for longer than an ordinary failover, each success of a client or partition took more "
+            "than 1 s",
+    .metric = "client.slowest_ms",
+    .kind = HARM_EXCESS,
+    .counts_in = LATENCIES,
+    .admitted_by = {.high = LATENCIES},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,174 @@
+/* Waits of clients and partitions that have ended. clients-unserved has those that have not. */
+#include <stdlib.h>
+
+#include "sim/observe/harms/outages.h"
+#include "sim/observe/measure/partition_episode.h"
+
+/* Ordinary outages are a harm together if, in some part of the run, they take a tenth of the time
+ * and so many ordinary failovers more. */
+enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2 };
+
+/* The time in which a partition could not acknowledge is judged like a flow, beside its records. */
+enum { FLOW_ABILITY = FLOW_KINDS, JUDGED_KINDS };
+
+/* The latest ordinary outages of a flow, while they take more than the tolerated share. */
+struct series {
+    uint64_t from_ns, unserved_ns;
+    uint64_t count;
+};
+
+struct search {
+    const struct harm_view *view;
+    struct intervals leaderless;           /* the outages that are the harm long-outage */
+    bool leader_has_many;                  /* so are the leader's short ones together */
+    struct series (*series)[JUDGED_KINDS]; /* [client or partition] */
+    struct harm_sign worst;
+};
+
+static int earlier(const void *a, const void *b)
+{
+    return compare_numbers(&((const struct interval *)a)->from_ns,
+                           &((const struct interval *)b)->from_ns);
+}
+
+static void add_if_long(struct intervals *all, struct interval outage, uint64_t limit_ns)
+{
+    if (outage.to_ns - outage.from_ns <= limit_ns)
+        return;
+    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+    all->items[all->count++] = outage;
+}
+
+/* Of the leader and of all partitions, without overlaps. */
+static struct intervals long_outages(const struct harm_view *view)
+{
+    const struct episode *episodes;
+    const struct partition_gap *gaps;
+    struct intervals all = {0};
+    size_t kept = 0;
+    for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
+        add_if_long(&all, outage_of_episode(view, i), harm_failover_ns(view, false));
+    for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
+        if (!gaps[i].waits)
+            add_if_long(
+                &all,
+                (struct interval){gaps[i].from_ns, min_u64(gaps[i].to_ns, view->cluster->now_ns)},
+                harm_failover_ns(view, true));
+    stable_sort(all.items, all.count, sizeof *all.items, earlier);
+    for (size_t i = 0; i < all.count; i++)
+        if (kept && all.items[i].from_ns <= all.items[kept - 1].to_ns)
+            all.items[kept - 1].to_ns = max_u64(all.items[kept - 1].to_ns, all.items[i].to_ns);
+        else
+            all.items[kept++] = all.items[i];
+    all.count = kept;
+    return all;
+}
+
+static void note(struct search *search, struct harm_sign sign)
+{
+    if (sign.length_ns > search->worst.length_ns)
+        search->worst = sign;
+}
+
+/* `sign` names the flow and its limit. Waits must come in the order of time. */
+static void judge(struct search *search, struct series *series, struct interval wait,
+                  struct harm_sign sign)
+{
+    uint64_t told_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
+    sign.count = 1;
+    sign.length_ns = wait.to_ns - wait.from_ns;
+    if (sign.length_ns - told_ns > sign.limit_ns) {
+        note(search, sign);
+        return;
+    }
+    if (told_ns || search->leader_has_many)
+        return;
+    if (series->unserved_ns <= (wait.from_ns - series->from_ns) / TOLERATED_ONE_IN)
+        *series = (struct series){.from_ns = wait.from_ns};
+    series->unserved_ns += sign.length_ns;
+    sign.count = ++series->count;
+    sign.length_ns = series->unserved_ns;
+    if (series->unserved_ns >
+        (wait.to_ns - series->from_ns) / TOLERATED_ONE_IN + TOLERATED_FAILOVERS * sign.limit_ns)
+        note(search, sign);
+}
+
+/* After one failure, a client that sends seldom is idle and not waiting. */
+static bool is_outage(const struct harm_view *view, const struct service_wait *wait)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    uint64_t usual_ns = service_usual_ns(view->cluster);
+    if (wait->flow.kind == FLOW_PARTITION)
+        return !wait->open && wait_length_ns(wait) >= usual_ns;
+    usual_ns += flow_pause_ns(&scenario->clients[wait->flow.number - 1], wait->flow.kind);
+    return wait_length_ns(wait) >= usual_ns &&
+           !(wait->open && flow_waits_since_ns(view, wait->flow) != NS_MAX);
+}
+
+static void judge_waits(struct search *search, const struct service *service)
+{
+    for (const struct service_wait *wait = service->waits;
+         wait < service->waits + service->wait_count; wait++)
+        if (is_outage(search->view, wait))
+            judge(search, &search->series[wait->flow.number][wait->flow.kind],
+                  (struct interval){wait->from_ns, wait->to_ns},
+                  (struct harm_sign){.subject = flow_subject(wait->flow),
+                                     .limit_ns = flow_limit_ns(search->view, wait->flow)});
+}
+
+/* A partition needs no producer: its gaps show when it could not have served one. */
+static void judge_gaps(struct search *search, const struct partition_gap *gaps, size_t count)
+{
+    for (const struct partition_gap *gap = gaps; gap < gaps + count; gap++)
+        if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
+            judge(search, &search->series[gap->partition][FLOW_ABILITY],
+                  (struct interval){gap->since_ns, gap->to_ns},
+                  (struct harm_sign){
+                      .subject = flow_subject((struct flow_id){gap->partition, FLOW_PARTITION}),
+                      .limit_ns = harm_failover_ns(search->view, true)});
+}
+
+/* The count is 1 for one long outage. Otherwise the length is that of so many together. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    const struct service *service = measures_service(view->measures);
+    const struct partition_gap *gaps;
+    size_t gap_count = measures_partition_gaps(view->measures, &gaps);
+    if (!gap_count && !service->wait_count)
+        return (struct harm_sign){0};
+    struct search search = {view, long_outages(view), outages_are_many(view), NULL, {0}};
+    search.series = allocate(max_u64(scenario->client_count + 1u, scenario->layout.partition_count),
+                             sizeof *search.series);
+    judge_waits(&search, service);
+    judge_gaps(&search, gaps, gap_count);
+    free(search.series);
+    intervals_close(&search.leaderless);
+    return search.worst;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
+                                                  [FLOW_READS] = "could not read",
+                                                  [FLOW_PARTITION] = "acknowledged no record"};
+    struct flow_id flow = flow_of_subject(sign->subject);
+    flow_text(view->cluster->scenario, flow, text);
+    text_add(text, " %s for %s", verbs[flow.kind], harm_time(sign->length_ns).text);
+    if (sign->count > 1)
+        text_add(text, " in %s outages", short_count(sign->count).text);
+}
+
+const struct harm harm_client_outage = {
+    .name = "client-outage",
+    .title = "long time without service",
+    .help = "a client or partition was not served for longer than an ordinary failover, or shorter "
+            "outages took more than a tenth of the time",
+    .metric = "client.unserved_ms",
+    .kind = HARM_EXCESS,
+    .implies = CLIENT_TROUBLE,
+    .counts_in = CLIENT_WAITS,
+    .admitted_by = {.zero = "command.acked produce.acked read.count", .high = CLIENT_WAITS},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,51 @@
+#include "sim/observe/harms/outages.h"
+
+/* The count is of all failed requests of the client whose failures went on longest. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct service *service = measures_service(view->measures);
+    struct harm_sign sign = {0};
+    for (uint32_t number = 1; number <= view->cluster->scenario->client_count; number++) {
+        for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
+            const struct client_flow *client = client_flow_at(service, id);
+            uint64_t length_ns = client->worst_failing.to_ns - client->worst_failing.from_ns;
+            if (length_ns > sign.length_ns && length_ns > flow_limit_ns(view, id))
+                sign = (struct harm_sign){.count = client->failed,
+                                          .length_ns = length_ns,
+                                          .subject = flow_subject(id),
+                                          .limit_count = FAILING_LEAST};
+        }
+    }
+    return sign;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    struct flow_id id = flow_of_subject(sign->subject);
+    const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
+    text_add(text, "%s of %s %s of ", short_count(client->failed).text,
+             short_count(client->failed + client->succeeded).text,
+             id.kind == FLOW_READS                                      ? "reads"
+             : scenario->clients[id.number - 1].kind == CLIENT_PRODUCES ? "records"
+                                                                        : "commands");
+    flow_text(scenario, id, text);
+    text_add(text, " failed");
+}
+
+#define FAILURES_COUNTED                                                                           \
+    "client.failed_share command.refused command.unknown read.refused read.unknown "               \
+    "produce.unknown"
+
+const struct harm harm_requests_failed = {
+    .name = "requests-failed",
+    .title = "many requests failed",
+    .help = "for longer than an ordinary failover, more than 1 in 20 requests of a client failed "
+            "between others that succeeded",
+    .metric = "client.failed_share",
+    .kind = HARM_EXCESS,
+    .counts_in = FAILURES_COUNTED,
+    .admitted_by = {.high = FAILURES_COUNTED},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,391 @@
+#include "sim/observe/measure/service.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/observe/judge/witness.h"
+
+/* A failing stretch lasts while more than one request in so many fails. It saves up the credit of
+ * only a few failures, so that it ends soon after they do. */
+enum { FAILING_ONE_IN = 20, FAILING_CREDIT_MAX = 5 * FAILING_ONE_IN };
+/* Fewer slow successes in a row may be chance. */
+enum { BACKLOG_LEAST = 3 };
+
+static const struct row_type owner_type = {.size = sizeof(uint32_t)};
+
+void service_open(void *state, const struct cluster_state *cluster)
+{
+    struct service *service = state;
+    const struct scenario *scenario = cluster->scenario;
+    const struct flow idle = {.since_ns = NS_MAX};
+    uint32_t partitions = scenario->layout.partition_count, periods = scenario->window_count + 1u;
+    service->cluster = cluster;
+    service->clients = make_room(service->clients, &service->client_room, scenario->client_count,
+                                 sizeof *service->clients);
+    service->partitions = make_room(service->partitions, &service->partition_room, partitions,
+                                    sizeof *service->partitions);
+    service->longest_ns =
+        make_room(service->longest_ns, &service->window_room, periods, sizeof *service->longest_ns);
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        service->clients[i][FLOW_COMMANDS] = service->clients[i][FLOW_READS] =
+            (struct client_flow){.flow = idle};
+    for (uint32_t i = 0; i < partitions; i++)
+        service->partitions[i] = (struct partition_flow){.flow = idle};
+    memset(service->longest_ns, 0, periods * sizeof *service->longest_ns);
+    memset(service->later_ns, 0, sizeof service->later_ns);
+    memset(service->any, 0, sizeof service->any);
+    service->wait_count = service->slowest_ns = service->committed = 0;
+    service->backlog = (struct backlog){0};
+    packed_clear(&service->owners);
+}
+
+void service_close(void *state)
+{
+    struct service *service = state;
+    free(service->clients);
+    free(service->partitions);
+    free(service->waits);
+    free(service->longest_ns);
+    packed_close(&service->owners);
+}
+
+/* ---- any flow ---- */
+
+static void begin_request(struct service *service, struct flow *flow, enum flow_kind kind,
+                          uint64_t at_ns)
+{
+    service->any[kind] = true;
+    flow->since_ns = min_u64(flow->since_ns, at_ns);
+    flow->pending++;
+}
+
+static void keep_longest(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
+{
+    if (to_ns > from_ns && to_ns - from_ns > *longest_ns)
+        *longest_ns = to_ns - from_ns;
+}
+
+static void measure_wait(struct service *service, enum flow_kind kind, struct interval wait)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    keep_longest(&service->longest_ns[0][kind], wait.from_ns, wait.to_ns);
+    for (uint32_t i = 0; i < scenario->window_count; i++)
+        keep_longest(&service->longest_ns[i + 1][kind],
+                     max_u64(wait.from_ns, scenario->windows[i].from_ns),
+                     min_u64(wait.to_ns, scenario->windows[i].to_ns));
+}
+
+static void list_wait(struct service *service, struct service_wait wait)
+{
+    if (!wait.first)
+        keep_longest(&service->later_ns[wait.flow.kind], wait.from_ns, wait.to_ns);
+    if (wait_length_ns(&wait) < LONG_WAIT_NS)
+        return;
+    service->waits = make_room(service->waits, &service->wait_room, service->wait_count + 1,
+                               sizeof *service->waits);
+    service->waits[service->wait_count++] = wait;
+}
+
+static void extend(struct stretch *stretch, uint64_t at_ns)
+{
+    stretch->from_ns = stretch->count++ ? min_u64(stretch->from_ns, at_ns) : at_ns;
+    stretch->to_ns = max_u64(stretch->to_ns, at_ns);
+}
+
+static bool is_longer(const struct stretch *a, const struct stretch *b)
+{
+    return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
+}
+
+/* After a failover the slow successes arrive together; behind a backlog they keep coming. */
+static void note_latency(struct service *service, struct flow *flow, struct flow_id id,
+                         uint64_t took_ns)
+{
+    if (took_ns <= LONG_WAIT_NS || took_ns <= service_usual_ns(service->cluster)) {
+        flow->slow.count = 0;
+        return;
+    }
+    extend(&flow->slow, service->cluster->now_ns);
+    if (flow->slow.count >= BACKLOG_LEAST && is_longer(&flow->slow, &service->backlog.stretch))
+        service->backlog =
+            (struct backlog){flow->slow, id, max_u64(service->backlog.slowest_ns, took_ns)};
+}
+
+/* ---- a client: it waits from a request until any of its requests succeeds ---- */
+
+static struct client_flow *flow_of(struct service *service, struct flow_id id)
+{
+    return &service->clients[id.number - 1][id.kind];
+}
+
+static void client_sent(struct service *service, struct flow_id id)
+{
+    struct client_flow *client = flow_of(service, id);
+    client->asked_ns = service->cluster->now_ns;
+    begin_request(service, &client->flow, id.kind, client->asked_ns);
+}
+
+static void client_served(struct service *service, struct flow_id id)
+{
+    struct client_flow *client = flow_of(service, id);
+    struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
+    if (wait.from_ns != NS_MAX) {
+        measure_wait(service, id.kind, wait);
+        list_wait(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
+                                                 .first = !client->flow.served});
+        if (!client->flow.served)
+            client->first = wait;
+    }
+    client->flow.since_ns = NS_MAX;
+    client->flow.served = true;
+    client->flow.pending--;
+    client->succeeded++;
+    client->failing_credit -= client->failing_credit > 0;
+}
+
+static void client_timed(struct service *service, struct flow_id id, uint64_t sent_ns)
+{
+    struct client_flow *client = flow_of(service, id);
+    uint64_t took_ns = service->cluster->now_ns - sent_ns;
+    if (sent_ns >= client->first.to_ns)
+        service->slowest_ns = max_u64(service->slowest_ns, took_ns);
+    note_latency(service, &client->flow, id, took_ns);
+}
+
+static void client_answered(struct service *service, struct flow_id id, uint32_t sequence,
+                            uint64_t sent_ns)
+{
+    struct client_flow *client = flow_of(service, id);
+    client->skipped |= sequence > client->next_sequence;
+    client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
+    client_served(service, id);
+    client_timed(service, id, sent_ns);
+}
+
+/* Refusals arrive at once and timeouts late, so the order of failures does not show which were
+ * consecutive. The successes do: one failure counts for each hole between them. */
+static void client_failed(struct service *service, struct flow_id id, uint64_t sent_ns)
+{
+    struct client_flow *client = flow_of(service, id);
+    client->flow.pending--;
+    client->failed++;
+    client->failed_ns = service->cluster->now_ns;
+    if (!client->skipped)
+        return;
+    client->skipped = false;
+    if (!client->failing_credit)
+        client->failing = (struct stretch){0};
+    client->failing_credit =
+        (uint32_t)min_u64(client->failing_credit + FAILING_ONE_IN - 1, FAILING_CREDIT_MAX);
+    extend(&client->failing, sent_ns);
+    if (client->failing.count >= FAILING_LEAST &&
+        is_longer(&client->failing, &client->worst_failing))
+        client->worst_failing = client->failing;
+}
+
+/* client.outage_ms counts a last wait until the client would give up. The record ends the wait of a
+ * client that has stopped when it last asked or was refused. */
+static void finish_client(struct service *service, struct flow_id id)
+{
+    struct client_flow *client = flow_of(service, id);
+    const struct client_plan *plan = &service->cluster->scenario->clients[id.number - 1];
+    uint64_t from_ns = client->flow.since_ns, to_ns = service->cluster->now_ns;
+    uint64_t patience_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
+    if (from_ns == NS_MAX)
+        return;
+    measure_wait(service, id.kind,
+                 (struct interval){from_ns, min_u64(client->asked_ns + patience_ns, to_ns)});
+    if (flow_has_stopped(service->cluster, id))
+        to_ns = max_u64(client->asked_ns, client->failed_ns);
+    list_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
+    if (!client->flow.served)
+        client->first = (struct interval){from_ns, to_ns};
+}
+
+/* ---- a partition: it waits while it has records that are neither acknowledged nor given up ----
+ */
+
+/* The wait that its first acknowledgement ends is that for its first leader: only the list has it.
+ */
+static void end_partition_wait(struct service *service, uint32_t number, bool acked)
+{
+    struct partition_flow *partition = &service->partitions[number];
+    struct interval wait = {partition->flow.since_ns, service->cluster->now_ns};
+    bool first = acked && !partition->flow.served;
+    list_wait(service, (struct service_wait){wait.from_ns,
+                                             wait.to_ns,
+                                             {number, FLOW_PARTITION},
+                                             .open = !acked && partition->flow.pending,
+                                             .first = first});
+    if (first)
+        return;
+    measure_wait(service, FLOW_PARTITION, wait);
+    if (wait.to_ns - wait.from_ns > partition->longest.to_ns - partition->longest.from_ns)
+        partition->longest = wait;
+}
+
+static void on_produced(struct service *service, const struct produced *produced)
+{
+    const struct metadata_layout *layout = &service->cluster->scenario->layout;
+    prefetch(&service->partitions[partition_later(layout, produced->partition, 4)]);
+    if (produced->acks == ACKS_NONE)
+        return;
+    client_sent(service, (struct flow_id){produced->client, FLOW_COMMANDS});
+    begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
+                  produced->first_ns);
+}
+
+static void on_outcome(struct service *service, const struct produced *produced, bool acked)
+{
+    struct flow_id client = {produced->client, FLOW_COMMANDS};
+    struct flow *flow = &service->partitions[produced->partition].flow;
+    uint64_t now_ns = service->cluster->now_ns;
+    if (produced->acks == ACKS_NONE)
+        return;
+    if (--flow->pending == 0 || acked) {
+        end_partition_wait(service, produced->partition, acked);
+        flow->since_ns = flow->pending ? now_ns : NS_MAX;
+    }
+    if (!acked) {
+        client_failed(service, client, produced->first_ns);
+        return;
+    }
+    flow->served = true;
+    note_latency(service, flow, (struct flow_id){produced->partition, FLOW_PARTITION},
+                 now_ns - produced->first_ns);
+    client_answered(service, client, produced->sequence, produced->first_ns);
+}
+
+/* ---- commands and reads ---- */
+
+static void on_answered(struct service *service, const struct call *call, bool ok)
+{
+    struct flow_id id = {call->client, call->kind};
+    uint64_t sent_ns = call_sent_ns(service->cluster, call);
+    if (ok)
+        client_answered(service, id, call->sequence, sent_ns);
+    else
+        client_failed(service, id, sent_ns);
+}
+
+static void on_proposed(struct service *service, uint32_t number, uint64_t command)
+{
+    struct flow_id id = {number, FLOW_COMMANDS};
+    *(uint32_t *)packed_reach(&service->owners, &owner_type, command - 1) = number;
+    if (!number)
+        return;
+    client_sent(service, id);
+    struct client_flow *client = flow_of(service, id);
+    if (!client->timed_command) {
+        client->timed_command = command;
+        client->timed_ns = client->asked_ns;
+    }
+}
+
+static void on_committed(struct service *service, const struct record *record)
+{
+    const struct node_state *node = service->cluster->nodes[record->node];
+    for (; service->committed < record->index; service->committed++) {
+        uint64_t index = service->committed + 1;
+        uint64_t command = index < node->view->first ? 0 : node_entry(node, index).id;
+        if (command == 0 || command > service->owners.count)
+            continue;
+        struct flow_id id = {
+            *(const uint32_t *)packed_at(&service->owners, &owner_type, command - 1),
+            FLOW_COMMANDS};
+        if (!id.number)
+            continue;
+        client_served(service, id);
+        struct client_flow *client = flow_of(service, id);
+        if (command == client->timed_command)
+            client_timed(service, id, client->timed_ns);
+        if (command >= client->timed_command) /* else that one was lost */
+            client->timed_command = 0;
+    }
+}
+
+void service_observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct service *service = state;
+    if (record->kind == RECORD_COMMITTED || record->kind == RECORD_PROPOSED) {
+        if (cluster->calls)
+            return;
+        if (record->kind == RECORD_COMMITTED)
+            on_committed(service, record);
+        else
+            on_proposed(service, (uint32_t)record->index, record->value);
+    } else if (record->kind == RECORD_CALLED) {
+        if (record->index) /* 0: the timeline's own command */
+            client_sent(service, (struct flow_id){(uint32_t)record->index, record->detail});
+    } else if (record->kind == RECORD_ANSWERED) {
+        if (witness_call(cluster, record)->client)
+            on_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
+    } else if (record->kind == RECORD_PRODUCED) {
+        on_produced(service, produced_at(cluster->brokers, record->value));
+    } else {
+        on_outcome(service, produced_at(cluster->brokers, record->value),
+                   record->kind == RECORD_ACKED);
+    }
+}
+
+void service_finish(void *state, const struct cluster_state *cluster)
+{
+    struct service *service = state;
+    for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
+        finish_client(service, (struct flow_id){number, FLOW_COMMANDS});
+        finish_client(service, (struct flow_id){number, FLOW_READS});
+    }
+    for (uint32_t number = 0; number < cluster->scenario->layout.partition_count; number++)
+        if (service->partitions[number].flow.pending)
+            end_partition_wait(service, number, false);
+}
+
+/* ---- reading it ---- */
+
+const struct service *measures_service(const struct measures *measures)
+{
+    return measures_state(measures, &family_clients);
+}
+
+uint64_t service_usual_ns(const struct cluster_state *cluster)
+{
+    return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
+}
+
+uint64_t flow_pause_ns(const struct client_plan *plan, enum flow_kind kind)
+{
+    return min_u64(distribution_high(kind == FLOW_READS ? &plan->read.every : &plan->every),
+                   NS_MAX);
+}
+
+bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id)
+{
+    const struct client_plan *plan = &cluster->scenario->clients[id.number - 1];
+    uint64_t until_ns = id.kind == FLOW_READS ? plan->read.until_ns : plan->until_ns;
+    return until_ns != 0 && until_ns < cluster->now_ns;
+}
+
+uint64_t client_stops_ns(const struct client_plan *plan)
+{
+    return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
+                   distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
+}
+
+struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)
+{
+    const struct partition_flow *flow = &measures_service(measures)->partitions[partition];
+    return (struct stall){flow->longest.from_ns, flow->longest.to_ns,
+                          flow->flow.pending && flow->longest.to_ns == measures_end_ns(measures)};
+}
+
+struct value clients_longest_wait(const struct measures *measures, uint64_t from_ns)
+{
+    const struct service *service = measures_service(measures);
+    uint64_t longest_ns = service->later_ns[FLOW_COMMANDS];
+    for (uint32_t i = 0; i < service->cluster->scenario->client_count; i++) {
+        struct interval first = service->clients[i][FLOW_COMMANDS].first;
+        keep_longest(&longest_ns, max_u64(first.from_ns, from_ns), first.to_ns);
+    }
+    return service->any[FLOW_COMMANDS] ? value_ms(longest_ns) : (struct value){0};
+}

@@ -1,0 +1,110 @@
+# Green means that clients were served, apart from ordinary failovers.
+. tests/cli/lib/claims.sh
+
+judged() # claim, the run's harms with blanks between, scenario, flags of run ...
+{
+    "$program" run "$folder/$3.json" "${@:4}" --format json >"$folder/json"
+    "$program" run "$folder/$3.json" "${@:4}" >"$folder/out"
+    holds "$1" diff <(echo "$2") <(jq -r '[.harms[].name] | join(" ")' "$folder/json")
+}
+metric() { jq -e ".metrics[\"$1\"] | $2" "$folder/json"; } # name, condition
+strictly() { expect "$1" "$2" "$program" run "$folder/$3.json" --strict "${@:4}"; } # claim, status, scenario, flags
+etcd() # name, duration, clients, more keys
+{
+    plan "$1" '{"duration": "'"$2"'", "network": {"latency": "1ms"}, "clients": ['"$3"'],
+        "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}, "zones": {"a": ["n1"], "b": ["n2"], "c": ["n3"]}}'"${4:+, $4}"'}'
+}
+kafka() # name, duration, clients, more keys
+{
+    plan "$1" '{"duration": "'"$2"'", "network": {"latency": "1ms"}, "clients": ['"$3"'], "elector": {"rules": "kraft"},
+        "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
+        "topics": [{"name": "t", "partitions": 2, "replication_factor": 3, "min_insync_replicas": 2}]'"${4:+, $4}"'}'
+}
+writer='{"propose": {"every": "250ms"}, "timeout": "1s"}'
+placed='{"propose": {"every": "250ms"}, "timeout": "1s", "at": "zone:b"}'
+producer='{"produce": {"topic": "t", "every": "500ms", "from": "5s"}}'
+
+# ---- ordinary failovers ----
+
+etcd crash 30s "$writer" '"timeline": [{"at": "10s", "do": "crash", "node": "leader"}]'
+judged "an ordinary failover of a leader is no harm" "" crash
+kafka broker 90s "$producer" '"timeline": [{"at": "10s", "do": "crash", "power": true, "node": "partition-leader:t/0"}]'
+judged "nor is that of a silent broker, for which the producer waits its timeout" "" broker
+etcd seldom 200s '{"propose": {"every": "40s"}, "timeout": "1s"}' '"timeline": [{"at": "79.5s", "do": "crash", "node": "leader"}]'
+judged "nor one lost request of a client that sends seldom" "" seldom
+etcd late 40s '{"propose": {"every": "250ms", "from": "25s"}, "timeout": "1s"}'
+late='cluster.overrides={"n1": {"start": "15s"}, "n2": {"start": "20s"}}'
+judged "nor a cluster whose nodes are started one by one" "" late --set "$late"
+judged "  unless a client sends meanwhile" client-outage late --set "$late" --set 'clients[0].propose.from=0s'
+
+# ---- an outage that has healed ----
+
+etcd cut 100s "$placed" '"timeline": [{"at": "10s", "do": "isolate", "node": "zone:b", "for": "60s"}]'
+judged "a client that was cut off for a minute is a harm" client-outage cut
+holds "  in the headline" says_like "PASS, but the client was not served for (1 min|6[0-9.]+ s)"
+holds "  and in its metrics" metric client.unserved_ms '. > 59000 and . < 65000'
+strictly "  it fails a strict run" 1 cut
+strictly "  a check that bounds the wait allows it" 0 cut --set 'expect={"client.wait_ms": "<= 70s"}'
+strictly "  a bound on the leader's outages does not" 1 cut --set 'expect={"outage.longest_ms": "<= 70s"}'
+strictly "  nor one of a window without it" 1 cut --set 'windows={"end": ["80s", "100s"]}' \
+    --set 'expect={"client.wait_ms@end": "<= 70s"}'
+judged "  a long timeout of the client does not hide it" client-outage cut --set 'clients[0].timeout=90s'
+judged "  nor a client that gives up before it heals" client-outage cut --set 'clients[0].propose.until=50s'
+judged "  nor a much longer run" client-outage cut --set duration=20min
+judged "reads count like commands" client-outage cut --set cluster.raft.read=index \
+    --set 'clients=[{"read": {"every": "250ms"}, "timeout": "1s", "at": "zone:b"}]'
+tells "  in their own words" "the client could not read for"
+judged "an outage of the leader is one harm, not two" long-outage cut \
+    --set 'timeline=[{"at": "10s", "do": "crash", "node": ["n1", "n3"], "for": "40s"}]'
+judged "  also if one node has a long timeout" long-outage cut --set 'cluster.overrides={"n2": {"election_ticks": 200}}' \
+    --set 'timeline=[{"at": "10s", "do": "crash", "node": ["n1", "n3"], "for": "40s"}]'
+
+kafka below 150s "$producer" '"timeline": [{"at": "10s", "do": "stop", "node": ["b1", "b2"], "for": "100s"}]'
+judged "a partition below min ISR is a harm" client-outage below
+tells "  and is named" "acknowledged no record for"
+judged "  also without a producer" client-outage below --set 'clients=[]'
+judged "  or after its producer has stopped" client-outage below --set 'clients[0].produce.until=8s'
+judged "  but not for one that needs only the leader" "" below --set 'clients[0].produce.acks=1'
+strictly "  a bound on the partition's outage allows it" 0 below --set 'expect={"partition.longest_outage_ms": "<= 2min"}'
+
+# ---- many short outages, failures and a backlog ----
+
+kafka loop 400s "" '"chaos": [{"every": "20s", "until": "370s", "do": "crash", "node": "partition-leader:t/0", "for": "12s"}]'
+judged "many ordinary outages are a harm" client-outage loop
+holds "  and are counted" says_like "acknowledged no record for [0-9.]+ s in [0-9]+ outages"
+judged "  a few are not" "" loop --set 'chaos[0].every=120s'
+strictly "  a bound on the longest does not allow them" 1 loop --set 'expect={"partition.longest_outage_ms": "<= 15s"}'
+
+etcd lossy 60s '{"propose": {"every": "100ms", "ask": "any"}, "timeout": "1s"}' \
+    '"timeline": [{"at": "10s", "do": "crash", "node": "follower"}]'
+judged "a third of the requests failing is a harm" requests-failed lossy
+holds "  with their share" metric client.failed_share '. > 0.25 and . < 0.35'
+strictly "  a bound on that share allows it" 0 lossy --set 'expect={"client.failed_share": "<= 40%"}'
+judged "  for the time of a failover it is none" "" lossy --set 'timeline[0].for=3s'
+
+kafka queue 80s '{"produce": {"topic": "t", "every": "100ms", "from": "5s", "size": "1MB"}}'
+judged "a producer that sends more than the network carries is a harm" backlog queue --set network.bandwidth=20Mbit/s
+holds "  and its wait is the latency of its records" metric client.wait_ms '. > 15000'
+judged "  with enough bandwidth it is none" "" queue --set network.bandwidth=1Gbit/s
+etcd commits 80s '{"propose": {"every": "50ms", "size": "100kB"}}'
+judged "a backlog of commands is found without answers" backlog commits --set network.bandwidth=14Mbit/s \
+    --set cluster.raft.election_ticks=50
+
+# ---- the cold start ----
+
+etcd quiet 20s "$writer"
+judged "a run without a fault" "" quiet --set cluster.startup=2s
+holds "  has the client's wait for the first leader apart" metric client.cold_start_wait_ms '. > 500'
+holds "  from its later waits" metric client.wait_ms '. < 50'
+
+# ---- unplanned elections ----
+
+etcd syncs 600s "$writer" '"disk": {"fsync": {"mixture": [[0.99, "3ms"], [0.01, "2500ms"]]}}'
+judged "elections that the cluster's own disks cause are term churn" term-churn syncs
+tells "  and are called unplanned" "unplanned elections in 10 min"
+unplanned=$(jq '.metrics["elections.unplanned"]' "$folder/json")
+expect "sweep counts them" 0 "$program" sweep "$folder/syncs.json" --seeds 1..1
+tells "  as run does" "UNPLANNED ELECTIONS $unplanned in"
+judged "elections that chaos causes" "" quiet --set duration=600s \
+    --set 'chaos=[{"every": "60s", "do": "crash", "node": "leader", "for": "10s"}]'
+holds "  are not unplanned" metric elections.unplanned '. == 0'
