@@ -140,21 +140,40 @@ static void keep(struct scenario *scenario, const uint16_t *positions)
     layout->targets = scenario->targets;
 }
 
-bool lay_out(const struct reader *reader)
+static bool place_all(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;
-    size_t partitions = scenario->layout.partition_count;
-    if (partitions == 0)
-        return true;
-    if (!scenario->elector)
-        elector_default(scenario);
-    scenario->topic_of = allocate(partitions, sizeof *scenario->topic_of);
-    uint16_t *positions = allocate(partitions * ROOM, sizeof *positions);
+    uint16_t *positions =
+        allocate((size_t)scenario->layout.partition_count * ROOM, sizeof *positions);
     for (uint32_t topic = 0; topic < scenario->layout.topic_count; topic++)
         place_topic(scenario, topic, positions);
     bool ok = reassign_all(reader, positions);
     if (ok)
         keep(scenario, positions);
     free(positions);
+    return ok;
+}
+
+bool lay_out(const struct reader *reader)
+{
+    struct scenario *scenario = reader->scenario;
+    if (scenario->layout.partition_count == 0)
+        return true;
+    if (!scenario->elector)
+        elector_default(scenario);
+    scenario->topic_of = allocate(scenario->layout.partition_count, sizeof *scenario->topic_of);
+    if (place_all(reader))
+        return true;
+    if (json_member(json_member(reader->json->root, "elector"), "rules"))
+        return false;
+    /* Reassignments that were written for the placement of fixed may give a partition too many
+     * brokers under Kafka's. Such a scenario keeps that placement. */
+    const struct elector_rules *rules = scenario->elector;
+    reader->error->text[0] = '\0';
+    free(scenario->targets);
+    scenario->targets = NULL;
+    scenario->elector = &elector_fixed;
+    bool ok = place_all(reader);
+    scenario->elector = rules;
     return ok;
 }

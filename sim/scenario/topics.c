@@ -194,7 +194,8 @@ static bool read_initialise(struct reader *reader, const cJSON *value, void *mem
     }
 
 const struct field elector_fields[] = {
-    {PART("rules", read_rules, "rules", "see raftsim list electors; default: fixed")},
+    {PART("rules", read_rules, "rules",
+          "see raftsim list electors; default: kraft with a preset of Kafka, else fixed")},
     TIME(
         "check", check_ns,
         "between two rounds of checks; 0s: none, and kraft and fixed fence a broker as soon as its "
@@ -260,13 +261,21 @@ static void default_by_version(struct scenario *scenario, const cJSON *elector)
         options->check_ns = kafka.check_ns;
     if (!json_member(elector, "elr"))
         options->elr = kafka.elr;
+    /* A scenario without "rules" may have a timeout that was chosen for the heartbeats of fixed.
+     * With Kafka's, healthy brokers would lose their sessions. */
+    if (!json_member(elector, "rules") && !json_member(elector, "heartbeat") &&
+        options->timeout_ns < elector_fixed.options.timeout_ns)
+        options->heartbeat_ns = elector_fixed.options.heartbeat_ns;
 }
 
 void elector_default(struct scenario *scenario)
 {
-    scenario->elector = elector_find("fixed");
-    must(scenario->elector != NULL);
-    scenario->elector_options = scenario->elector->options;
+    bool kafka =
+        scenario->preset && preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR);
+    scenario->elector = kafka ? &elector_kraft : &elector_fixed;
+    scenario->elector_options =
+        kafka ? kafka_elector_options(scenario->preset, elector_kraft.options.timeout_ns)
+              : elector_fixed.options;
 }
 
 bool read_elector(struct reader *reader, const cJSON *value, void *member)
