@@ -203,12 +203,29 @@ static bool is_one_named(const struct targets *targets, uint32_t *id)
     return true;
 }
 
-static const struct targets *targets_of(const struct item *item, const char *name)
+const void *item_param(const struct item *item, const char *name, enum field_kind kind)
 {
     const struct field *field = field_find(item->action->fields, name);
-    if (!field || field->kind != FIELD_TARGETS)
-        return NULL;
-    return (const struct targets *)(const void *)((const char *)item->params + field->offset);
+    return field && field->kind == kind ? (const char *)item->params + field->offset : NULL;
+}
+
+bool item_param_is_given(const struct item *item, const char *name)
+{
+    const struct field *field = field_find(item->action->fields, name);
+    return field->required || (field->given && *((const bool *)item->params + field->given));
+}
+
+bool targets_are_named(const struct targets *targets)
+{
+    for (uint32_t i = 0; targets && i < targets->count; i++)
+        if (targets->items[i].kind != TARGET_NODES)
+            return false;
+    return targets && targets->count;
+}
+
+static const struct targets *targets_of(const struct item *item, const char *name)
+{
+    return item_param(item, name, FIELD_TARGETS);
 }
 
 static bool has_targets(const struct item *item, const char *name)

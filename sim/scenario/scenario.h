@@ -114,6 +114,13 @@ struct item {
     uint32_t max_down;          /* chaos; 0: no limit */
 };
 
+/* The parameter of that name and kind; NULL: the item's action has none. */
+const void *item_param(const struct item *item, const char *name, enum field_kind kind);
+/* Has the scenario given that parameter, which the action must have? */
+bool item_param_is_given(const struct item *item, const char *name);
+/* Are there targets, and are all of them names of nodes or zones? `targets` may be NULL. */
+bool targets_are_named(const struct targets *targets);
+
 struct window {
     char *name;
     uint64_t from_ns, to_ns;

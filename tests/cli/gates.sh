@@ -66,6 +66,12 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         change=cluster.voters=2
         body="\"duration\": \"16s\", $etcd,
             \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"6s\"}]" ;;
+    step-unfinished) # only a leader that tries to hand over can fail to
+        change=cluster.raft.stop_hands_over=true
+        body="\"duration\": \"25s\", \"network\": {\"latency\": \"1ms\"},
+            \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.5\", \"stop_hands_over\": false}},
+            \"timeline\": [{\"at\": \"7s\", \"do\": \"stop\", \"node\": \"leader\"}],
+            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"timeout_now\"], \"for\": \"1h\"}]" ;;
     term-churn)
         change=cluster.raft.pre_vote=false
         body="\"duration\": \"25s\", $etcd,
@@ -76,7 +82,7 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
             \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.4\", \"check_quorum\": false}},
             \"timeline\": [{\"at\": \"7s\", \"do\": \"campaign\", \"node\": \"follower\"},
                 {\"when\": {\"record\": \"became_leader\", \"count\": 2}, \"do\": \"pause\", \"node\": \"follower\", \"for\": \"1ms\"}],
-            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\"], \"for\": \"1h\"}]" ;;
+            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"propose\"], \"for\": \"1h\"}], $proposer" ;;
     *) return 1 ;;
     esac
     plan "$1" "{$body, \"sweep\": {\"seeds\": \"1..400\"}}"

@@ -2,6 +2,7 @@
 
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/metrics/waits.h"
@@ -271,8 +272,11 @@ static void not_fired_text(const struct explain *explain, enum harm_id id, struc
     const struct item *item = &explain->page.scenario->items[at];
     text_add(text, "The run did not test the %s", item->action->name);
     item_text(explain, at + 1, text);
-    text_add(text, ": it ended at %s, before that began.",
-             short_at(explain->run->simulated_ns).text);
+    if (item->chaos || fault_find(explain->run->cluster, (struct fault_query){.item = at + 1}))
+        text_add(text, ": it had nothing to act on.");
+    else
+        text_add(text, ": it ended at %s, before that began.",
+                 short_at(explain->run->simulated_ns).text);
 }
 
 static bool most_terms_began_in_outages(const struct run *run)

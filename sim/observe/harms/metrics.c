@@ -3,7 +3,7 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/measure/metric.h"
 
-enum row { RULES, DATA, OPEN, CLIENTS, FOLLOWERS, UNFIRED, ROWS };
+enum row { RULES, DATA, OPEN, CLIENTS, FOLLOWERS, UNFIRED, STEPS, ROWS };
 
 static const struct metric metrics[] = {
     [RULES] = {"rules.broken", "safety rules that broke", UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
@@ -19,8 +19,11 @@ static const struct metric metrics[] = {
                    "members connected to the leader that have lacked entries for more than an "
                    "election timeout when the run ends",
                    UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
-    [UNFIRED] = {"timeline.not_fired", "required items of the timeline that never began",
+    [UNFIRED] = {"timeline.not_fired", "required items that never began, or could hit nothing",
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [STEPS] = {"steps.unfinished",
+               "operators' steps that have failed, or are under way when the run ends", UNIT_COUNT,
+               METRIC_RUN, WORSE_HIGHER},
 };
 
 /* As their harms need it: an expectation about these is not checked without it. */
@@ -34,7 +37,8 @@ static struct value value(const void *state, const struct measures *measures, ui
                                            [OPEN] = HARM_no_leader,
                                            [CLIENTS] = HARM_clients_unserved,
                                            [FOLLOWERS] = HARM_followers_behind,
-                                           [UNFIRED] = HARM_fault_not_fired};
+                                           [UNFIRED] = HARM_fault_not_fired,
+                                           [STEPS] = HARM_step_unfinished};
     struct harm_view view = *(const struct harm_view *)state;
     view.measures = measures;
     if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))

@@ -1,42 +1,208 @@
+/* An item tests nothing if it never began, or if the scenario lacks what it acts on. The second is
+ * decided from the scenario and not from the messages of one run, so that a fault which missed by
+ * chance is no harm. */
 #include "sim/cluster/faults.h"
+#include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/metrics/items.h"
+#include "sim/scenario/traffic.h"
 
-/* Chaos may well draw nothing, and a heal that is not needed tests nothing less. A run that a
- * broken rule, a limit or a missed target stopped has said why the rest did not happen. */
+struct evidence {
+    const struct cluster_state *cluster;
+    const struct item_outcomes *outcomes;
+    struct traffic traffic;
+};
+
+static bool has_target(const struct targets *targets, enum target_kind kind)
+{
+    return targets && targets->count == 1 && targets->items[0].kind == kind;
+}
+
+/* All nodes that these targets can turn out to mean. */
+static struct raft_set possible(const struct evidence *run, const struct targets *targets)
+{
+    struct raft_set nodes = {0};
+    bool named = targets_are_named(targets);
+    for (uint32_t i = 0; named && i < targets->count; i++)
+        set_join(&nodes, &targets->items[i].nodes);
+    for (uint32_t id = 1; !named && id <= run->cluster->node_count; id++)
+        raft_set_add(&nodes, id);
+    return nodes;
+}
+
+static const char *why_no_turn(const struct evidence *run, const struct item *item, uint32_t index)
+{
+    const struct scenario *scenario = run->cluster->scenario;
+    uint64_t first_ns = item->from_ns + distribution_min(&item->every);
+    if (first_ns >= item->until_ns ||
+        (scenario->duration_given && first_ns > scenario->duration_ns))
+        return "its \"every\" is longer than the time that it has";
+    /* These targets come and go with elections, also in a calm cluster. */
+    if (has_target(item->subject, TARGET_PARTITION_LEADER) ||
+        (has_target(item->subject, TARGET_CANDIDATE) && run->outcomes->campaign_ns > item->from_ns))
+        return NULL;
+    if (!run->outcomes->items[index].missed_when_calm)
+        return NULL;
+    return item->max_down ? "it never found a target within its max_down"
+                          : "it never found a target";
+}
+
+/* A fault that is alone in its scenario, and causes no election, keeps the roles that it was aimed
+ * at: a follower sends no appends, and a leader no replies to them. */
+static uint64_t kinds_ruled_out(const struct evidence *run, const struct item *item,
+                                const struct deed *first)
+{
+    const struct scenario *scenario = run->cluster->scenario;
+    const struct targets *from = item_param(item, "from", FIELD_TARGETS);
+    const struct targets *to = item_param(item, "to", FIELD_TARGETS);
+    uint64_t kinds = 0;
+    if (first->both || first->began_ns <= run->outcomes->led_ns || run->outcomes->campaign_ns ||
+        scenario->item_count > 1)
+        return 0;
+    if (has_target(from, TARGET_FOLLOWER) || has_target(from, TARGET_FOLLOWERS) ||
+        has_target(to, TARGET_LEADER))
+        kinds |= RAFT_MSGS_OF_LEADER;
+    if (has_target(from, TARGET_LEADER) || has_target(to, TARGET_FOLLOWER) ||
+        has_target(to, TARGET_FOLLOWERS))
+        kinds |= RAFT_MSGS_OF_FOLLOWER;
+    return kinds;
+}
+
+static const char *why_no_message(const struct evidence *run, const struct item *item,
+                                  const struct deed *first)
+{
+    const uint64_t *given = item_param(item, "kinds", FIELD_KINDS);
+    bool all = !given || !*given;
+    uint64_t kinds = all ? UINT64_MAX : *given & ~kinds_ruled_out(run, item, first);
+    const struct raft_set from = possible(run, item_param(item, "from", FIELD_TARGETS));
+    const struct raft_set to = possible(run, item_param(item, "to", FIELD_TARGETS));
+    bool back = first->both || (all && run->cluster->tcp); /* TCP acknowledges on the way back */
+    for (uint32_t a = raft_set_next(&from, 0); a; a = raft_set_next(&from, a))
+        for (uint32_t b = raft_set_next(&to, 0); b; b = raft_set_next(&to, b))
+            if (a != b && (traffic_on_link(&run->traffic, a, b) & kinds ||
+                           (back && traffic_on_link(&run->traffic, b, a) & kinds)))
+                return NULL;
+    if (all)
+        return "no messages take its links";
+    if (kinds & (BOTH_WAYS(PRODUCE) | BOTH_WAYS(METADATA) | BOTH_WAYS(CALL)))
+        return "no client uses its links (a client without \"at\" uses none)";
+    return "no messages of its kinds take its links";
+}
+
+/* Had the timeline already crashed the node by name, for all the time that the deed could matter?
+ */
+static bool was_down(const struct cluster_state *cluster, const struct deed *deed, uint32_t node)
+{
+    const struct fault_query query = {.node = node, .effects = EFFECT(KEEPS_DOWN)};
+    bool lingers = !deed->action->ends_by || action_does(deed->action, EFFECT(CHANGES_CLOCK));
+    for (const struct deed *down = deed; (down = fault_previous(cluster, &query, down));) {
+        const struct item *item = &cluster->scenario->items[down->item];
+        if (!item->chaos && targets_are_named(item->subject) && down->began_ns < deed->began_ns &&
+            action_does(down->action, EFFECT(KILLS)) &&
+            fault_end_for_ns(cluster, down, &query) >= (lingers ? NS_MAX : fault_end_ns(deed)))
+            return true;
+    }
+    return false;
+}
+
+static const char *why_no_node(const struct evidence *run, const struct item *item,
+                               const struct deed *first)
+{
+    /* These also act on the disk, the links or the membership of a node that is down. */
+    uint64_t without_process = EFFECT(ERASES_DISK) | EFFECT(PARTITIONS) | EFFECT(CHANGES_ADDRESS) |
+                               EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(STOPS_PRODUCERS);
+    const bool *power = item_param(item, "power", FIELD_BOOL);
+    if (!targets_are_named(item->subject) || action_does(item->action, without_process) ||
+        (power && *power))
+        return NULL;
+    struct raft_set nodes = first->hit;
+    set_keep(&nodes, &run->traffic.nodes);
+    if (action_does(item->action, EFFECT(SILENCES_BROKER)))
+        set_keep(&nodes, &run->cluster->scenario->brokers);
+    for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
+        if (item->chaos || !was_down(run->cluster, first, id))
+            return NULL;
+    return set_empty(&nodes) ? "its nodes never run what it acts on"
+                             : "its nodes were down already";
+}
+
+static bool has_producer(const struct scenario *scenario, const struct deed *deed)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES &&
+            (!set_empty(&deed->hit) ||
+             scenario->clients[i].topic == scenario->layout.topic_of[deed->partitions[0]]))
+            return true;
+    return false;
+}
+
+/* Why the item could hit nothing. NULL: it could; "": it is of the timeline, and never began. */
+static const char *why_idle(const struct evidence *run, uint32_t index)
+{
+    const struct item *item = &run->cluster->scenario->items[index];
+    if (item->optional || action_does(item->action, EFFECT(HEALS)))
+        return NULL;
+    if (!run->outcomes->items[index].began)
+        return item->chaos ? why_no_turn(run, item, index) : "";
+    const struct deed *first =
+        fault_next(run->cluster, &(struct fault_query){.item = index + 1}, NULL);
+    const uint64_t *probability = item_param(item, "probability", FIELD_PROBABILITY);
+    if (probability && !*probability && item_param_is_given(item, "probability"))
+        return "its probability is 0";
+    if (action_does(item->action, EFFECT(DAMAGES_PENDING)) &&
+        !(run->traffic.effects & EFFECTS_ENDING_PROCESS))
+        return "it acts at a crash, and the scenario has none";
+    if (action_does(item->action, EFFECT(STOPS_PRODUCERS)) &&
+        !has_producer(run->cluster->scenario, first))
+        return "no client produces to its partitions";
+    return item_param(item, "from", FIELD_TARGETS) ? why_no_message(run, item, first)
+                                                   : why_no_node(run, item, first);
+}
+
+static struct evidence evidence_of(const struct harm_view *view)
+{
+    return (struct evidence){view->cluster, measures_state(view->measures, &family_items),
+                             traffic_of(view->cluster->scenario)};
+}
+
+/* A run that a broken rule, a limit or a missed target stopped has said why the rest did not
+ * happen. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    const struct scenario *scenario = cluster->scenario;
     struct harm_sign sign = {0};
     if (cluster->missed_item || cluster->popped >= cluster->event_limit ||
         (cluster->stream->judge.broken && cluster->stream->stopped))
         return sign;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (item->chaos || item->optional || action_does(item->action, EFFECT(HEALS)) ||
-            fault_next(cluster, &(struct fault_query){.item = i + 1}, NULL))
-            continue;
-        if (sign.count++ == 0)
+    const struct evidence run = evidence_of(view);
+    for (uint32_t i = 0; i < cluster->scenario->item_count; i++)
+        if (why_idle(&run, i) && sign.count++ == 0)
             sign.subject = i;
-    }
     return sign;
 }
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct item *item = &view->cluster->scenario->items[sign->subject];
-    text_add(text, "the %s of %s never fired", item->action->name, item->place.path);
-    if (item->when.given)
+    const struct evidence run = evidence_of(view);
+    const char *why = why_idle(&run, sign->subject);
+    text_add(text, "the %s of %s %s", item->action->name, item->place.path,
+             *why ? "hit nothing" : "never fired");
+    if (!*why && item->when.given)
         text_add(text, " (it waits for %s number %u)", record_info(item->when.kind)->name,
                  item->when.count ? item->when.count : 1);
     if (sign->count > 1)
-        text_add(text, ", nor did %s more", short_count(sign->count - 1).text);
+        text_add(text, *why ? ", like %s more" : ", nor did %s more",
+                 short_count(sign->count - 1).text);
+    if (*why)
+        text_add(text, ": %s", why);
 }
 
 const struct harm harm_fault_not_fired = {
     .name = "fault-not-fired",
     .title = "a fault never fired",
-    .help = "an item of the timeline that is not optional never began, so the run did not test it",
+    .help = "an item that is not optional never began, or could hit nothing, so the run did not "
+            "test it. A random fault that missed by chance does not count",
     .metric = "timeline.not_fired",
     .kind = HARM_EVENT,
     .counts_in = "timeline.not_fired",

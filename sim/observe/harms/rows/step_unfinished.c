@@ -1,0 +1,90 @@
+#include "sim/cluster/faults.h"
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/metrics/items.h"
+
+/* These run until they are done, or until their "for" is over. */
+#define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
+#define LEAST_EXTRA_NS (60 * NS_PER_S)
+
+/* "members.changed": "== 1" beside two changes says that one of them is to be refused. The check
+ * then judges them. For "== 0", see admitted_by. */
+static bool changes_are_counted(const struct scenario *scenario)
+{
+    const struct expectation *check = expectation_find(scenario, "members.changed");
+    return check && check->bounds[0].op == BOUND_EQ && check->bounds[0].number > 0;
+}
+
+static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    const struct item_outcomes *all = measures_state(view->measures, &family_items);
+    const struct item *item = &scenario->items[deed->item];
+    if (item->optional || item->chaos)
+        return false;
+    if (!action_does(deed->action, REPEATED_REQUESTS))
+        return all->items[deed->item].unfinished > 0;
+    return (deed->running || fault_end_ns(deed) == all->items[deed->item].deadline_ns) &&
+           !(action_does(deed->action, EFFECTS_ON_MEMBERS) && changes_are_counted(scenario));
+}
+
+/* How long the step may take. Copying a log may take as long as writing it did, so a request that
+ * is still repeated gets the length of the run again. 0: the step has failed for good. */
+static uint64_t limit_ns(const struct harm_view *view, const struct deed *deed)
+{
+    uint64_t now_ns = view->cluster->now_ns;
+    uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers != NULL);
+    if (action_does(deed->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
+        return failover_ns;
+    if (!deed->running || !action_does(deed->action, REPEATED_REQUESTS))
+        return 0;
+    return now_ns - deed->began_ns + max_u64(max_u64(now_ns, LEAST_EXTRA_NS), 3 * failover_ns);
+}
+
+/* The subject is the first step that has failed, or else the first that is under way. */
+static struct harm_sign find(const struct harm_view *view)
+{
+    const struct cluster_state *cluster = view->cluster;
+    struct harm_sign sign = {0};
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *deed = &cluster->deeds[i];
+        if (!action_does(deed->action, REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) |
+                                           EFFECT(SHUTS_DOWN)) ||
+            !is_unfinished(view, deed))
+            continue;
+        uint64_t length_ns = cluster->now_ns - deed->began_ns, limit = limit_ns(view, deed);
+        if (sign.count++ == 0 || (length_ns > limit && sign.length_ns <= sign.limit_ns))
+            sign = (struct harm_sign){
+                .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
+    }
+    sign.ordinary_ns = 1; /* a later step does not continue an earlier one */
+    return sign;
+}
+
+static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
+{
+    const struct deed *deed = &view->cluster->deeds[sign->subject];
+    if (sign->count > 1)
+        text_add(text, "%s steps are unfinished: ", short_count(sign->count).text);
+    text_add(text, "the %s of %s ", deed->action->name,
+             view->cluster->scenario->items[deed->item].place.path);
+    if (action_does(deed->action, EFFECT(SHUTS_DOWN)))
+        text_add(text, "timed out before %s had handed over",
+                 node_name(view->cluster, raft_set_next(&deed->hit, 0)));
+    else if (action_does(deed->action, REPEATED_REQUESTS) && !deed->running)
+        text_add(text, "was given up after %s", harm_time(deed->ended_ns - deed->began_ns).text);
+    else
+        text_add(text, "did not complete for %s", harm_time(sign->length_ns).text);
+}
+
+const struct harm harm_step_unfinished = {
+    .name = "step-unfinished",
+    .title = "an operator's step never completed",
+    .help = "a reassignment, membership change, leadership transfer or requested election of the "
+            "timeline never completed, or a stopped node exited before it had handed over",
+    .metric = "steps.unfinished",
+    .kind = HARM_STATE,
+    .admitted_by = {.zero = "members.changed transfers.begun transfers.done partition.elections",
+                    .high = "steps.unfinished transfers.aborted"},
+    .find = find,
+    .text = say,
+};

@@ -1,0 +1,149 @@
+#include "sim/observe/metrics/items.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct item_outcomes *all = state;
+    size_t count = cluster->scenario->item_count + 1;
+    all->items = make_room(all->items, &all->item_room, count, sizeof *all->items);
+    memset(all->items, 0, count * sizeof *all->items);
+    all->elects = false;
+    all->led_ns = NS_MAX;
+    all->campaign_ns = 0;
+}
+
+/* In a calm cluster, a missing target is not due to chance or to the moment. */
+static bool is_calm(const struct cluster_state *cluster)
+{
+    for (uint32_t i = cluster->deed_count; i-- > 0;) {
+        const struct deed *deed = &cluster->deeds[i];
+        bool random = cluster->scenario->items[deed->item].chaos;
+        if ((deed->running && deed->action->cause && (random || fault_end_ns(deed) < NS_MAX)) ||
+            (random && action_does(deed->action, EFFECTS_ON_MEMBERS)))
+            return false;
+    }
+    return cluster_leader(cluster) != 0;
+}
+
+/* An operator may ask for the preferred leader, or for any leader of a partition that has none. A
+ * later request for a partition replaces an earlier one. */
+static void begin_election(struct item_outcomes *all, const struct cluster_state *cluster,
+                           const struct deed *deed)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct broker *brokers = brokers_of(cluster)->items;
+    const struct metadata *newest = &brokers[1].metadata;
+    const struct item *item = &cluster->scenario->items[deed->item];
+    bool only_unclean = *(const uint32_t *)item_param(item, "type", FIELD_CHOICE) != 0;
+    for (uint32_t id = 2; id <= cluster->node_count; id++)
+        newest = brokers[id].metadata.applied > newest->applied ? &brokers[id].metadata : newest;
+    if (!all->elects) {
+        all->partitions = make_room(all->partitions, &all->partition_room, layout->partition_count,
+                                    sizeof *all->partitions);
+        memset(all->partitions, 0, layout->partition_count * sizeof *all->partitions);
+        all->elects = true;
+    }
+    for (size_t i = 0; i < deed->partition_count; i++) {
+        uint32_t partition = deed->partitions[i];
+        const struct metadata_partition *is = &newest->partitions[partition];
+        struct requested_leader *request = &all->partitions[partition];
+        uint32_t wanted =
+            is->leader ? metadata_first(layout, partition, is->reassignment, is->replicas) : 0;
+        if (is->leader && (only_unclean || is->leader == wanted))
+            continue;
+        if (request->item)
+            all->items[request->item - 1].unfinished--;
+        *request = (struct requested_leader){deed->item + 1, wanted};
+        all->items[deed->item].unfinished++;
+    }
+}
+
+static void begin(struct item_outcomes *all, const struct cluster_state *cluster,
+                  const struct deed *deed)
+{
+    all->items[deed->item].began = true;
+    all->items[deed->item].deadline_ns = fault_end_ns(deed);
+    if (cluster->scenario->items[deed->item].chaos)
+        return;
+    if (action_does(deed->action, EFFECT(TRANSFERS)))
+        all->items[deed->item].unfinished =
+            raft_set_count(&deed->hit) > 1 || !raft_set_has(&deed->hit, cluster_leader(cluster));
+    if (action_does(deed->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
+        cluster->scenario->elector->epochs)
+        begin_election(all, cluster, deed);
+}
+
+/* A transfer to "follower" or the like has done its job whichever other node leads. */
+static void finish_transfers(struct item_outcomes *all, const struct cluster_state *cluster,
+                             uint32_t leader)
+{
+    for (uint32_t i = 0; i < cluster->scenario->item_count; i++) {
+        const struct item *item = &cluster->scenario->items[i];
+        if (!all->items[i].unfinished || !action_does(item->action, EFFECT(TRANSFERS)))
+            continue;
+        const struct deed *deed = fault_find(cluster, (struct fault_query){.item = i + 1});
+        if (raft_set_has(&deed->hit, leader) || !targets_are_named(item->subject))
+            all->items[i].unfinished = 0;
+    }
+}
+
+/* A node that got SIGTERM exits when its time is up, even if it could not hand over. When several
+ * nodes are stopped at once, no successor is expected. */
+static void see_exit(struct item_outcomes *all, const struct cluster_state *cluster, uint32_t node)
+{
+    const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
+    bool failed = (broker && broker->stops && !broker->closes) ||
+                  (cluster->nodes[node]->hands_over && !cluster_leader(cluster));
+    const struct fault_query ending = {.node = node, .effects = EFFECTS_ENDING_PROCESS};
+    const struct deed *deed = failed ? fault_find(cluster, ending) : NULL;
+    if (deed && action_does(deed->action, EFFECT(SHUTS_DOWN)) && raft_set_count(&deed->hit) == 1 &&
+        !cluster->scenario->items[deed->item].chaos)
+        all->items[deed->item].unfinished = 1;
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct item_outcomes *all = state;
+    if (record->kind == RECORD_CAMPAIGN) {
+        all->campaign_ns = all->led_ns < NS_MAX ? record->at_ns : 0;
+    } else if (record->kind == RECORD_BECAME_LEADER) {
+        all->led_ns = min_u64(all->led_ns, record->at_ns);
+        finish_transfers(all, cluster, record->node);
+    } else if (record->kind == RECORD_ACTION_BEGIN) {
+        begin(all, cluster, &cluster->deeds[record->value]);
+    } else if (record->kind == RECORD_ACTION_SKIPPED) {
+        struct item_outcome *outcome = &all->items[record->index];
+        if (!outcome->began && !outcome->missed_when_calm)
+            outcome->missed_when_calm = is_calm(cluster);
+    } else if (record->kind == RECORD_CRASHED) {
+        if (record->detail == CRASH_PLAN && cluster_knows(cluster, KNOWS_EVENTS))
+            see_exit(all, cluster, record->node);
+    } else if (all->elects && record->peer) {
+        struct requested_leader *request = &all->partitions[record->index];
+        if (!request->item || (request->broker && request->broker != record->peer))
+            return;
+        all->items[request->item - 1].unfinished--;
+        request->item = 0;
+    }
+}
+
+static void close(void *state)
+{
+    struct item_outcomes *all = state;
+    free(all->items);
+    free(all->partitions);
+}
+
+const struct family family_items = {
+    .kinds = KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_ACTION_BEGIN,
+                   RECORD_ACTION_SKIPPED, RECORD_CRASHED, RECORD_PARTITION_CHANGED),
+    .state_size = sizeof(struct item_outcomes),
+    .open = open,
+    .observe = observe,
+    .close = close,
+};
