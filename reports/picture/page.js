@@ -264,6 +264,8 @@ function writeTexts({facts}) {
   $('verdict').textContent = facts.verdict + (facts.joint ?? '').trimEnd();
   $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red'); // an incident from logs has no light
   $('judged').textContent = facts.judged;
+  $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
+  $('notes').hidden = !facts.notes?.length;
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;

@@ -51,6 +51,14 @@ static const struct gap {
 #include "sim/scenario/systems/systems.def"
 };
 
+/* Systems in which each part of the data elects its own leader, without a controller. */
+static const struct groups {
+    const char *systems, *unit; /* what the system calls such a part */
+} groups[] = {
+#define GROUPS(...) {.systems = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
 /* The shortest election timeout that the system's documentation allows. */
 static const struct floor {
     const char *systems;
@@ -143,6 +151,12 @@ const char *preset_gap(const char *preset)
 {
     const struct gap *gap = preset_row_in(gaps, preset, INHERITS_BEHAVIOUR);
     return gap ? gap->sentence : NULL;
+}
+
+const char *preset_group_unit(const char *preset)
+{
+    const struct groups *row = preset ? preset_row_in(groups, preset, INHERITS_BEHAVIOUR) : NULL;
+    return row ? row->unit : NULL;
 }
 
 uint32_t preset_least_round_trips(const char *preset)

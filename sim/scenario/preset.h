@@ -48,6 +48,9 @@ const struct preset_host *preset_host_next(const char *preset, const struct pres
 const struct preset_times *preset_times_of(const char *preset);
 /* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
 const char *preset_gap(const char *preset);
+/* What has a Raft group of its own in this system, such as "region"; NULL: the system has one
+ * group. `preset` may be NULL. */
+const char *preset_group_unit(const char *preset);
 /* The system's documentation asks for an election timeout of at least so many round trips; 0: it
  * sets no such floor. `preset` may be NULL. */
 uint32_t preset_least_round_trips(const char *preset);
@@ -67,7 +70,7 @@ bool preset_is_of(const char *systems, const char *preset);
 
 /* The rows that a system takes from the one that it is BUILT_ON, where it has none of its own. */
 enum inheritance {
-    INHERITS_BEHAVIOUR = 0,     /* HOST, GAP, CONNECTIONS, RULE, FLOOR, CONTROLLER: always */
+    INHERITS_BEHAVIOUR = 0,     /* all other rows that are inherited: always */
     INHERITS_SETTINGS = 1 << 0, /* SETTING and BROKER_SETTING */
     INHERITS_TOOLS = 1 << 1     /* PROGRAM, COMMANDS and REMEDIES */
 };

@@ -6,6 +6,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
+#include "sim/show/notes.h"
 
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
@@ -50,6 +51,7 @@ static cJSON *tree_of_side(const struct compare_report *report, uint32_t side)
         cJSON_AddItemToArray(settings, cJSON_CreateString(variant->items[i]));
     tree_add_hash(object, "plan", variant->scenario.digest);
     tree_add_hash(object, "trace_hash", report->runs->sides[side].hash);
+    notes_add_json(object, &variant->scenario);
     return object;
 }
 

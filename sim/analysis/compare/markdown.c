@@ -98,6 +98,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     compare_headline(report, &headline);
     add_bold(text_of(&headline), &doc);
     text_close(&headline);
+    compare_notes(report, &doc);
     compare_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)

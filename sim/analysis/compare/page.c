@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
+#include "sim/show/notes.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
@@ -57,6 +58,12 @@ void compare_caveat(const struct compare_report *report, struct text *text)
         transport_caveat(&report->variants[i].scenario, "--both", &transport);
     text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
     text_close(&transport);
+}
+
+void compare_notes(const struct compare_report *report, struct doc *doc)
+{
+    for (uint32_t i = 0; i < report->runs->side_count; i++)
+        notes_print(&report->variants[i].scenario, side_name(report, i).text, doc);
 }
 
 void compare_settings(const struct compare_report *report, struct doc *doc)
@@ -472,6 +479,7 @@ void compare_page(const struct compare_report *report, FILE *out)
     struct doc doc = doc_terminal();
     compare_failures(report, &doc);
     doc_paint(&doc, compare_headline(report, doc_paragraph(&doc, "", 0)));
+    compare_notes(report, &doc);
     compare_results(report, &doc);
     doc_print(&doc, "\n");
     compare_settings(report, &doc);

@@ -8,6 +8,7 @@
 #include "sim/show/document.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
+#include "sim/show/notes.h"
 
 enum { SHOWN_MAX = 40, INDENT = 11 };
 
@@ -102,6 +103,7 @@ static void print_found(const struct explore_report *report, struct doc *doc)
     const struct explore_counts *counts = &explore->counts;
     size_t failures = 0;
     print_headline(explore, doc);
+    notes_print(report->scenario, NULL, doc);
     for (uint32_t rank = 0; rank <= RANK_LAST; rank++)
         for (size_t i = 0; i < explore->found_count; i++)
             if (rank_of(&explore->found[i]) == rank &&
@@ -300,6 +302,7 @@ void explore_json(const struct explore_report *report, FILE *out)
     tree_add_count(object, "exit_status", (uint64_t)report->status);
     tree_add_count(object, "schedules", explore->counts.schedules);
     add_harms(report, object);
+    notes_add_json(object, report->scenario);
     tree_add_count(object, "liveness_judged", explore->counts.liveness_judged);
     tree_add_count(object, "changed", explore->counts.changed);
     tree_add_count(object, "kept", explore->corpus_count);

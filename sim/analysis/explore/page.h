@@ -8,9 +8,10 @@
 
 struct explore_report {
     const struct explore *explore;
-    const char *program;  /* as it was called */
-    const char *file;     /* the user's plan, or NULL */
-    const char *flags;    /* of the search, as a shell takes them: " --hosts --set .." */
+    const char *program;             /* as it was called */
+    const char *file;                /* the user's plan, or NULL */
+    const struct scenario *scenario; /* what `file` reads as, or NULL */
+    const char *flags;               /* of the search, as a shell takes them: " --hosts --set .." */
     const char *backends; /* of these, what a scenario needs that was found: " --backend .." */
     const char *searched; /* "drawn schedules of faults", "63 steps of an election .." */
     const char *folder;   /* where files were written, or NULL */

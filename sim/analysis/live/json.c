@@ -2,6 +2,7 @@
 
 #include "sim/analysis/live/page.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/times.h"
 
 static void add_value(cJSON *object, const char *name, struct figure_value value)
@@ -93,6 +94,7 @@ void live_study_json(const struct live_study *study, FILE *out)
     cJSON_AddNumberToObject(object, "exit_status", agreement_status(study->agreement));
     sweep_add_harms(object, &study->all, agreement_status(study->agreement));
     tree_add_unchecked_harms(object, study->unchecked_harms);
+    notes_add_json(object, study->scenario);
     tree_add_text(object, "why", text_of(&reason));
     tree_add_text(object, "differs_in",
                   study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
@@ -242,6 +243,7 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     text_add(text, " beside %s simulated ones", short_count(study->simulated_runs).text);
     settings_words(study->scenario, doc_paragraph(doc, "", 0));
     add_verdict(study, doc);
+    notes_print(study->scenario, NULL, doc);
     if (study->results.runs > 0)
         doc_print(doc, "\n");
     results_lines(&study->results, doc);

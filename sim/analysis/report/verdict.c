@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/report/parts.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -147,6 +148,7 @@ void part_verdict(const struct leaf *leaf, struct doc *doc)
     must(blank != NULL);
     *blank = '\0';
     web_verdict(doc, light, words.data, blank + 1);
+    notes_print(&leaf->study->own.scenario, NULL, doc);
     text_close(&words);
 }
 

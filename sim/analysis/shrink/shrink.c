@@ -102,15 +102,14 @@ static bool read_plan(struct shrink *shrink, const struct settings *settings, st
 static bool check_plan(struct shrink *shrink, const struct settings *settings, const uint64_t *seed,
                        struct error *error)
 {
-    struct scenario scenario;
-    bool ok = scenario_read(&scenario, shrink->file, settings, error) &&
-              expectations_check(&scenario, error);
+    struct scenario *scenario = &shrink->given;
+    bool ok = scenario_read(scenario, shrink->file, settings, error) &&
+              expectations_check(scenario, error);
     if (ok) {
-        const struct raft_backend *backend = &scenario.nodes[1].backend;
-        shrink->seed = seed ? *seed : scenario.seed;
+        const struct raft_backend *backend = &scenario->nodes[1].backend;
+        shrink->seed = seed ? *seed : scenario->seed;
         shrink->program = backend->context && !library_shares_process(backend);
     }
-    scenario_close(&scenario);
     return ok;
 }
 
@@ -264,6 +263,7 @@ bool shrink_open(struct shrink *shrink, const char *file, const struct settings 
 
 void shrink_close(struct shrink *shrink)
 {
+    scenario_close(&shrink->given);
     if (shrink->state)
         map_close(&shrink->state->tried);
     free(shrink->state);

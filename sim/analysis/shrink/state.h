@@ -43,8 +43,9 @@ struct shrink_size {
 };
 
 struct shrink {
-    char *file;  /* where samples are found, and for messages */
-    cJSON *plan; /* the smallest so far; its expectations are what fails, turned round */
+    char *file;            /* where samples are found, and for messages */
+    struct scenario given; /* as the user wrote it */
+    cJSON *plan;           /* the smallest so far; its expectations are what fails, turned round */
     struct shrink_trial first, outcome; /* of the plan as it was, and as it is */
     struct shrink_size before;
     enum harm_id harm; /* must stay the gravest, besides graver ones that were expected; HARM_COUNT:

@@ -189,7 +189,7 @@ static void add_output(struct text *text, const struct suite *suite)
     text_add(&lines, "%s", lines.count ? "\n" : "");
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
-        if (!suite_kind_passes(one->kind) || (!one->harms && !one->veto.count))
+        if (!suite_kind_passes(one->kind) || (!one->harms && !one->veto.count && !suite_noted(one)))
             continue;
         text_add(&lines, "%s: %s\n", suite_name(one), suite_what(one));
         suite_detail(suite, one, &lines);

@@ -6,6 +6,7 @@
 #include "sim/analysis/suite/words.h"
 #include "sim/base/markdown.h"
 #include "sim/show/document.h"
+#include "sim/show/notes.h"
 
 /* CI pages take 1 MiB a step. */
 enum { DETAILS_SIZE_MAX = 900 << 10, RESULTS_SIZE_MAX = 300 << 10 };
@@ -171,6 +172,8 @@ void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE
     if (baselines)
         doc_print(&doc, " Baselines checked: %u.", baselines);
     doc_print(&doc, "\n");
+    for (uint32_t i = 0; i < suite->count; i++)
+        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
     add_misnamed(suite, &doc);
     add_table(suite, SUITE_REFUSED, SUITE_VETOED, &doc);
     add_results(suite, &doc);

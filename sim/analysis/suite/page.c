@@ -75,7 +75,7 @@ void suite_page_case(const struct suite *suite, uint32_t number, FILE *out)
         add_seconds(&text, one->work_ns);
     }
     text_add(&text, "\n");
-    if (!green)
+    if (!green || suite_noted(one))
         suite_detail(suite, one, &text);
     fprintf(out, "%s%s", green ? "" : "\n", text_of(&text));
     text_close(&text);

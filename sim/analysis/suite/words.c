@@ -7,6 +7,7 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/notes.h"
 
 /* `sweep` lists the other failures of a scenario, but not those of the swarm. */
 enum { FAILURES_SHOWN = 3, SWARM_FAILURES_SHOWN = 30 };
@@ -220,9 +221,20 @@ static void add_schedules(const struct suite_failure *failure, struct text *text
     text_add(text, "\n");
 }
 
+const struct scenario *suite_noted(const struct suite_case *one)
+{
+    return !one->refusal && !one->swarm && scenario_has_notes(&one->scenario) ? &one->scenario
+                                                                              : NULL;
+}
+
 void suite_detail(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
     uint32_t runs = 0, shown = one->swarm ? SWARM_FAILURES_SHOWN : FAILURES_SHOWN;
+    struct doc notes = doc_terminal();
+    notes_print(suite_noted(one), NULL, &notes);
+    char *lines = doc_take(&notes);
+    text_add(text, "%s", lines);
+    free(lines);
     if (one->harms)
         add_harms(suite, one, text);
     if (one->veto.count)

@@ -9,6 +9,8 @@
 void suite_seeds(const struct suite_case *one, struct text *text);
 /* The name of its kind; under "strict", that of the harm which fails it. */
 const char *suite_what(const struct suite_case *one);
+/* The scenario whose notes are shown; NULL: it has none, was refused, or is a random one. */
+const struct scenario *suite_noted(const struct suite_case *one);
 /* Adds the harms of a case, the gravest first; or nothing. */
 void suite_harms(const struct suite_case *one, struct text *text);
 /* What is wrong in a word: the rule, harm, expectation, item or metric; or "". */

@@ -6,6 +6,7 @@
 
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -337,6 +338,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_incomplete(report, doc);
     print_title(sweep, doc);
     print_headline(report, doc);
+    notes_print(sweep->scenario, NULL, doc);
     if (sweep->results.runs)
         doc_print(doc, "\n");
     results_lines(&sweep->results, doc);
@@ -361,6 +363,7 @@ static void print_csv(const struct sweep_report *report)
 {
     struct doc doc = doc_terminal();
     print_incomplete(report, &doc);
+    notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
     sweep_csv(report->columns, report->store, &report->sweep->range, stdout);
 }

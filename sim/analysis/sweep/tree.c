@@ -2,6 +2,7 @@
 
 #include "sim/analysis/sweep/page.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 
 static const char *const quantiles[QUANTILES] = {"p50", "p90", "p99", "p999"};
 
@@ -126,6 +127,7 @@ cJSON *sweep_tree(const struct sweep_report *report)
         if (verdict < VERDICT_DIED || sweep->verdicts[verdict] > 0)
             tree_add_count(verdicts, store_verdict(verdict), sweep->verdicts[verdict]);
     add_harms(object, report);
+    notes_add_json(object, sweep->scenario);
     tree_add_results(object, &sweep->results);
     cJSON *list = cJSON_AddArrayToObject(object, "expectations");
     for (uint32_t i = 0; i < report->finding_count; i++)

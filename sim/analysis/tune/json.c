@@ -6,6 +6,7 @@
 #include "sim/scenario/system_settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
+#include "sim/show/notes.h"
 #include "sim/show/system.h"
 
 static void add_bounds(cJSON *object, struct confidence bounds)
@@ -137,6 +138,7 @@ cJSON *tune_tree(const struct tune_report *report)
                             : chosen->present         ? "keep"
                                                       : "change");
     add_harms(object, tune);
+    notes_add_json(object, tune->scenario);
     cJSON_AddBoolToObject(object, "placeholder_delays", tune->placeholders);
     tree_add_number(object, "allowed_a_day", tune->demands.a_day);
     tree_add_ms(object, "stall_ms", tune->demands.stall_ns);

@@ -5,6 +5,7 @@
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -328,6 +329,7 @@ void tune_page(const struct tune_report *report, FILE *out)
     bool troubled = tune->broken || tune->lost;
     add_placeholders(tune, doc_paragraph(&doc, troubled ? "\n" : "", 0));
     add_advice(tune, doc_paragraph(&doc, troubled || tune->placeholders ? "\n" : "", 0));
+    notes_print(tune->scenario, NULL, &doc);
     tune_options(tune, &doc);
     tune_warnings(tune, &doc);
     tune_scenario_words(tune, &doc);

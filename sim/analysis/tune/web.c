@@ -4,6 +4,7 @@
 #include "sim/analysis/compare/report.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/show/gnuplot/diagram.h"
+#include "sim/show/notes.h"
 
 static struct short_text timeout_figure(const struct candidate *one)
 {
@@ -81,6 +82,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     text_add(&words, "%s", tune->placeholders ? " " : "");
     add_advice(tune, &words);
     web_sentence(&doc, tune_light(tune), text_of(&words));
+    notes_print(tune->scenario, NULL, &doc);
     add_tiles(tune, &doc);
     tune_warnings(tune, &doc);
     add_figures(folder, prefix, &doc);

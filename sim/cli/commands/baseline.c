@@ -15,6 +15,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
+#include "sim/show/notes.h"
 
 enum { FILES_MAX = 10000 };
 
@@ -141,9 +142,13 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
         cJSON_AddStringToObject(object, "metric", metric);
         add_harms(object, &harms, true);
+        notes_add_json(object, &job->scenario);
         cJSON_AddItemToArray(saved, object);
     } else {
         printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
+        struct doc doc = doc_terminal();
+        notes_print(&job->scenario, NULL, &doc);
+        doc_write(&doc, stdout);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_at(&harms, place);
             if (harms.rows[row].runs[1])
@@ -215,6 +220,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_number(100 * job->given->tolerance, 2).text,
                short_counted(judgement->pairs, "pair").text);
     struct doc doc = doc_terminal();
+    notes_print(&job->scenario, NULL, &doc);
     baseline_veto_text(check, doc_paragraph(&doc, "", 4));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);
@@ -243,6 +249,7 @@ static cJSON *tree_of_check(const struct baseline_check *check)
     cJSON_AddBoolToObject(object, "held", check->verdict == VERDICT_PASS);
     tree_add_text(object, "undecided", check->why);
     add_harms(object, &judgement->harms, check->verdict == VERDICT_PASS);
+    notes_add_json(object, check->now);
     tree_add_text(object, "veto", check->veto.count ? text_of(&check->veto) : NULL);
     if (check->veto.count && check->verdict == VERDICT_PASS)
         cJSON_ReplaceItemInObjectCaseSensitive(object, "light",

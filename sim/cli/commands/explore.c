@@ -137,14 +137,11 @@ static bool check_flags(const struct explore_flags *given, const char *file, str
 }
 
 /* The user's plan as a tree. */
-static bool read_plan(const char *file, const struct settings *settings, struct json *json,
-                      struct error *error)
+static bool read_plan(const char *file, const struct settings *settings, struct scenario *scenario,
+                      struct json *json, struct error *error)
 {
-    struct scenario scenario;
-    bool ok = scenario_read(&scenario, file, settings, error) &&
-              json_open(json, file, scenario.text, strlen(scenario.text), error);
-    scenario_close(&scenario);
-    return ok;
+    return scenario_read(scenario, file, settings, error) &&
+           json_open(json, file, scenario->text, strlen(scenario->text), error);
 }
 
 /* Drawn clusters take one change: the backend, by --backend or --set. Its name is a loan from
@@ -295,8 +292,12 @@ static int command(int argc, char **argv)
         return STATUS_USAGE;
     }
     struct explore *explore = explore_new();
-    struct explore_report report = {
-        .explore = explore, .program = argv[0], .file = file, .folder = given.folder};
+    struct scenario scenario = {0};
+    struct explore_report report = {.explore = explore,
+                                    .program = argv[0],
+                                    .file = file,
+                                    .scenario = file ? &scenario : NULL,
+                                    .folder = given.folder};
     explore->mode = given.systematic ? EXPLORE_SINGLES
                     : given.pairs    ? EXPLORE_PAIRS
                                      : EXPLORE_DRAWN;
@@ -305,12 +306,13 @@ static int command(int argc, char **argv)
     explore->jobs = (uint32_t)given.jobs;
     explore->max_events = given.settings.max_events;
     if (check_flags(&given, file, &error) &&
-        (file ? read_plan(file, &given.settings.settings, &json, &error)
+        (file ? read_plan(file, &given.settings.settings, &scenario, &json, &error)
               : read_backend(&given.settings, &json, &explore->swarm.backend, &error)))
         status = search(explore, &given, file ? json.root : NULL, &report);
     else
         fprintf(stderr, "%s\n", error.text);
     json_close(&json);
+    scenario_close(&scenario);
     explore_free(explore);
     free(file);
     return status;

@@ -5,6 +5,7 @@
 #include "sim/base/file.h"
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
+#include "sim/show/notes.h"
 #include "sim/show/output_name.h"
 #include "sim/show/plot/plot.h"
 
@@ -108,6 +109,9 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
     int status = write_page(&report, folder, text_of(&name));
     if (status == STATUS_HELD)
         status = write_and_draw(&report, folder, text_of(&name));
+    struct doc doc = doc_terminal();
+    notes_print(scenario, NULL, &doc);
+    doc_write(&doc, stderr); /* stdout has the paths of files */
     text_close(&name);
     strip_free(strip);
     run_free(run);

@@ -14,6 +14,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/notes.h"
 #include "sim/show/output_name.h"
 
 struct report_flags {
@@ -232,6 +233,7 @@ static void print_verdict(const struct study *study)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_verdict(study, doc_paragraph(&doc, "", 0));
+    notes_print(&study->own.scenario, NULL, &doc);
     results_lines(&study->sweep.results, &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {

@@ -15,6 +15,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
 struct shrink_flags {
@@ -128,7 +129,9 @@ static void add_failure(struct doc *doc, const struct shrink *shrink)
     }
     text_add(text, "    ");
     text_escape(text, shrink->file);
-    text_add(text, ", seed %" PRIu64 "\n\n", shrink->seed);
+    text_add(text, ", seed %" PRIu64 "\n", shrink->seed);
+    notes_print(&shrink->given, NULL, doc);
+    doc_print(doc, "\n");
 }
 
 static void add_sizes(struct doc *doc, const struct shrink *shrink)
@@ -227,6 +230,7 @@ static void print_json(const struct shrink *shrink, const char *out)
     cJSON_AddStringToObject(object, "rule",
                             failure == VERDICT_EXPECTATION ? first->key : first->rule);
     add_harms(object, shrink);
+    notes_add_json(object, &shrink->given);
     add_size(object, "before", &shrink->before);
     add_size(object, "after", &now);
     tree_add_count(object, "runs", shrink->runs);

@@ -104,7 +104,8 @@ static bool waits(const struct session *session, const struct suite_case *one)
 static bool is_listed(const struct session *session, const struct suite_case *one)
 {
     bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED;
-    return one->kind != SUITE_NOT_RUN && (session->given->verbose || !needs_no_look);
+    return one->kind != SUITE_NOT_RUN &&
+           (session->given->verbose || !needs_no_look || suite_noted(one));
 }
 
 static void show_case(void *context, const struct suite *suite, uint32_t number)

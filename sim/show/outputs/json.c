@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/output.h"
 #include "sim/show/system.h"
 #include "sim/show/tally.h"
@@ -151,6 +152,7 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "verdict", verdict_name(run->verdict));
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));
     tree_add_harms(object, run);
+    notes_add_json(object, run->scenario);
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);

@@ -5,6 +5,8 @@
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
+#include "sim/observe/measure/produce_waits.h"
+#include "sim/show/notes.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
@@ -174,6 +176,7 @@ void page_verdict(const struct page *page)
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
     if (explained)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
+    notes_print(run->scenario, NULL, page->doc);
     doc_print(page->doc, "\n");
     results_lines(&results, page->doc);
     if (run->account.ran_on_ns && !run->account.open &&

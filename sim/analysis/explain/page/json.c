@@ -10,6 +10,7 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/transport.h"
 
 static void add_text(cJSON *object, const char *name, const struct text *text)
@@ -238,6 +239,7 @@ void explain_json(const struct report *report, struct watch *watch,
     cJSON_AddStringToObject(tree, "schema", "raftsim-explain/1");
     cJSON_AddStringToObject(tree, "scenario", report->run->scenario->given_name);
     tree_add_count(tree, "seed", report->run->seed);
+    notes_add_json(tree, report->run->scenario);
     if (options->at_given) {
         add_instant(&explain, watch, tree);
     } else {

@@ -7,6 +7,7 @@
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/show/notes.h"
 #include "sim/show/transport.h"
 
 enum { EPISODES_TOLD = 3 };
@@ -111,6 +112,7 @@ static void head(const struct explain *explain, const struct advice *advice)
     struct text *line = doc_paragraph(page->doc, "", 0);
     text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
     headline_text(explain, line);
+    notes_print(page->scenario, NULL, page->doc);
     necessary_text(advice, doc_paragraph(page->doc, "\n", 2));
     gist_text(explain, doc_paragraph(page->doc, "\n", 2));
     protocol_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));

@@ -4,6 +4,7 @@
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/show/epochs.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
 static const struct scenario *scenario_of(const struct facts *facts)
@@ -254,6 +255,7 @@ static void add_run(const struct facts *facts, cJSON *tree)
     cJSON_AddStringToObject(tree, "verdict", verdict_headline(run));
     cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
     tree_add_harms(tree, run);
+    notes_add_json(tree, run->scenario);
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run->verdict == VERDICT_PASS);

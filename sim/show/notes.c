@@ -1,0 +1,82 @@
+#include "sim/show/notes.h"
+
+#include "sim/scenario/preset.h"
+
+static void nodes_without_zone(const struct scenario *scenario, struct text *text)
+{
+    enum { NAMED_MAX = 5 };
+    uint32_t count = 0;
+    for (uint32_t id = 1; scenario->zone_count && id <= scenario->node_count; id++)
+        if (!scenario->nodes[id].zone && count++ < NAMED_MAX)
+            text_add(text, "%s%s", count > 1 ? ", " : "", scenario->nodes[id].name);
+    if (count > NAMED_MAX)
+        text_add(text, " and %u more", count - NAMED_MAX);
+    if (count)
+        text_add(text, " %s in no zone, so no fault or link of a zone applies to %s. %s",
+                 count > 1 ? "are" : "is", count > 1 ? "them" : "it",
+                 "List every node in cluster.zones.");
+}
+
+static void topics_of_another_system(const struct scenario *scenario, struct text *text)
+{
+    const char *unit = scenario->elector ? preset_group_unit(scenario->preset) : NULL;
+    if (unit)
+        text_add(text,
+                 "%s has one Raft group per %s, but \"topics\" simulates a controller that "
+                 "chooses the leaders, as in Kafka. The partitions' times are not this system's. "
+                 "Remove \"topics\" to simulate one %s.",
+                 scenario->preset, unit, unit);
+}
+
+/* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
+static const struct note {
+    const char *name;
+    void (*write)(const struct scenario *scenario, struct text *text);
+} notes[] = {
+    {"nodes-without-zone", nodes_without_zone},
+    {"topics-not-of-system", topics_of_another_system},
+};
+
+/* The next note that applies, or NULL, after which `text` is closed. Begin with NULL. */
+static const struct note *next(const struct scenario *scenario, const struct note *note,
+                               struct text *text)
+{
+    for (note = note ? note + 1 : notes; scenario && note < notes + countof(notes); note++) {
+        text_clear(text);
+        note->write(scenario, text);
+        if (text->count)
+            return note;
+    }
+    text_close(text);
+    return NULL;
+}
+
+bool scenario_has_notes(const struct scenario *scenario)
+{
+    struct text text = {0};
+    bool any = next(scenario, NULL, &text);
+    text_close(&text);
+    return any;
+}
+
+void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
+{
+    struct text text = {0};
+    for (const struct note *note = NULL; (note = next(scenario, note, &text));) {
+        text_add(doc_paragraph(doc, "", 4), "Note%s%s: %s", whose ? " on " : "", whose ? whose : "",
+                 text_of(&text));
+        doc_paint(doc, PAINT_WARN);
+    }
+}
+
+void notes_add_json(cJSON *object, const struct scenario *scenario)
+{
+    struct text text = {0};
+    cJSON *list = cJSON_AddArrayToObject(object, "notes");
+    for (const struct note *note = NULL; (note = next(scenario, note, &text));) {
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "name", note->name);
+        cJSON_AddStringToObject(item, "text", text_of(&text));
+        cJSON_AddItemToArray(list, item);
+    }
+}

@@ -1,0 +1,17 @@
+/* Notes say that a scenario is probably not what its author meant. They change no verdict. Every
+ * command prints them directly below its verdict, and lists them in its JSON. */
+#ifndef SIM_SHOW_NOTES_H
+#define SIM_SHOW_NOTES_H
+
+#include <cjson/cJSON.h>
+
+#include "sim/scenario/scenario.h"
+#include "sim/show/document.h"
+
+bool scenario_has_notes(const struct scenario *scenario);
+/* A paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
+void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
+/* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
+void notes_add_json(cJSON *object, const struct scenario *scenario);
+
+#endif
