@@ -79,10 +79,10 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
     fault-not-fired) # a second leader is elected only if the forced campaign needs no pre-vote, or gets one
         change=cluster.raft.pre_vote=true
         body="\"duration\": \"8s\", \"network\": {\"latency\": \"1ms\"},
-            \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.4\", \"check_quorum\": false}},
+            \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"etcd-3.4\", \"check_quorum\": false, \"snapshot\": {\"every\": 100}}},
             \"timeline\": [{\"at\": \"7s\", \"do\": \"campaign\", \"node\": \"follower\"},
                 {\"when\": {\"record\": \"became_leader\", \"count\": 2}, \"do\": \"pause\", \"node\": \"follower\", \"for\": \"1ms\"}],
-            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"propose\"], \"for\": \"1h\"}], $proposer" ;;
+            \"chaos\": [{$rarely, \"do\": \"drop\", \"kinds\": [\"prevote\", \"snapshot\"], \"for\": \"1h\"}]" ;; # without pre-vote, too, the drop has a kind that it could hit
     *) return 1 ;;
     esac
     plan "$1" "{$body, \"sweep\": {\"seeds\": \"1..400\"}}"
