@@ -104,7 +104,7 @@ plan unneeded '{"seed": 6338220380193253, "duration": "1060s", "network": {"late
   "snapshot": {"every": 2, "keep": 0, "interval": "0s", "hold": "625ms"}}},
  "clients": [{"propose": {"every": "5s", "until": "100s"}}], "timeline": [
   {"at": "75s", "do": "clock-drift", "node": "n5", "ppm": 100000, "for": "24.8s", "id": "f1"},
-  {"at": "54.3s", "do": "delay", "from": "n5", "to": "n4", "add": {"uniform": ["1.25s", "30s"]}, "for": "379ms", "id": "f2"},
+  {"at": "54.3s", "do": "delay", "from": "n5", "to": "n4", "add": {"uniform": ["1.25s", "30s"]}, "for": "379ms", "id": "f2", "optional": true},
   {"at": "52.9s", "do": "disk-full", "node": "leader", "for": "36.4s", "id": "f3"},
   {"at": "30.5s", "do": "clock-drift", "node": "n3", "ppm": -100000, "for": "619ms", "id": "f4"},
   {"at": "80s", "do": "heal", "node": ["n1", "n2"], "id": "heal"},
