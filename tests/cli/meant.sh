@@ -50,7 +50,7 @@ green "a loss too rare to hit" "$etcd, $(at '"do": "loss", "probability": 0.0000
 green "a drop between two heartbeats" "$etcd, $(at '"do": "drop", "kinds": "heartbeat", "for": "1us"')"
 green "a heal with nothing to heal" "$etcd, $(at '"do": "heal"')"
 
-chaos() { printf '"timeline": [%s], "chaos": [{%s}]' "${2:-$healed}" "$1"; }
+chaos() { printf '"timeline": [%s], "chaos": [{%s}]' "${2-}" "$1"; }
 idle "chaos that never finds a candidate" "$etcd, $(chaos '"every": "2s", "from": "5s", "do": "crash", "node": "candidate"')"
 idle "chaos that always exceeds its max_down" \
     "$etcd, $(chaos '"every": "4s", "do": "crash", "node": "majority", "for": "1s", "max_down": 1')"

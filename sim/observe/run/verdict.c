@@ -350,6 +350,8 @@ static bool nothing_fired(struct run *run)
 {
     if (!harms_have(account_unexpected(&run->account), HARM_fault_not_fired))
         return false;
+    if (run->scenario->items[run->account.signs[HARM_fault_not_fired].subject].chaos)
+        return false; /* chaos that hit nothing is amber, also without a timeline */
     for (uint32_t i = 0; i < run->scenario->item_count; i++)
         if (!run->scenario->items[i].chaos &&
             fault_find(run->cluster, (struct fault_query){.item = i + 1}))

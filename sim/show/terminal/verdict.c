@@ -5,7 +5,6 @@
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
-#include "sim/observe/measure/produce_waits.h"
 #include "sim/show/notes.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"

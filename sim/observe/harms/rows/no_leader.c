@@ -44,7 +44,7 @@ const struct harm harm_no_leader = {
     .metric = "outage.open_ms",
     .kind = HARM_STATE,
     .implies = HARM_BIT(clients_unserved) | HARM_BIT(followers_behind) | HARM_BIT(long_outage) |
-               CLIENT_TROUBLE,
+               HARM_BIT(step_unfinished) | CLIENT_TROUBLE,
     .counts_in = "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms "
                  "commit_gap_ms",
     .admitted_by =
