@@ -8,7 +8,6 @@ spare='"duration": "20s", "network": {"latency": "1ms"},
 kafka='"duration": "50s", "network": {"latency": "1ms"}, "topics": [{"name": "t", "partitions": 3}],
     "cluster": {"nodes": 7, "controllers": 3, "raft": {"preset": "kraft-4.0"}}'
 producer='"clients": [{"produce": {"topic": "t", "every": "1s", "from": "5s"}}]'
-healed='{"at": "1s", "do": "heal"}'
 
 json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
 has_harms() # names with blanks between, scenario, flags ...: the run passes, with exactly these

@@ -1,4 +1,4 @@
-/* Failover time and unplanned elections over the election timeout, as two charts. */
+/* Failover time and needless elections over the election timeout, as two charts. */
 #include <math.h>
 
 #include "sim/analysis/tune/report.h"
@@ -181,7 +181,7 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
                                  struct error *error)
 {
     struct diagram diagram;
-    open_diagram(&diagram, tune, "healthy leaders replaced", "unplanned elections per day");
+    open_diagram(&diagram, tune, "healthy leaders replaced", "needless elections per day");
     text_add(&diagram.note, "runs without a crash; whiskers: 95 %% confidence");
     double zero = open_rates(&diagram.y, tune);
     struct series *limit = diagram_add(&diagram, SERIES_LINE, GREEN, "limit (--spurious)");

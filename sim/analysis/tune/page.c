@@ -187,7 +187,7 @@ static int open_text_table(const struct tune *tune, struct doc *doc)
                                          {"%", .at = split},
                                          {"a day", .at = unplanned},
                                          {0}};
-    doc_print(doc, "\n    election    beat, %-*ssplit unplanned\n", p50 + p99 - 5,
+    doc_print(doc, "\n    election    beat, %-*ssplit  needless\n", p50 + p99 - 5,
               "failover after a crash ");
     doc_table(doc, columns);
     return (int)doc->columns - unplanned;
@@ -201,7 +201,7 @@ static int open_html_table(struct doc *doc)
                                                 {"failover p50 (ms)", .right = true},
                                                 {"failover p99 (ms)", .right = true},
                                                 {"split votes (%)", .right = true},
-                                                {"unplanned a day", .right = true},
+                                                {"needless a day", .right = true},
                                                 {0}};
     doc_table(doc, columns);
     return INT_MAX;
@@ -270,7 +270,7 @@ static void print_legend(const struct tune *tune, struct doc *doc)
     if (flaws[FLAW_UNENDED])
         text_add(legend_line(doc, "n"), "often no leader within %d timeouts", CRASH_TIMEOUTS);
     if (flaws[FLAW_UNPLANNED])
-        text_add(legend_line(doc, "u"), "more unplanned elections than --spurious allows");
+        text_add(legend_line(doc, "u"), "more needless elections than --spurious allows");
     if (flaws[FLAW_FLOOR])
         text_add(legend_line(doc, "f"), "fewer round trips than %s asks for",
                  tune->scenario->preset);

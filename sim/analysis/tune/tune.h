@@ -17,7 +17,7 @@ enum { CRASH_TIMEOUTS = 50 };
     X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
-    X(UNPLANNED, "unplanned", "u") /* more unplanned elections than are allowed */                 \
+    X(UNPLANNED, "unplanned", "u") /* more needless elections than are allowed */                 \
     X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
     X(NONE, "none", "")
@@ -63,13 +63,13 @@ enum { WORTH_ONE_IN = 4 };
 
 /* What every setting must keep to. */
 struct demands {
-    double a_day;      /* unplanned elections that may happen */
+    double a_day;      /* needless elections that may happen */
     uint64_t stall_ns; /* hosts may stand still for so long, and nobody is replaced */
 };
 
 /* The least time after which a follower campaigns, and voters no longer refuse. */
 uint64_t least_timeout_ns(const struct raft_options *timers);
-/* Unplanned elections a day: what the runs say, or the calculation if that is more. */
+/* Needless elections a day: what the runs say, or the calculation if that is more. */
 double unplanned_a_day(const struct candidate *candidate);
 /* If the runs had none: the rate a day that they rule out with 95 % confidence. */
 double unplanned_bound(const struct candidate *candidate);
@@ -82,7 +82,7 @@ bool meets_demands(const struct candidate *candidate, const struct demands *dema
  * Of those that meet the demands the least p99 counts. All whose p99 is less than a quarter above
  * it are as good, unless they are slower than the present one. Of them the longest timeout has the
  * most margin, should the network be slower than the plan says; but the present one is kept if it
- * is among them. When none meets the demands, the one with the fewest unplanned elections. */
+ * is among them. When none meets the demands, the one with the fewest needless elections. */
 uint32_t choose(struct candidate *candidates, uint32_t count, const struct demands *demands);
 
 /* ---- what is tried (candidates.c) ---- */

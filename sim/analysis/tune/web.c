@@ -29,7 +29,7 @@ static const struct {
 } tiles[] = {
     {"Election timeout", "A node draws its timeout from this range.", timeout_figure},
     {"Failover p99", "From the leader's crash to the next leader's first commit.", failover_figure},
-    {"Unplanned elections a day", "As measured in runs without a crash.", unplanned_figure},
+    {"Needless elections a day", "As measured in runs without a crash.", unplanned_figure},
 };
 
 /* The best setting beside the one in use. */
@@ -56,7 +56,7 @@ static void add_figures(const char *folder, const char *prefix, struct doc *doc)
          .alt = "Failover time over the election timeout",
          .caption = "Failover grows with the timeout. Very short timeouts split votes instead."},
         {.name = "unplanned",
-         .alt = "Unplanned elections a day over the election timeout",
+         .alt = "Needless elections a day over the election timeout",
          .caption = "A point at 0 means that the runs had none. The table says how long each "
                     "setting was simulated."}};
     doc_print(doc, "<div class=\"figures\">\n");

@@ -111,7 +111,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     } else {
         bool calculated = is_calculated(one, &tune->demands);
         double a_day = calculated ? one->calculated : (double)one->unplanned / one->days;
-        text_add(text, "%s %s unplanned elections a day",
+        text_add(text, "%s %s needless elections a day",
                  calculated ? "a cautious calculation gives" : "the runs had",
                  (a_day < 1 ? short_number(a_day, 3) : sweep_rate(a_day)).text);
         if (tails_outlast(tune->scenario, &one->timers, tune->demands.a_day, NULL)) {
@@ -294,7 +294,7 @@ void add_basis(const struct tune *tune, struct text *text)
                  " Only the election of the controller is tuned, not that of partition leaders.");
     if (chosen->flaw == FLAW_NONE && below > tune->demands.a_day)
         text_add(text,
-                 " Those hours had no unplanned election, which bounds the rate at %s a day (95 %% "
+                 " Those hours had no needless election, which bounds the rate at %s a day (95 %% "
                  "confidence). That it is below the limit of %s is calculated from latency, "
                  "loss and disk times%s.",
                  sweep_number(below).text, short_number(tune->demands.a_day, 3).text,

@@ -54,7 +54,7 @@ static const struct usage usage = {
     .operands = "FILE",
     .help =
         "Recommends an election timeout and a heartbeat for the network and the disks of a "
-        "scenario. It measures failover time and unplanned elections for timeouts around the "
+        "scenario. It measures failover time and needless elections for timeouts around the "
         "current one, and beyond as far as the system allows if none of those will do. Of the "
         "settings that meet --spurious and --stall, those within "
         "25 % of the best p99 tie: the current one wins if it is among them, otherwise the longest "
