@@ -109,29 +109,37 @@ static void add_convergence(const struct leader_results *leaders, struct text *t
     times.p99.known = false;
     if (times.count)
         add_times(&times, text);
+}
+
+static void add_unconverged(const struct leader_results *leaders, bool follows, struct text *text)
+{
     if (leaders->unconverged)
-        text_add(text, "%s%s did not converge", times.count ? "; " : "",
+        text_add(text, "%s%s did not converge", follows ? "; " : "",
                  short_count(leaders->unconverged).text);
 }
 
-static void add_first_term(const struct results *results, struct text *text)
+static void add_first_term(const struct results *results, struct first_terms first,
+                           struct text *text)
 {
-    uint64_t won = results->raft.elections.total;
-    if (results->runs == 1)
-        text_add(text, "%s of %s election%s", short_count(results->first_term).text,
-                 short_count(won).text, won == 1 ? "" : "s");
+    if (results->runs > 1)
+        text_add(text, "%s %% won in the first term",
+                 percent_text((double)first.won / (double)first.elections).text);
+    else if (first.elections == 1)
+        text_add(text, "%swon in the first term", first.won ? "" : "not ");
     else
-        text_add(text, "%s %% of elections",
-                 percent_text((double)results->first_term / (double)won).text);
-    text_add(text, " won in the first term");
+        text_add(text, "%s of %s won in the first term", short_count(first.won).text,
+                 short_count(first.elections).text);
 }
 
 static void convergence_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
-    if (has_convergence(partitions))
-        add_convergence(partitions, add_line(lines, subject(results, partitions)));
-    struct text *text = add_line(lines, subject(results, raft));
+    struct text *text;
+    if (has_convergence(partitions)) {
+        add_convergence(partitions, text = add_line(lines, subject(results, partitions)));
+        add_unconverged(partitions, partitions->convergence.count, text);
+    }
+    text = add_line(lines, subject(results, raft));
     if (raft->elections.total && !has_convergence(raft))
         text_add(text, "not known: the cold start of real servers is not timed");
     else if (results->only_cold_starts)
@@ -139,13 +147,17 @@ static void convergence_lines(const struct results *results, struct lines *lines
     add_convergence(raft, text);
     if (results->followers_unseen && raft->convergence.count)
         text_add(text, ", to the first commit");
-    if (!raft->elections.total)
+    if (raft->elections.total) {
+        text_add(text, "%s", raft->convergence.count || !raft->unconverged ? "; " : "");
+        add_first_term(results, results->first_terms, text);
+    }
+    add_unconverged(raft, raft->elections.total, text);
+    if (!results->cold_starts.count || results->only_cold_starts)
         return;
     text = add_line(lines, "");
-    if (results->cold_starts.count && !results->only_cold_starts)
-        text_add(text, "cold start %s%s; ", results->runs > 1 ? "p50 " : "",
-                 result_time_text(results->cold_starts.p50).text);
-    add_first_term(results, text);
+    text_add(text, "cold start: %s%s; ", results->runs > 1 ? "p50 " : "",
+             result_time_text(results->cold_starts.p50).text);
+    add_first_term(results, results->cold_first_terms, text);
 }
 
 static void add_partition_churn(const struct results *results, struct text *text)
@@ -244,6 +256,11 @@ static void failover_lines(const struct results *results, struct lines *lines)
     else if (results->leaderless_share.known && results->leaderless_share.number > 0)
         text_add(text ? text : add_line(lines, ""), "%sno leader %s %% of the time",
                  text ? "; " : "", percent_text(results->leaderless_share.number).text);
+    if (results->unchecked_failovers)
+        text_add(add_line(lines, ""),
+                 "the check on total_ms skips %s (old leader resumed); check %s instead",
+                 short_counted(results->unchecked_failovers, "failover").text,
+                 results->topics ? "failover.outage_ms" : "failover_ms");
 }
 
 /* The caller closes each line. */
@@ -350,13 +367,11 @@ static void convergence_caption(const struct results *results, struct text *text
         text_add(text, "p50 of %s%s; longest %s", short_count(times->count).text,
                  leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
                  result_time_text(times->longest).text);
-    if (leaders->unconverged)
-        text_add(text, "%s%s did not converge", times->count ? "; " : "",
-                 short_count(leaders->unconverged).text);
+    add_unconverged(leaders, times->count, text);
     if (!results->raft.elections.total)
         return;
     text_add(text, "; %s", leaders == &results->raft ? "" : subject(results, &results->raft));
-    add_first_term(results, text);
+    add_first_term(results, results->first_terms, text);
 }
 
 static void churn_caption(const struct results *results, struct text *text)
@@ -384,10 +399,18 @@ static void failover_caption(const struct results *results, struct text *text)
     } else {
         text_add(text, "%s", why_no_failover(results));
     }
-    if (results->waits.count)
-        text_add(text, "; %s waited %s%s", results->topics ? "producers" : "clients",
-                 results->waits.longest.at_least ? "" : "up to ",
-                 result_time_text(results->waits.longest).text);
+}
+
+const char *results_wait_name(const struct results *results)
+{
+    return results->topics ? "Producer wait" : "Client wait";
+}
+
+void results_wait_caption(const struct results *results, struct text *text)
+{
+    text_add(text, "p50 of the longest wait in each of %s; ",
+             short_counted(results->waits.count, "run").text);
+    add_p99_and_longest(&results->waits, text);
 }
 
 void results_caption(const struct results *results, enum result_kind kind, struct text *text)

@@ -1,5 +1,5 @@
 /* The three results that follow every verdict: convergence, term churn and failover, of one run or
- * of many. docs/measures.md defines them; tally.h calculates them. */
+ * of many. docs/measures.md defines them; tally.h pools them from metrics. */
 #ifndef SIM_SHOW_RESULTS_H
 #define SIM_SHOW_RESULTS_H
 
@@ -51,6 +51,10 @@ struct leader_results {
     uint32_t cause_count;
 };
 
+struct first_terms {
+    uint64_t elections, won; /* all that had a winner, and those won in their first term */
+};
+
 /* A plain value: it owns no memory. {0} has no runs. */
 struct results {
     uint64_t runs;
@@ -64,7 +68,10 @@ struct results {
      * raft.convergence is of the elections after a lost leader, or else the same as cold_starts. */
     struct result_times cold_starts;
     bool only_cold_starts;
-    uint64_t first_term; /* those of raft.elections that took one term */
+    struct first_terms first_terms, cold_first_terms; /* divided in the same way */
+    /* Failovers that the old leader ended and that exceed the bound of a check on total_ms, which
+     * does not count them. */
+    uint64_t unchecked_failovers;
     struct result_count terms, failed_terms;
     /* Known only if every run lasted its whole duration, of at least a minute. */
     struct value terms_per_minute, leaderless_share;
@@ -87,5 +94,8 @@ void results_text(const struct results *results, enum result_kind kind, struct t
  * figure is ("p50 of 1,000 (crash); p99 2.4 s, longest 3.1 s"). */
 struct short_text results_figure(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
+/* The same for the clients' wait, if results->waits has any. */
+const char *results_wait_name(const struct results *results);
+void results_wait_caption(const struct results *results, struct text *text);
 
 #endif

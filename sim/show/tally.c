@@ -19,8 +19,6 @@ struct times {
 
 struct leaders {
     struct times convergence, failover[RESULT_CAUSES_MAX];
-    uint64_t unconverged;
-    uint64_t elections, changes; /* of the open run */
 };
 
 struct results_tally {
@@ -30,14 +28,31 @@ struct results_tally {
     struct times cold_starts, waits;
     struct spool_file file;
     struct tallied_run run; /* the open one */
-    bool has_until;
-    bool whole_runs; /* each lasted its whole duration, which is long enough for a rate */
-    uint64_t outage_ms, outage_rest_ns; /* sums of integers do not depend on the order */
-    /* The last election of the open run, if not all followers had learnt of it; else NaN. */
-    double unannounced_ms;
+    bool whole_runs;        /* each lasted its whole duration, which is long enough for a rate */
+    uint64_t outage_ms, outage_rest_ns;     /* sums of integers do not depend on the order */
+    uint64_t elections;                     /* of Raft, in the open run */
     uint64_t simulated_ms, first_elections; /* of all runs */
-    bool cold;                              /* the last election was the cold start's */
+    double total_bounds_ms[CAUSE_COUNT];    /* the lowest upper bound of a check on total_ms */
 };
+
+static void find_total_bounds(struct results_tally *tally, const struct expectations *expect)
+{
+    for (uint32_t i = 0; i < expect->count; i++) {
+        const struct expectation *one = &expect->items[i];
+        struct metric_ref ref;
+        const char *statistic;
+        if (one->word || !expectation_resolve(one, &ref, &statistic) || ref.startup ||
+            ref.metric->kind != METRIC_EPISODE || strcmp(ref.metric->name, "total_ms") != 0)
+            continue;
+        for (const struct bound *bound = one->bounds; bound < one->bounds + one->bound_count;
+             bound++)
+            for (uint32_t cause = 0; cause < CAUSE_COUNT; cause++)
+                if (bound->time && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
+                    (!ref.one_cause || ref.cause == cause))
+                    tally->total_bounds_ms[cause] =
+                        fmin(tally->total_bounds_ms[cause], bound->number);
+    }
+}
 
 struct results_tally *results_tally_new(const struct scenario *scenario)
 {
@@ -47,14 +62,31 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     tally->results = (struct results){.topics = topics,
                                       .controller = topics && scenario->elector->controller,
                                       .epochs = scenario_is_kraft(scenario)};
-    tally->has_until = scenario->until.given || scenario->until_failover || scenario->recovered_ns;
-    tally->whole_runs = !tally->has_until && scenario->duration_ns >= RATE_MIN_NS;
+    tally->whole_runs = !scenario->until.given && !scenario->until_failover &&
+                        !scenario->recovered_ns && scenario->duration_ns >= RATE_MIN_NS;
+    for (uint32_t cause = 0; cause < CAUSE_COUNT; cause++)
+        tally->total_bounds_ms[cause] = INFINITY;
+    find_total_bounds(tally, &scenario->expect);
+    find_total_bounds(tally, &scenario->sweep_expect);
     return tally;
 }
 
 const char *results_wait_metric(const struct scenario *scenario)
 {
     return scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms";
+}
+
+const char *tallied_metric(enum tallied_count count)
+{
+    static const char *const names[TALLIED_COUNTS] = {
+        [TALLIED_TERMS] = "terms.begun",
+        [TALLIED_FAILED_TERMS] = "terms.failed",
+        [TALLIED_CHANGES] = "leader_changes",
+        [TALLIED_UNCONVERGED] = "not_converged",
+        [TALLIED_PARTITION_CHANGES] = "partition.leader_changes",
+        [TALLIED_PARTITION_REELECTIONS] = "partition.reelections",
+        [TALLIED_PARTITION_UNCONVERGED] = "partition.not_converged"};
+    return names[count];
 }
 
 /* ---- one run ---- */
@@ -85,12 +117,21 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
 {
     struct results *results = &tally->results;
     tally->run = *run;
-    tally->unannounced_ms = NAN;
+    tally->elections = 0;
     results->runs++;
+    results->followers_unseen |= run->of_servers;
     tally->simulated_ms += run->simulated_ns / NS_PER_MS;
-    results->followers_unseen |= run->followers_unseen;
-    add_count(tally, &results->terms, whole_of(run->terms));
-    add_count(tally, &results->failed_terms, whole_of(run->failed_terms));
+    add_count(tally, &results->terms, whole_of(run->counts[TALLIED_TERMS]));
+    add_count(tally, &results->failed_terms, whole_of(run->counts[TALLIED_FAILED_TERMS]));
+    add_count(tally, &results->raft.changes, whole_of(run->counts[TALLIED_CHANGES]));
+    results->raft.unconverged += whole_of(run->counts[TALLIED_UNCONVERGED]);
+    if (results->topics) {
+        uint64_t changes = whole_of(run->counts[TALLIED_PARTITION_CHANGES]);
+        add_count(tally, &results->partitions.changes, changes);
+        add_count(tally, &results->partitions.elections,
+                  changes + whole_of(run->counts[TALLIED_PARTITION_REELECTIONS]));
+        results->partitions.unconverged += whole_of(run->counts[TALLIED_PARTITION_UNCONVERGED]);
+    }
     add_time(tally, &tally->waits, run->wait_ms, run->still_waits);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
@@ -107,80 +148,40 @@ static void add_failover(struct results_tally *tally, struct leaders *leaders,
     must(episode->cause < RESULT_CAUSES_MAX);
     add_time(tally, &leaders->failover[episode->cause],
              open ? value_ms(end_ns - episode->begin_ns).number : episode->outage_ms, open);
-    leaders->unconverged += open;
-}
-
-static struct times *convergence_of(struct results_tally *tally, struct leaders *leaders)
-{
-    return leaders == &tally->raft && tally->cold ? &tally->cold_starts : &leaders->convergence;
-}
-
-/* False: not all learnt of the new leader. */
-static bool add_election(struct results_tally *tally, struct leaders *leaders,
-                         const struct tallied_episode *episode, bool unseen)
-{
-    bool converged = unseen || !isnan(episode->known_ms);
-    bool later = !unseen && episode->known_ms > episode->outage_ms;
-    leaders->elections++;
-    leaders->changes += episode->changed;
-    leaders->unconverged += !converged;
-    if (converged && !(leaders == &tally->raft && tally->cold && tally->run.start_unseen))
-        add_time(tally, convergence_of(tally, leaders),
-                 later ? episode->known_ms : episode->outage_ms, false);
-    return converged;
 }
 
 void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode)
 {
-    bool open = episode->outcome == OUTCOME_OPEN;
-    tally->unannounced_ms = NAN;
-    tally->cold = episode->cause == CAUSE_START;
-    if (tally->cold)
-        tally->raft.unconverged += open;
-    else
-        add_failover(tally, &tally->raft, episode, open);
+    struct results *results = &tally->results;
+    bool cold = episode->cause == CAUSE_START;
+    if (!cold)
+        add_failover(tally, &tally->raft, episode, episode->outcome == OUTCOME_OPEN);
+    if (episode->outcome == OUTCOME_RESUMED)
+        results->unchecked_failovers += episode->outage_ms > tally->total_bounds_ms[episode->cause];
     if (episode->outcome != OUTCOME_ELECTED)
         return;
-    tally->results.first_term += episode->terms <= 1;
-    if (!add_election(tally, &tally->raft, episode, tally->run.followers_unseen))
-        tally->unannounced_ms = episode->outage_ms;
+    struct first_terms *first = cold ? &results->cold_first_terms : &results->first_terms;
+    tally->elections++;
+    first->elections++;
+    first->won += episode->won_in_first_term > 0;
+    results->followers_unseen |= !isnan(episode->convergence_ms) && isnan(episode->announce_ms);
+    if (!cold || !tally->run.of_servers)
+        add_time(tally, cold ? &tally->cold_starts : &tally->raft.convergence,
+                 episode->convergence_ms, false);
 }
 
 void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode)
 {
-    bool open = episode->outcome == PARTITION_OPEN;
-    if (episode->cause == PARTITION_LOST_START)
-        tally->partitions.unconverged += open;
-    else if (episode->outcome == PARTITION_KEPT)
-        tally->partitions.elections++;
-    else
-        add_failover(tally, &tally->partitions, episode, open);
-    if (episode->cause != PARTITION_LOST_START && episode->outcome == PARTITION_ELECTED)
-        add_election(tally, &tally->partitions, episode, tally->run.brokers_unseen);
-}
-
-static void count_elections(struct results_tally *tally, struct leaders *leaders,
-                            struct leader_results *results)
-{
-    add_count(tally, &results->elections, leaders->elections);
-    add_count(tally, &results->changes, leaders->changes);
-    leaders->elections = leaders->changes = 0;
+    if (episode->cause == PARTITION_LOST_START || episode->outcome == PARTITION_KEPT)
+        return;
+    add_failover(tally, &tally->partitions, episode, episode->outcome == PARTITION_OPEN);
+    add_time(tally, &tally->partitions.convergence, episode->convergence_ms, false);
 }
 
 void results_end_run(struct results_tally *tally)
 {
-    /* `until` may stop a run before the last follower has heard from a leader that works. That
-     * election has not failed to converge: it counts up to its first commit. */
-    if (tally->has_until && !isnan(tally->unannounced_ms) &&
-        (!tally->scenario->duration_given ||
-         tally->run.simulated_ns < tally->scenario->duration_ns)) {
-        tally->raft.unconverged--;
-        add_time(tally, convergence_of(tally, &tally->raft), tally->unannounced_ms, false);
-    }
-    tally->first_elections += tally->raft.elections > 0;
-    count_elections(tally, &tally->raft, &tally->results.raft);
-    if (tally->results.topics)
-        count_elections(tally, &tally->partitions, &tally->results.partitions);
+    tally->first_elections += tally->elections > 0;
+    add_count(tally, &tally->results.raft.elections, tally->elections);
 }
 
 /* ---- a finished run ---- */
@@ -206,48 +207,50 @@ static bool is_seen(const struct run *run, const struct metric_ref *ref)
 static struct tallied_run facts_of(const struct run *run)
 {
     struct metric_ref wait = resolved(results_wait_metric(run->scenario));
-    struct metric_ref announce = resolved("failover.announce_ms");
-    struct metric_ref publish = resolved("partition.publish_ms");
-    return (struct tallied_run){
+    struct tallied_run facts = {
         .seed = run->seed,
         .simulated_ns = run->simulated_ns,
-        .terms = run_metric(run, "terms.begun"),
-        .failed_terms = run_metric(run, "terms.failed"),
         .outage_total_ms = run_metric(run, "outage.total_ms"),
         .wait_ms =
             is_seen(run, &wait) ? number_of(measure_value(run->measures, &wait, 0)) : (double)NAN,
         .still_waits = harms_that_lengthen(wait.metric) & account_open_states(&run->account),
-        .followers_unseen = !is_seen(run, &announce),
-        .brokers_unseen = !is_seen(run, &publish),
-        .start_unseen = !cluster_knows(run->cluster, KNOWS_START)};
+        .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
+    for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
+        facts.counts[i] = run_metric(run, tallied_metric(i));
+    return facts;
 }
 
 void results_add_run(struct results_tally *tally, const struct run *run)
 {
-    const struct episode *episodes;
-    const struct partition_episode *partitions;
+    const struct metric_ref outage = resolved("failover.outage_ms");
+    const struct metric_ref convergence = resolved("failover.convergence_ms");
+    const struct metric_ref first_term = resolved("failover.won_in_first_term");
+    const struct metric_ref announce = resolved("failover.announce_ms");
+    const struct metric_ref partition_failover = resolved("partition.failover_ms");
+    const struct metric_ref partition_convergence = resolved("partition.convergence_ms");
+    const struct episode *one;
+    const struct partition_episode *partition;
     struct tallied_run facts = facts_of(run);
+    bool unended;
     results_begin_run(tally, &facts);
-    for (uint32_t i = 0, count = measures_episodes(run->measures, &episodes); i < count; i++) {
-        const struct episode *one = &episodes[i];
-        double known_ms = number_of(value_between(one->begin_ns, one->elected_ns)) +
-                          number_of(value_between(one->elected_ns, one->announced_ns));
+    for (uint32_t left = measures_completed_episodes(run->measures, &one); left; left--, one++)
         results_add_episode(
             tally, &(struct tallied_episode){one->begin_ns, one->cause, one->outcome,
-                                             one->lost && one->leader != one->lost,
-                                             number_of(value_between(one->begin_ns, one->end_ns)),
-                                             known_ms, one->terms});
-    }
-    for (uint32_t i = 0, count = measures_partitions(run->measures, &partitions); i < count; i++) {
-        const struct partition_episode *one = &partitions[i];
-        double known_ms = fmax(number_of(value_between(one->begin_ns, one->decided_ns)), 0) +
-                          fmax(number_of(value_between(one->decided_ns, one->elected_ns)), 0) +
-                          number_of(value_between(one->elected_ns, one->published_ns));
+                                             number_of(episode_value(&outage, one, &unended)),
+                                             number_of(episode_value(&convergence, one, &unended)),
+                                             number_of(episode_value(&first_term, one, &unended)),
+                                             number_of(episode_value(&announce, one, &unended))});
+    for (uint32_t left = measures_completed_partitions(run->measures, &partition); left;
+         left--, partition++)
         results_add_partition(
-            tally, &(struct tallied_episode){
-                       one->begin_ns, one->cause, one->outcome, one->leader != one->lost,
-                       number_of(value_between(one->begin_ns, one->end_ns)), known_ms, 0});
-    }
+            tally,
+            &(struct tallied_episode){
+                .begin_ns = partition->begin_ns,
+                .cause = partition->cause,
+                .outcome = partition->outcome,
+                .outage_ms = number_of(partition_value(&partition_failover, partition, &unended)),
+                .convergence_ms =
+                    number_of(partition_value(&partition_convergence, partition, &unended))});
     results_end_run(tally);
 }
 
@@ -320,7 +323,6 @@ static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
                            struct leader_results *results)
 {
     results->convergence = finish_times(tally, &leaders->convergence);
-    results->unconverged = leaders->unconverged;
     for (uint32_t id = 0; id < RESULT_CAUSES_MAX; id++) {
         struct result_cause cause = {.times = finish_times(tally, &leaders->failover[id])};
         if (!cause.times.count)
@@ -372,6 +374,8 @@ struct results results_finish(struct results_tally *tally)
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
+    if (!results.first_terms.elections)
+        results.first_terms = results.cold_first_terms;
     results.waits = finish_times(tally, &tally->waits);
     doubt_waits(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {

@@ -1,5 +1,5 @@
-/* Adds runs up to their three results. The order of the runs changes no result, and their times
- * wait in a temporary file. sim/analysis/store/results.h adds packed runs. */
+/* Pools the metrics of runs into their three results. The order of the runs changes no result, and
+ * their times wait in a temporary file. sim/analysis/store/results.h adds packed runs. */
 #ifndef SIM_SHOW_TALLY_H
 #define SIM_SHOW_TALLY_H
 
@@ -10,7 +10,7 @@ struct results_tally;
 
 /* The scenario is a loan until results_finish. */
 struct results_tally *results_tally_new(const struct scenario *scenario);
-/* Adds a finished run. */
+/* Adds a finished run; call run_complete first. */
 void results_add_run(struct results_tally *tally, const struct run *run);
 /* Frees the tally. */
 struct results results_finish(struct results_tally *tally);
@@ -22,23 +22,32 @@ struct results results_of_run(const struct run *run);
 /* The metric that says how long clients waited. */
 const char *results_wait_metric(const struct scenario *scenario);
 
-/* Values of the metrics with these names; NaN: null. */
+enum tallied_count {
+    TALLIED_TERMS,
+    TALLIED_FAILED_TERMS,
+    TALLIED_CHANGES,
+    TALLIED_UNCONVERGED,
+    TALLIED_PARTITION_CHANGES,
+    TALLIED_PARTITION_REELECTIONS,
+    TALLIED_PARTITION_UNCONVERGED,
+    TALLIED_COUNTS
+};
+const char *tallied_metric(enum tallied_count count);
+
+/* Values of metrics; NaN: null. */
 struct tallied_run {
     uint64_t seed, simulated_ns;
-    double terms, failed_terms, outage_total_ms, wait_ms;
+    double counts[TALLIED_COUNTS], outage_total_ms, wait_ms;
     bool still_waits;
-    bool followers_unseen; /* announce_ms is not measured */
-    bool brokers_unseen;   /* nor is publish_ms */
-    bool start_unseen;     /* nor is how long the first election took */
+    bool of_servers; /* real servers: the first election is not timed, and followers are not seen */
 };
 
 struct tallied_episode {
     uint64_t begin_ns;
     uint32_t cause, outcome; /* of a partition: enum partition_cause, enum partition_outcome */
-    bool changed;            /* another node leads than before */
-    double outage_ms;        /* of a partition: total_ms */
-    double known_ms;         /* from its beginning until all followers or brokers know the leader */
-    double terms;
+    double outage_ms;        /* of a partition: failover_ms */
+    double convergence_ms;
+    double won_in_first_term, announce_ms; /* only of Raft */
 };
 
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run);

@@ -25,7 +25,7 @@ holds "a run of 12 s has no rate" lacks -E "a minute|of the time"
 "$program" run "$crash" --set duration=60s >"$folder/out"
 tells "a run of a minute has both" "2 terms (2 a minute)" "no leader 2.5 % of the time"
 "$program" sweep "$crash" --runs 99 --until-failover --set 'expect={}' >"$folder/out"
-tells "runs that stop at their failover say where convergence ends" "to the first commit"
+holds "runs that stop at their failover measure all of convergence" lacks "to the first commit"
 holds "99 failovers have no p99" said "^Failover  *crash: p50 [0-9.]* s, longest"
 "$program" sweep "$crash" --runs 100 --until-failover --set 'expect={}' >"$folder/out"
 holds "100 have one" said "^Failover  *crash: p50 [0-9.]* s, p99 [0-9.]* s, longest"
@@ -48,6 +48,68 @@ plan away '{"duration": "8s", "cluster": {"nodes": 3}, "clients": [{"propose": {
   "timeline": [{"at": "2s", "do": "crash", "node": "all", "for": "4s"}]}'
 "$program" run "$folder/away.json" >"$folder/out"
 tells "a wait that was not seen while all nodes were down is a lower bound" "clients waited at least"
+
+# ---- every result is a metric, whatever ends the run ----
+
+python3 -B tests/drawn/results.py "$program" "$folder/random" 1 40 || echo "not ok the results of random scenarios can be read"
+
+"$program" list metrics >"$folder/out"
+tells "the results are listed under their printed names" convergence_ms cold_start_ms not_converged first_term_share \
+    leader_changes failover_ms leaderless_share partition.convergence_ms partition.reelections
+
+# n3 hears of every leader 400 ms late. n1 leads, and then hands over to n2.
+plan far '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"election_timeout": ["2s", "3s"]}}, "network": {"latency": "1ms"},
+  "timeline": [{"at": "0s", "do": "delay", "to": "n3", "add": "400ms"}, {"at": "1ms", "do": "campaign", "node": "n1"},
+    {"at": "3s", "do": "transfer", "to": "n2"}]}'
+far() { "$program" "$1" "$folder/far.json" --format json "${@:2}" >"$folder/out"; }
+for end in seed=1 until=failover 'until={"record": "became_leader", "count": 2}' duration=3002ms; do
+    far run --set "$end"
+    holds "with $end, convergence waits for the slow follower and failover does not" \
+        json "400 < r['convergence']['longest_ms'] < 420 and r['failover']['causes'][0]['longest_ms'] < 20"
+    far sweep --set "$end" --runs 2
+    holds "in a sweep too" json "400 < r['convergence']['p50_ms'] < 420 and r['convergence']['count'] == 2"
+done
+expect "a check on convergence sees the time after until" 1 far run --set until=failover --set 'expect={"convergence_ms": "<= 300ms"}'
+expect "and passes if that is short enough" 0 far run --set until=failover --set 'expect={"convergence_ms": "<= 500ms"}'
+expect "convergence can be compared" 0 "$program" compare "$folder/far.json" --runs 20 --metric convergence_ms --set 'timeline[0].add=800ms'
+tells "and a slower follower is worse" "B IS WORSE"
+for name in convergence_ms failover_ms; do
+    expect "a cluster that stays down fails a check on $name" 1 "$program" run "$folder/dead.json" --set "expect={\"$name\": \"<= 1h\"}"
+    tells "because the time did not end" "it did not end"
+    expect "as does its sweep" 1 "$program" sweep "$folder/dead.json" --runs 2 --set "sweep.expect={\"$name.max\": \"<= 1h\"}"
+    tells "for the same reason" "it did not end"
+done
+
+plan broker '{"duration": "6s", "cluster": {"nodes": 4, "controllers": ["n1"], "raft": {"preset": "kraft-3.9"}}, "network": {"latency": "1ms"},
+  "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}], "elector": {"rules": "kraft"},
+  "timeline": [{"at": "5s", "do": "crash", "node": "partition-leader:t/0"}]}'
+partitions() { "$program" run "$folder/broker.json" --format json "$@" | python3 -c "import json, sys; print(json.load(sys.stdin)['results']['partitions'])"; }
+holds "a partition's failover that the duration cuts off has the results of a longer run" [ "$(partitions)" = "$(partitions --set duration=30s)" ]
+
+plan split '{"duration": "4s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "network": {"latency": "1ms"},
+  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "2s", "do": "crash", "node": "n1"},
+    {"at": "2010ms", "do": "campaign", "node": "n2"}, {"at": "2010ms", "do": "campaign", "node": "n3"}]}'
+"$program" sweep "$folder/split.json" --runs 5 >"$folder/out"
+holds "the cold start's first term is not pooled with those of failovers" \
+    says_like "; 0 % won in the first term cold start: p50 [0-9.]* ms; 100 % won in the first term"
+
+plan frozen '{"duration": "12s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "expect": {"failover.total_ms": "<= 3500ms"},
+  "timeline": [{"at": "3s", "do": "pause", "node": "all", "for": "4s"}, {"at": "8s", "do": "crash", "node": "leader"}]}'
+expect "total_ms does not count a failover that the old leader ends" 0 "$program" run "$folder/frozen.json"
+tells "so the results say that the check skips it" "the check on total_ms skips 1 failover" "check failover_ms instead"
+expect "failover_ms counts it" 1 "$program" run "$folder/frozen.json" --set 'expect={"failover_ms": "<= 3500ms"}'
+"$program" run "$folder/frozen.json" --set 'expect={"failover.total_ms": "<= 5s"}' >"$folder/out"
+holds "a skipped failover within the bound is not mentioned" lacks skips
+
+"$program" sweep "$folder/frozen.json" --runs 5 --store "$folder/older.db" --format csv >"$folder/whole.csv"
+sqlite3 "$folder/older.db" "UPDATE sweep SET raftsim = '0.4.0';
+    $(printf 'ALTER TABLE episode DROP COLUMN %s;' convergence_ms won_in_first_term)
+    $(printf 'ALTER TABLE run DROP COLUMN %s;' convergence_ms cold_start_ms not_converged first_term_share leader_changes failover_ms leaderless_share)"
+"$program" merge "$folder/older.db" --format csv >"$folder/out"
+holds "a store without these columns gets them from its episodes" cmp "$folder/out" "$folder/whole.csv"
+
+"$program" report "$folder/away.json" --runs 2 --out "$folder/waits" >"$folder/out" 2>&1
+holds "a report has a tile for the clients' wait" grep -q "<h2>Client wait</h2>" "$folder/waits/index.html"
 
 # ---- CSV ----
 
@@ -96,13 +158,14 @@ tells "and a run" "an unexpected harm fails a strict run"
 holds "which counts no check that its file lacks" lacks -E "of 1 check"
 plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
 "$program" sweep "$folder/late.json" --runs 3 >"$folder/out"
-tells "a green sweep explains its failovers that had not ended" "PASS, and no run has a harm" "3 not ended" \
+tells "a green sweep says that its runs ended during a failover" "PASS, and no run has a harm" \
     "3 runs ended during an election or a wait" "the cluster recovered"
+holds "and has the lengths of those failovers" lacks -E "not ended|at least|did not converge"
 "$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
 holds "a cluster that stays down has not recovered" lacks -E recovered
 "$program" compare "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=["n1", "n2"]' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
 tells "compare marks a wait that had not ended" "not ended in 3 runs under B and 0 under A: those values are lower bounds"
 holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"
-"$program" sweep "$folder/late.json" --runs 100 >"$folder/out"
+"$program" sweep "$folder/dead.json" --runs 100 >"$folder/out"
 holds "a wide result keeps its count on one line" said "(n = 100, 100 not ended)"

@@ -1,8 +1,8 @@
 # The episodes of partitions in a store: compact, and the same in SQL as in the sweep.
 . tests/cli/lib/claims.sh
 
-# Half of the partitions get no record, and the last crash leaves episodes open.
-plan wide '{"duration": "22s", "cluster": {"nodes": 5, "raft": {"preset": "kraft"}},
+# Half of the partitions get no record, and the last crash leaves episodes open, as expected.
+plan wide '{"duration": "22s", "expected_harms": "partitions-down", "cluster": {"nodes": 5, "raft": {"preset": "kraft"}},
     "topics": [{"name": "t", "partitions": 1500, "replication_factor": 3}], "elector": {"rules": "kraft"},
     "clients": [{"produce": {"topic": "t", "every": "20ms", "acks": "all", "from": "5s"}}],
     "timeline": [{"at": "6s", "do": "crash", "node": "n1"}, {"at": "21s", "do": "crash", "node": "n2"}]}'

@@ -28,7 +28,7 @@ refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.r
 # ---- --until-failover ----
 
 ask() { sqlite3 "$folder/$1.db" "$2"; }
-false_words='availability|of the time|a day|a_day|per_minute|announce|disrupted|deposed|leaderless'
+false_words='availability|of the time|a day|a_day|per_minute|disrupted|deposed|leaderless'
 "$program" sweep "$folder/new.json" --runs 20 --store "$folder/whole.db" >"$folder/out"
 expect "runs can stop at their failover" 0 \
     "$program" sweep "$folder/new.json" --runs 20 --store "$folder/cut.db" --until-failover

@@ -81,7 +81,7 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
     uint64_t print = run->trace_hash;
     for (uint32_t i = 0; i < columns->run_count; i++) {
         const struct metric_ref *ref = &columns->run[i].ref;
-        if (ref->metric->worse == WORSE_NEITHER)
+        if (ref->metric->worse == WORSE_NEITHER || columns->run[i].completed)
             continue;
         struct value value = measure_value(run->measures, ref, 0);
         uint64_t bits = UINT64_MAX;
@@ -187,17 +187,19 @@ static void run_side(const struct runs *runs, const struct side *side, struct ru
     run_execute(run, side->plan, seed,
                 &(struct run_options){.yardstick = runs->yardstick,
                                       .stops_at_duration = shorter || runs->metrics_only});
-    columns_pack(&side->columns, run, result);
+    bool again = false;
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
         measure_harms(runs, side, run, &judged.account);
-        if (shorter || (has_less_patience(run) && (runs->with_results || has_trouble(run)))) {
-            size_t before = result->size;
-            run_execute(run, side->plan, seed, NULL);
-            if (runs->with_results)
-                columns_pack(&side->columns, run, result);
-            judged.again_size = result->size - before;
-        }
+        again = shorter || (has_less_patience(run) && (runs->with_results || has_trouble(run)));
+    }
+    columns_pack(&side->columns, run, result);
+    if (again) {
+        size_t before = result->size;
+        run_execute(run, side->plan, seed, NULL);
+        if (runs->with_results)
+            columns_pack(&side->columns, run, result);
+        judged.again_size = result->size - before;
     }
     take_verdict(run, &judged);
     bytes_add(result, &judged, sizeof judged);

@@ -85,8 +85,8 @@ static void first_term_row(struct beside *table)
 {
     begin_row(table, table->sides[0]->epochs ? "won in first epoch" : "won in first term");
     for (int side = 0; side < 2; side++) {
-        uint64_t won = table->sides[side]->raft.elections.total;
-        uint64_t first = table->sides[side]->first_term;
+        uint64_t won = table->sides[side]->first_terms.elections;
+        uint64_t first = table->sides[side]->first_terms.won;
         double percent = won ? 100 * (double)first / (double)won : 0;
         struct text *text = doc_cell(table->doc, won ? "" : "none");
         if (won)

@@ -19,6 +19,14 @@ void part_tiles(const struct leaf *leaf, struct doc *doc)
                  &(struct web_tile){result_name(kind), {{figure.text, ""}}, text_of(&caption)});
         text_close(&caption);
     }
+    if (results->waits.count) {
+        struct short_text figure = result_time_text(results->waits.p50);
+        struct text caption = {0};
+        results_wait_caption(results, &caption);
+        web_tile(doc, &(struct web_tile){
+                          results_wait_name(results), {{figure.text, ""}}, text_of(&caption)});
+        text_close(&caption);
+    }
     doc_print(doc, "</div>\n");
 }
 

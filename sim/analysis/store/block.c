@@ -101,16 +101,24 @@ static bool part_has(struct store *store, const char *table, const char *column)
     return has;
 }
 
-/* Older stores have a table with a row for each episode: each becomes a block of one. */
+/* Older stores lack convergence_ms and failover_ms, which follow from the phases. Each of their
+ * episodes becomes a block of one, whether partition_episode is a view or, in the oldest, a table.
+ */
 bool block_copy(struct store *store, const char *where)
 {
-    if (part_has(store, "partition_block", "seed"))
+    if (part_has(store, "partition_block", "convergence_ms_least"))
         return store_copy_table(store, "partition_block", where);
     struct text numbers = {0};
     for (uint32_t i = 0; i < field_count(store->columns); i++) {
         struct block_field field = field_at(store->columns, i);
         if (part_has(store, "partition_episode", field.name))
             text_add(&numbers, ", round(\"%s\"%s), ''", field.name, field.is_time ? " * 1e6" : "");
+        else if (strcmp(field.name, "convergence_ms") == 0)
+            text_add(&numbers,
+                     ", CASE outcome WHEN 'elected' THEN round(1e6 * max(total_ms, "
+                     "coalesce(detect_ms, 0) + coalesce(elect_ms, 0) + publish_ms)) END, ''");
+        else if (strcmp(field.name, "failover_ms") == 0)
+            text_add(&numbers, ", CASE WHEN outcome <> 'kept' THEN round(1e6 * total_ms) END, ''");
         else
             text_add(&numbers, ", NULL, ''");
     }

@@ -23,9 +23,11 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
     uint32_t count = 0;
     for (size_t i = 0; i < metric_count(); i++) {
         struct metric_ref ref = metric_ref_at(i);
-        if (ref.metric->kind == kind && is_kept(ref.metric, family_at(ref.family), scenario))
-            columns[count++] =
-                (struct column){ref.metric->name, ref, harms_that_lengthen(ref.metric)};
+        if (ref.metric->kind != kind || !is_kept(ref.metric, family_at(ref.family), scenario))
+            continue;
+        bool completed = metric_is_completed(&ref);
+        columns[count++] = (struct column){
+            ref.metric->name, ref, completed ? 0 : harms_that_lengthen(ref.metric), completed};
     }
     return count;
 }
@@ -41,8 +43,13 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->run_count = find_columns(columns->run, METRIC_RUN, scenario);
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, scenario);
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, scenario);
-    for (uint32_t i = 0; i < expect->count; i++)
-        columns->asks_windows |= !expect->items[i].word && expect->items[i].window > 0;
+    for (uint32_t i = 0; i < expect->count; i++) {
+        struct metric_ref ref;
+        const char *statistic;
+        if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
+            columns->asks_beyond_columns |=
+                expect->items[i].window > 0 || family_at(ref.family)->unended;
+    }
 }
 
 void columns_close(struct columns *columns)
@@ -117,7 +124,7 @@ static double number_of(struct value value)
 static void pack_episodes(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
+    uint32_t count = measures_completed_episodes(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *one = &episodes[i];
         bool unended;
@@ -132,7 +139,7 @@ static void pack_episodes(const struct columns *columns, struct run *run, struct
 static void pack_partitions(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(run->measures, &episodes);
+    uint32_t count = measures_completed_partitions(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct partition_episode *one = &episodes[i];
         bool unended;
@@ -164,6 +171,11 @@ static uint32_t pack_expectation(const struct columns *columns, struct run *run,
     must(known);
     bool cut_short = run_was_cut_short(run, expectation, &ref);
     bool replaces = expectation->window == 0;
+    if (replaces && ref.metric->kind == METRIC_RUN && metric_is_completed(&ref)) {
+        /* Its column cannot tell a time that has not ended from one that never began. */
+        struct samples unended = {.unended = measure_samples(run->measures, &ref, 0).unended};
+        return pack_samples(unended, (struct asked_result){position, ASKED_SAMPLE, 0}, out);
+    }
     if (replaces && !cut_short && !(run->account.ran_on_ns && ref.metric->unit == UNIT_MS))
         return 0;
     uint32_t packed = replaces
@@ -181,7 +193,7 @@ static uint32_t pack_asked(const struct columns *columns, struct run *run, struc
     const struct expectations *expect = &columns->scenario->sweep_expect;
     const struct account *account = &run->account;
     uint32_t packed = 0;
-    if (!columns->asks_windows && !account->ran_on_ns && !(account->open & account->harms))
+    if (!columns->asks_beyond_columns && !account->ran_on_ns && !(account->open & account->harms))
         return 0;
     for (uint32_t i = 0; i < expect->count; i++)
         if (!expect->items[i].word)
@@ -211,6 +223,21 @@ static const char *detail_of(const struct run *run)
     return run->why;
 }
 
+static void take_run_values(const struct columns *columns, struct run *run)
+{
+    const struct column *column = columns->run;
+    uint32_t first = columns->run_count;
+    for (uint32_t c = columns->run_count; c-- > 0;)
+        if (column[c].completed)
+            first = c;
+        else
+            columns->values[c] = number_of(measure_whole_run(run->measures, &column[c].ref));
+    run_complete_in_place(run);
+    for (uint32_t c = first; c < columns->run_count; c++)
+        if (column[c].completed)
+            columns->values[c] = number_of(measure_whole_run(run->measures, &column[c].ref));
+}
+
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
@@ -221,8 +248,6 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
     size_t at = out->size;
     for (uint32_t i = 0; i < stream->damage_count; i++)
         text_add(&later, "%s%s", i ? " " : "", stream->damage[i].rule);
-    for (uint32_t c = 0; c < columns->run_count; c++)
-        columns->values[c] = number_of(measure_whole_run(run->measures, &columns->run[c].ref));
     struct result result = {.seed = run->seed,
                             .trace_hash = run->trace_hash,
                             .events = run->events,
@@ -243,6 +268,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .detail = detail_of(run),
                             .episode_count = measures_episodes(run->measures, &episodes),
                             .partition_count = measures_partitions(run->measures, &partitions)};
+    take_run_values(columns, run);
     pack_head(columns, &result, out);
     text_close(&later);
     pack_episodes(columns, run, out);

@@ -12,14 +12,15 @@ struct column {
     const char *name; /* "term.last"; of episodes: "detect_ms" */
     struct metric_ref ref;
     uint32_t grows_in; /* of a whole run's time: the states (harms) during which it grows */
+    bool completed;    /* see metric_is_completed */
 };
 
 struct columns {
     const struct scenario *scenario;
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
-    bool asks_windows; /* sweep.expect has a window: no column has those samples */
-    double *values;    /* room for the row that is being packed */
+    bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
+    double *values;           /* room for the row that is being packed */
 };
 
 /* Messages by kind are left out: they are for single runs. So is what a run that stops at its
@@ -79,7 +80,7 @@ static inline bool result_met_until(const struct result *run, const struct scena
            (!scenario->duration_given || run->simulated_ns < scenario->duration_ns);
 }
 
-/* Packs a finished run. */
+/* Packs a finished run. Read its other metrics first: this calls run_complete_in_place. */
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);
 /* The parts of that: the head, then its episodes, those of partitions, and each asked_result. */
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out);

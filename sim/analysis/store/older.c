@@ -73,9 +73,72 @@ static bool fill_end(struct store *store)
                            "WHERE judged IS NULL AND simulated_ms NOT NULL");
 }
 
+/* These runs did not go on after `until`, so an election that it cut off converged at its first
+ * commit. */
+static bool fill_elections(struct store *store)
+{
+    const struct scenario *scenario = store->columns->scenario;
+    bool has_until = scenario->until.given || scenario->recovered_ns;
+    return store_do(store,
+                    "UPDATE main.episode SET won_in_first_term = terms <= 1, convergence_ms = CASE "
+                    "WHEN announce_ms NOT NULL THEN max(outage_ms, elected_ms + announce_ms) "
+                    "WHEN %d OR (%d AND number = (SELECT max(number) FROM main.episode e "
+                    "WHERE e.seed = episode.seed) AND (SELECT NOT %d OR simulated_ms < %.6f "
+                    "FROM main.run r WHERE r.seed = episode.seed)) THEN outage_ms END "
+                    "WHERE outcome = 'elected' AND won_in_first_term IS NULL",
+                    scenario->until_failover, has_until, scenario->duration_given,
+                    value_ms(scenario->duration_ns).number);
+}
+
+/* The metrics of sim/observe/metrics/results.c. */
+static bool fill_results(struct store *store)
+{
+    return store_do(store,
+                    "UPDATE main.run SET (not_converged, leader_changes, cold_start_ms, "
+                    "first_term_share, "
+                    "convergence_ms, failover_ms) = (SELECT "
+                    "total(outcome <> 'resumed' AND e.convergence_ms IS NULL), "
+                    "total(outcome = 'elected' AND lost > 0 AND leader <> lost), "
+                    "max(e.convergence_ms) FILTER (WHERE number = 0), "
+                    "coalesce(avg(won_in_first_term) FILTER (WHERE number > 0), "
+                    "avg(won_in_first_term)), "
+                    "CASE total(outcome <> 'resumed' AND e.convergence_ms IS NULL) WHEN 0 THEN "
+                    "coalesce(max(e.convergence_ms) FILTER (WHERE number > 0), "
+                    "max(e.convergence_ms)) END, "
+                    "CASE total(outcome = 'open') WHEN 0 THEN max(outage_ms) FILTER (WHERE number "
+                    "> 0) END "
+                    "FROM main.episode e WHERE e.seed = run.seed) "
+                    "WHERE not_converged IS NULL AND simulated_ms NOT NULL") &&
+           (store->columns->scenario->until_failover ||
+            store_do(store,
+                     "UPDATE main.run SET leaderless_share = \"outage.total_ms\" / simulated_ms "
+                     "WHERE leaderless_share IS NULL"));
+}
+
+/* After fill_results: the times of partitions, if there are any, replace the controller's. */
+static bool fill_partition_results(struct store *store)
+{
+    return !store->columns->scenario->layout.partition_count ||
+           store_do(
+               store,
+               "UPDATE main.run SET (\"partition.not_converged\", \"partition.reelections\", "
+               "convergence_ms, failover_ms) = (SELECT "
+               "total(outcome IN ('open', 'elected') AND e.convergence_ms IS NULL), "
+               "total(outcome IN ('kept', 'elected') AND leader = lost), "
+               "CASE total(outcome IN ('open', 'elected')) WHEN 0 THEN run.convergence_ms "
+               "WHEN count(e.convergence_ms) THEN max(e.convergence_ms) END, "
+               "CASE total(cause <> 'start' AND outcome <> 'kept') WHEN 0 THEN run.failover_ms "
+               "WHEN total(outcome IN ('elected', 'resumed')) "
+               "THEN max(e.failover_ms) END "
+               "FROM main.partition_episode e WHERE e.seed = run.seed "
+               "AND (cause <> 'start' OR outcome = 'open')) "
+               "WHERE \"partition.not_converged\" IS NULL AND simulated_ms NOT NULL");
+}
+
 bool store_fill_columns(struct store *store)
 {
-    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end(store);
+    return fill_raft_outages(store) && fill_partition_outages(store) && fill_end(store) &&
+           fill_elections(store) && fill_results(store) && fill_partition_results(store);
 }
 
 /* Does any value above 0 of that metric show the harm? An excess needs the run's timeouts. */

@@ -18,62 +18,56 @@ void packed_results_open(struct packed_results *results, const struct columns *c
     *results = (struct packed_results){
         .columns = columns,
         .tally = results_tally_new(columns->scenario),
-        .at = {.terms = find(run, columns->run_count, "terms.begun"),
-               .failed_terms = find(run, columns->run_count, "terms.failed"),
-               .outage_total = find(run, columns->run_count, "outage.total_ms"),
+        .at = {.outage_total = find(run, columns->run_count, "outage.total_ms"),
                .wait = find(run, columns->run_count, results_wait_metric(columns->scenario)),
                .outage = find(episode, columns->episode_count, "outage_ms"),
-               .elected = find(episode, columns->episode_count, "elected_ms"),
+               .convergence = find(episode, columns->episode_count, "convergence_ms"),
+               .first_term = find(episode, columns->episode_count, "won_in_first_term"),
                .announce = find(episode, columns->episode_count, "announce_ms"),
-               .episode_terms = find(episode, columns->episode_count, "terms"),
-               .total = find(partition, columns->partition_count, "total_ms"),
-               .detect = find(partition, columns->partition_count, "detect_ms"),
-               .elect = find(partition, columns->partition_count, "elect_ms"),
-               .publish = find(partition, columns->partition_count, "publish_ms")}};
+               .partition_failover = find(partition, columns->partition_count, "failover_ms"),
+               .partition_convergence =
+                   find(partition, columns->partition_count, "convergence_ms")}};
+    for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
+        results->at.counts[i] = find(run, columns->run_count, tallied_metric(i));
 }
 
 void packed_results_head(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
     bool has_wait = results->at.wait < columns->run_count;
-    results_begin_run(
-        results->tally,
-        &(struct tallied_run){.seed = run->seed,
-                              .simulated_ns = run->simulated_ns,
-                              .terms = run->values[results->at.terms],
-                              .failed_terms = run->values[results->at.failed_terms],
-                              .outage_total_ms = run->values[results->at.outage_total],
-                              .wait_ms = has_wait ? run->values[results->at.wait] : (double)NAN,
-                              .still_waits =
-                                  has_wait && columns->run[results->at.wait].grows_in & run->open,
-                              .followers_unseen = results->of_servers ||
-                                                  results->at.announce == columns->episode_count,
-                              .brokers_unseen = results->of_servers,
-                              .start_unseen = results->of_servers});
+    struct tallied_run tallied = {
+        .seed = run->seed,
+        .simulated_ns = run->simulated_ns,
+        .outage_total_ms = run->values[results->at.outage_total],
+        .wait_ms = has_wait ? run->values[results->at.wait] : (double)NAN,
+        .still_waits = has_wait && columns->run[results->at.wait].grows_in & run->open,
+        .of_servers = results->of_servers};
+    for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
+        if (results->at.counts[i] < columns->run_count)
+            tallied.counts[i] = run->values[results->at.counts[i]];
+    results_begin_run(results->tally, &tallied);
 }
 
 void packed_results_episode(struct packed_results *results, const struct episode_result *episode)
 {
     const double *values = episode->values;
-    double known_ms = results->at.announce < results->columns->episode_count
-                          ? values[results->at.elected] + values[results->at.announce]
-                          : (double)NAN;
-    results_add_episode(results->tally, &(struct tallied_episode){
-                                            episode->begin_ns, episode->cause, episode->outcome,
-                                            episode->lost && episode->leader != episode->lost,
-                                            values[results->at.outage], known_ms,
-                                            values[results->at.episode_terms]});
+    results_add_episode(
+        results->tally,
+        &(struct tallied_episode){episode->begin_ns, episode->cause, episode->outcome,
+                                  values[results->at.outage], values[results->at.convergence],
+                                  values[results->at.first_term], values[results->at.announce]});
 }
 
 void packed_results_partition(struct packed_results *results, const struct episode_result *episode)
 {
     const double *values = episode->values;
-    double known_ms = fmax(values[results->at.detect], 0) + fmax(values[results->at.elect], 0) +
-                      values[results->at.publish];
-    results_add_partition(results->tally, &(struct tallied_episode){
-                                              episode->begin_ns, episode->cause, episode->outcome,
-                                              episode->leader != episode->lost,
-                                              values[results->at.total], known_ms, 0});
+    results_add_partition(
+        results->tally,
+        &(struct tallied_episode){.begin_ns = episode->begin_ns,
+                                  .cause = episode->cause,
+                                  .outcome = episode->outcome,
+                                  .outage_ms = values[results->at.partition_failover],
+                                  .convergence_ms = values[results->at.partition_convergence]});
 }
 
 void packed_results_add(struct packed_results *results, const struct bytes *packed)

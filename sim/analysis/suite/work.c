@@ -232,8 +232,9 @@ static void pack(struct bytes *result, const struct suite_result *head, const ch
         bytes_add(result, detail, fixed.detail_size);
 }
 
-static void pack_results(const struct run *run, struct bytes *result)
+static void pack_results(struct run *run, struct bytes *result)
 {
+    run_complete(run);
     struct results results = results_of_run(run);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct text words = {0};

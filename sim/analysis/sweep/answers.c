@@ -72,7 +72,8 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
     free(items);
     return (struct answer){.got = got,
                            .at_least = got.known && (!at_most.known || at_most.number > got.number),
-                           .at_most = asked->must_end ? at_most : got};
+                           .at_most = asked->must_end ? at_most : got,
+                           .unended = added->unended > 0};
 }
 
 void sweep_open_answers(struct sweep *sweep, const struct totals *totals)

@@ -108,7 +108,7 @@ void sweep_judged_text(const struct sweep *sweep, struct text *text)
     if (sweep->recovered_late)
         text_add(text,
                  "%s%s ended during an election or a wait. raftsim simulated further, and "
-                 "the cluster recovered; the times and counts stop at the end of the run.",
+                 "the cluster recovered.",
                  text->count ? " " : "", short_counted(sweep->recovered_late, "run").text);
     if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
         return;

@@ -92,7 +92,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
         value_text(got, sizeof got, ref.metric, statistic, answer->got);
     else
         missing_text(got, sizeof got, &ref, total ? total->count + total->unended : 0,
-                     total && total->unended > 0);
+                     answer->unended || (total && total->unended > 0));
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
         struct finding *finding = &findings[i];

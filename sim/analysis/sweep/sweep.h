@@ -94,6 +94,7 @@ struct answer {
     struct value got;     /* words: not known */
     bool at_least;        /* times that have not ended could raise it */
     struct value at_most; /* then: what an upper bound must hold of; not known: no bound can */
+    bool unended;         /* a time that no column shows has not ended */
 };
 
 struct sweep {

@@ -119,6 +119,7 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
     watch->lines = output->record ? out : NULL;
     watch->films = output->needs_film;
     (given->verify ? run_verify : run_execute)(run, watch->scenario, seed, &options);
+    run_complete(run);
     report->verified = given->verify;
     if (output->needs_film)
         film_finish(&watch->film, NULL, 0);

@@ -163,7 +163,7 @@ void plan_observe(struct world *world, const struct record *record)
                      world->state.now_ns + sample(world, &item->after, item, 0, ITEM_AFTER));
     }
     if (fires(&scenario->until, record, &world->item_seen[scenario->item_count]) &&
-        !world_runs_on(world))
+        !world->run_on_ns)
         world->until_met = world->stream.stopped = true;
 }
 

@@ -3,7 +3,7 @@
 
 static void end_run(struct world *world)
 {
-    if (!world_runs_on(world))
+    if (!world->run_on_ns)
         world->until_met = world->stream.stopped = true;
 }
 

@@ -262,9 +262,17 @@ static enum run_end finish(struct world *world, enum run_end end)
     return end;
 }
 
+void world_resume(struct world *world, uint64_t run_on_ns)
+{
+    must(world->until_met && world->ended);
+    world->until_met = world->stream.stopped = false;
+    world->run_on_ns = run_on_ns;
+    world->state.end_ns += world->state.scenario->duration_given ? run_on_ns : 0;
+}
+
 enum run_end world_stop(struct world *world)
 {
-    must(world_runs_on(world));
+    must(world->run_on_ns > 0);
     world->state.end_ns = world->state.now_ns;
     return finish(world, RUN_DURATION);
 }

@@ -192,6 +192,7 @@ static void set_phases(struct episodes *episodes, const struct cluster_state *cl
         episode->prevote_ns = then->prevote_ns;
     }
     episode->outcome = OUTCOME_ELECTED;
+    episode->followers_unseen = !cluster_knows(cluster, KNOWS_MESSAGES);
     episode->committed_ns = cluster->now_ns;
     episode->elected_ns = between(winner->elected_ns, episode->begin_ns, cluster->now_ns);
     episode->quorum_ns = between(episode->quorum_ns, episode->begin_ns, episode->elected_ns);
@@ -350,6 +351,8 @@ void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
 void episodes_finish(struct episodes *episodes)
 {
     struct campaigns *campaigns = episodes->campaigns;
+    for (uint32_t i = 0; i < episodes->count; i++) /* a resumed run is finished twice */
+        episodes->items[i].split_votes = 0;
     for (uint32_t i = 0; i < campaigns->term_count; i++) {
         const struct term_begun *term = &campaigns->terms[i];
         if (term->episode != UINT32_MAX && term_failed(term) && term->failure == FAILURE_SPLIT)

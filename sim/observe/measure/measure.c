@@ -1,6 +1,7 @@
 #include "sim/observe/measure/measure.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/measure/episode.h"
@@ -15,10 +16,20 @@ struct edge {
     bool end;
 };
 
+/* The run's episodes with the ends that came after the run. */
+struct completed {
+    struct episode *episodes;
+    struct partition_episode *partitions;
+    size_t episode_room, partition_room;
+    uint32_t episode_count; /* 0: the run has none of this, and its own episodes count */
+    uint32_t partition_count, late_changes;
+};
+
 struct measures {
     const struct cluster_state *cluster;
     struct campaigns campaigns;
     struct episodes episodes;
+    struct completed completed;
     void **states; /* of the families */
     struct edge *edges;
     uint32_t edge_count, edge_next;
@@ -46,6 +57,8 @@ void measures_free(struct measures *measures)
     }
     campaigns_close(&measures->campaigns);
     episodes_close(&measures->episodes);
+    free(measures->completed.episodes);
+    free(measures->completed.partitions);
     free(measures->states);
     free(measures->edges);
     free(measures->items);
@@ -143,6 +156,7 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
 {
     measures->cluster = cluster;
     measures->end_ns = 0;
+    measures->completed.episode_count = measures->completed.late_changes = 0;
     open_windows(measures);
     campaigns_open(&measures->campaigns, cluster);
     episodes_open(&measures->episodes, &measures->campaigns, cluster);
@@ -255,6 +269,83 @@ const struct catch_ups *measures_catch_ups(const struct measures *measures)
     return measures_state(measures, &family_snapshots);
 }
 
+/* ---- episodes that the end of the run cut off ---- */
+
+uint32_t measures_completed_episodes(const struct measures *measures,
+                                     const struct episode **episodes)
+{
+    if (!measures->completed.episode_count)
+        return measures_episodes(measures, episodes);
+    *episodes = measures->completed.episodes;
+    return measures->completed.episode_count;
+}
+
+uint32_t measures_completed_partitions(const struct measures *measures,
+                                       const struct partition_episode **episodes)
+{
+    if (!measures->completed.episode_count)
+        return measures_partitions(measures, episodes);
+    *episodes = measures->completed.partitions;
+    return measures->completed.partition_count;
+}
+
+uint32_t measures_late_changes(const struct measures *measures)
+{
+    return measures->completed.late_changes;
+}
+
+bool measures_awaits_leader(const struct measures *measures, uint32_t count)
+{
+    const struct episodes *episodes = &measures->episodes;
+    return (episodes->open && episodes->count <= count) ||
+           (episodes->announcing && episodes->announced_ns == UINT64_MAX &&
+            episodes->announced_in && episodes->announced_in <= count);
+}
+
+void measures_begin_completion(struct measures *measures)
+{
+    struct completed *all = &measures->completed;
+    const struct partition_episode *partitions;
+    all->episode_count = measures->episodes.count;
+    all->episodes =
+        make_room(all->episodes, &all->episode_room, all->episode_count, sizeof *all->episodes);
+    memcpy(all->episodes, measures->episodes.items, all->episode_count * sizeof *all->episodes);
+    all->partition_count = measures_partitions(measures, &partitions);
+    if (!all->partition_count)
+        return;
+    all->partitions =
+        make_room(all->partitions, &all->partition_room, all->partition_count, sizeof *partitions);
+    memcpy(all->partitions, partitions, all->partition_count * sizeof *partitions);
+}
+
+void measures_complete(struct measures *measures, struct measures *later)
+{
+    struct completed *all = &measures->completed;
+    if (!later) {
+        all->episodes[all->episode_count - 1].followers_unseen = true;
+        return;
+    }
+    episodes_finish(&later->episodes);
+    for (uint32_t i = 0; i < all->episode_count && i < later->episodes.count; i++) {
+        const struct episode *whole = &later->episodes.items[i];
+        struct episode *cut = &all->episodes[i];
+        if (cut->outcome != OUTCOME_RESUMED && whole->outcome != OUTCOME_OPEN &&
+            whole->begin_ns == cut->begin_ns)
+            *cut = *whole;
+    }
+    const struct partition_episode *partitions;
+    uint32_t count = measures_partitions(later, &partitions);
+    for (uint32_t i = 0; i < all->partition_count && i < count; i++) {
+        const struct partition_episode *whole = &partitions[i];
+        struct partition_episode *cut = &all->partitions[i];
+        if (!partition_is_unconverged(cut) || whole->outcome == PARTITION_OPEN)
+            continue;
+        all->late_changes +=
+            cut->outcome == PARTITION_OPEN && whole->lost && whole->leader != whole->lost;
+        *cut = *whole;
+    }
+}
+
 /* ---- values ---- */
 
 bool measure_is_seen(const struct measures *measures, const struct metric_ref *ref)
@@ -317,11 +408,12 @@ static void add_sample(struct measures *measures, struct samples *samples, struc
 static void add_episodes(struct measures *measures, const struct metric_ref *ref,
                          const struct period *period, struct samples *samples)
 {
-    for (uint32_t i = 0; i < measures->episodes.count; i++) {
-        const struct episode *episode = &measures->episodes.items[i];
+    const struct episode *episodes;
+    uint32_t count = measures_completed_episodes(measures, &episodes);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct episode *episode = &episodes[i];
         bool unended;
-        if (!episode_counts(ref, episode, i) ||
-            (period->window > 0 && !period_has(period, episode->begin_ns)))
+        if (!episode_counts(ref, episode, i) || !period_has_episode(period, episode->begin_ns))
             continue;
         struct value value = episode_value(ref, episode, &unended);
         samples->unended += unended;
@@ -336,11 +428,11 @@ static void add_partitions(struct measures *measures, const struct metric_ref *r
                            const struct period *period, struct samples *samples)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(measures, &episodes);
+    uint32_t count = measures_completed_partitions(measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         bool unended;
         if (!partition_counts(ref, &episodes[i]) ||
-            (period->window > 0 && !period_has(period, episodes[i].begin_ns)))
+            !period_has_episode(period, episodes[i].begin_ns))
             continue;
         struct value value = partition_value(ref, &episodes[i], &unended);
         samples->unended += unended;
@@ -359,9 +451,12 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
     if (!measure_is_seen(measures, ref))
         return samples;
     if (ref->metric->kind == METRIC_RUN) {
+        const struct family *family = family_at(ref->family);
         struct value value = measure_value(measures, ref, window);
         if (value.known)
             add_sample(measures, &samples, value);
+        else if (family->unended)
+            samples.unended = family->unended(measures, ref->row, &period);
     } else if (ref->metric->kind == METRIC_EPISODE) {
         add_episodes(measures, ref, &period, &samples);
     } else {

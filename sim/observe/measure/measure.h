@@ -107,6 +107,7 @@ struct episode {
     uint32_t terms;     /* real terms begun in it */
     uint32_t split_votes;
     uint32_t by; /* another node that deposed the leader, or whose fault did; 0: none, or unknown */
+    bool followers_unseen; /* announced_ns cannot be observed, so convergence ends at end_ns */
 };
 
 /* Did no item of the scenario take the leader away? A slow write or step of the scenario's own
@@ -121,6 +122,14 @@ static inline bool is_unplanned(const struct episode *episode)
 static inline bool is_unplanned_election(const struct episode *episode)
 {
     return is_unplanned(episode) && episode->outcome != OUTCOME_RESUMED;
+}
+
+/* When a new leader worked and all followers knew it; UINT64_MAX: not reached. */
+static inline uint64_t episode_converged_ns(const struct episode *episode)
+{
+    if (episode->outcome != OUTCOME_ELECTED)
+        return UINT64_MAX;
+    return max_u64(episode->end_ns, episode->followers_unseen ? 0 : episode->announced_ns);
 }
 
 /* The parts of an outage that ended with an election, one after the other. X(id, name, words): the
@@ -203,6 +212,27 @@ uint32_t measures_terms(const struct measures *measures, const struct term_begun
 /* Of all partitions, in the order in which they were noticed; 0: the plan has no topics. */
 uint32_t measures_partitions(const struct measures *measures,
                              const struct partition_episode **episodes);
+
+/* ---- episodes that the end of the run cut off (sim/observe/run/complete.h) ---- */
+
+/* The same episodes as above, but with the ends that measures_complete has found. Metrics and
+ * results use these; pictures and harms use those above, which agree with the trace. */
+uint32_t measures_completed_episodes(const struct measures *measures,
+                                     const struct episode **episodes);
+uint32_t measures_completed_partitions(const struct measures *measures,
+                                       const struct partition_episode **episodes);
+/* Leader changes of partitions that ended only after the run. */
+uint32_t measures_late_changes(const struct measures *measures);
+/* Can one of the first `count` episodes still end or converge? */
+bool measures_awaits_leader(const struct measures *measures, uint32_t count);
+/* Copies the episodes of a finished run, so that measures_complete can change them. */
+void measures_begin_completion(struct measures *measures);
+/* Takes the missing ends from `later`, which has observed the same run for longer. It may be
+ * `measures` itself. NULL: the run cannot go on, so its last election converged when it ended. */
+void measures_complete(struct measures *measures, struct measures *later);
+/* Can measures_complete change the metric? */
+bool metric_is_completed(const struct metric_ref *ref);
+
 /* Elections of healthy partitions, and the times from one to the next of the same partition. */
 struct spurious {
     uint64_t count, gaps, gaps_ns;

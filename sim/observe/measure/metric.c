@@ -251,14 +251,23 @@ bool metric_is_measured(const struct metric *metric, const struct scenario *scen
     static const char *const of_elections[] = {
         "terms.failed", "terms.begun",     "split_votes",       "campaigns",
         "outage.count", "outage.total_ms", "outage.longest_ms", "elections.unplanned"};
-    if (!scenario->until_failover)
+    if (!scenario->until_failover || metric->kind != METRIC_RUN)
         return true;
-    if (metric->kind != METRIC_RUN)
-        return strcmp(metric->name, "announce_ms") != 0; /* it ends after the failover */
+    for (uint32_t row = 0; row < family_results.count; row++)
+        if (metric == &family_results.metrics[row])
+            return true;
     for (size_t i = 0; i < countof(of_elections); i++)
         if (take(metric->name, of_elections[i], ""))
             return true;
     return false;
+}
+
+bool metric_is_completed(const struct metric_ref *ref)
+{
+    const struct family *family = families[ref->family];
+    return ref->metric->kind != METRIC_RUN || family == &family_results ||
+           family == &family_partition_results ||
+           strcmp(ref->metric->name, "partition.leader_changes") == 0;
 }
 
 bool episode_counts(const struct metric_ref *ref, const struct episode *episode, uint32_t position)

@@ -30,6 +30,8 @@ struct family {
     void (*mark)(void *state, const struct cluster_state *cluster, uint32_t mark);
     struct value (*value)(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period);
+    /* Is the value null because its time has not ended? NULL: never. */
+    bool (*unended)(const struct measures *measures, uint32_t row, const struct period *period);
     /* Of one episode; only families of METRIC_EPISODE have it. */
     struct value (*episode)(const struct episode *episode, uint32_t row);
     /* Of one episode of a partition; the one family that has them (METRIC_PARTITION). */
@@ -88,6 +90,12 @@ static inline struct value value_between(uint64_t from_ns, uint64_t to_ns)
 static inline bool period_has(const struct period *period, uint64_t at_ns)
 {
     return at_ns >= period->from_ns && at_ns < period->to_ns;
+}
+
+/* An episode belongs to the windows in which it began, and always to the whole run. */
+static inline bool period_has_episode(const struct period *period, uint64_t begin_ns)
+{
+    return period->window == 0 || period_has(period, begin_ns);
 }
 
 /* Is it among the episodes that the metric is about? `position` is its own in the run. */

@@ -304,6 +304,7 @@ static void led(struct partition_episodes *episodes, const struct cluster_state 
     state->led = episodes->any_led = true;
     if (!state->open)
         return;
+    last(episodes, partition)->brokers_unseen = !cluster_knows(cluster, KNOWS_REPLICAS);
     bool resumed = same && last(episodes, partition)->elected_ns == UINT64_MAX;
     end(episodes, partition, cluster->now_ns, resumed ? PARTITION_RESUMED : PARTITION_ELECTED);
 }

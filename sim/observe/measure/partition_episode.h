@@ -73,7 +73,25 @@ struct partition_episode {
     uint16_t lost, leader; /* brokers; 0: none */
     uint8_t cause;         /* enum partition_cause */
     uint8_t outcome;       /* enum partition_outcome */
+    bool brokers_unseen;   /* published_ns cannot be observed, so convergence ends at end_ns */
 };
+
+/* When a new leader led and all brokers knew it; UINT64_MAX: not reached. */
+static inline uint64_t partition_converged_ns(const struct partition_episode *episode)
+{
+    if (episode->outcome != PARTITION_ELECTED)
+        return UINT64_MAX;
+    return max_u64(episode->end_ns, episode->brokers_unseen ? 0 : episode->published_ns);
+}
+
+/* Does it lack a leader, or has a new leader not yet become known to all brokers? A partition's
+ * first leader need not be known. */
+static inline bool partition_is_unconverged(const struct partition_episode *episode)
+{
+    return episode->outcome == PARTITION_OPEN ||
+           (episode->outcome == PARTITION_ELECTED && episode->cause != PARTITION_LOST_START &&
+            partition_converged_ns(episode) == UINT64_MAX);
+}
 
 /* A time without a working leader, after the partition's first, and for one reason. */
 struct partition_gap {

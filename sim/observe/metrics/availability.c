@@ -2,7 +2,16 @@
 
 #include "sim/observe/measure/metric.h"
 
-enum row { OUTAGE_COUNT, OUTAGE_TOTAL, OUTAGE_LONGEST, LEADERLESS, AVAILABILITY, COMMIT_GAP, ROWS };
+enum row {
+    OUTAGE_COUNT,
+    OUTAGE_TOTAL,
+    OUTAGE_LONGEST,
+    LEADERLESS,
+    AVAILABILITY,
+    COMMIT_GAP,
+    LEADERLESS_SHARE,
+    ROWS
+};
 
 static const struct metric metrics[] = {
     [OUTAGE_COUNT] = {"outage.count", "times without a working leader, after the first one",
@@ -18,6 +27,9 @@ static const struct metric metrics[] = {
                       UNIT_FRACTION, METRIC_RUN, WORSE_LOWER},
     [COMMIT_GAP] = {"commit_gap_ms", "longest time without a commit although a command was waiting",
                     UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [LEADERLESS_SHARE] = {"leaderless_share",
+                          "share of the time without a working leader, not counting the cold start",
+                          UNIT_FRACTION, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* Of a long run with many commits only the longest gaps matter: one a window and one in all. */
@@ -124,10 +136,13 @@ static struct value value(const void *state, const struct measures *measures, ui
         return value_ms(sum_episodes(measures, period, true).longest_ns);
     case LEADERLESS:
         return value_ms(sum_episodes(measures, period, false).total_ns);
-    case AVAILABILITY: {
-        uint64_t all_ns = period->to_ns > period->from_ns ? period->to_ns - period->from_ns : 0;
-        uint64_t without_ns = sum_episodes(measures, period, false).total_ns;
-        return all_ns ? value_of(1.0 - (double)without_ns / (double)all_ns) : (struct value){0};
+    case AVAILABILITY:
+    case LEADERLESS_SHARE: {
+        if (period->to_ns <= period->from_ns)
+            return (struct value){0};
+        uint64_t without_ns = sum_episodes(measures, period, row == LEADERLESS_SHARE).total_ns;
+        double share = (double)without_ns / (double)(period->to_ns - period->from_ns);
+        return value_of(row == AVAILABILITY ? 1.0 - share : share);
     }
     case COMMIT_GAP:
         return availability->proposed ? value_ms(availability->gaps_ns[period->window])

@@ -13,6 +13,8 @@ enum row {
     TERMS,
     CAMPAIGNS,
     SPLIT_VOTES,
+    CONVERGENCE,
+    FIRST_TERM,
     ROWS
 };
 
@@ -28,14 +30,17 @@ static const struct metric metrics[] = {
               WORSE_HIGHER},
     [COMMIT] = {"commit_ms", "election to the leader's first commit in its own term", UNIT_MS,
                 METRIC_EPISODE, WORSE_HIGHER},
-    [TOTAL] = {"total_ms", "loss to the new leader's first commit: the five phases together",
-               UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
+    [TOTAL] =
+        {"total_ms",
+         "loss to a new leader's first commit, all five phases; none if the old leader resumes",
+         UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [ELECTED] = {"elected_ms", "loss to the election of the leader", UNIT_MS, METRIC_EPISODE,
                  WORSE_HIGHER},
     [ANNOUNCE] = {"announce_ms",
                   "election until every running voter that the leader can reach follows it",
                   UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
-    [OUTAGE] = {"outage_ms", "loss until any leader works, the old one included", UNIT_MS,
+    [OUTAGE] = {"outage_ms",
+                "the printed failover: loss until any leader works, the old one included", UNIT_MS,
                 METRIC_EPISODE, WORSE_HIGHER},
     [TERMS] = {"terms", "terms begun in it by voters that could reach a quorum", UNIT_COUNT,
                METRIC_EPISODE, WORSE_HIGHER},
@@ -43,6 +48,13 @@ static const struct metric metrics[] = {
                    WORSE_HIGHER},
     [SPLIT_VOTES] = {"split_votes", "its terms that failed by a split vote", UNIT_COUNT,
                      METRIC_EPISODE, WORSE_HIGHER},
+    [CONVERGENCE] =
+        {"convergence_ms",
+         "loss until a new leader works and every running voter that it can reach follows it",
+         UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
+    [FIRST_TERM] = {"won_in_first_term",
+                    "1 if the election took one term, else 0; the mean is the share", UNIT_COUNT,
+                    METRIC_EPISODE, WORSE_LOWER},
 };
 
 static struct value length_of(const struct episode *episode, enum phase phase)
@@ -77,6 +89,10 @@ static struct value episode(const struct episode *episode, uint32_t row)
         return value_of(episode->campaigns);
     case SPLIT_VOTES:
         return value_of(episode->split_votes);
+    case CONVERGENCE:
+        return value_between(episode->begin_ns, episode_converged_ns(episode));
+    case FIRST_TERM:
+        return (struct value){episode->outcome == OUTCOME_ELECTED, episode->terms <= 1};
     case ROWS:
         break;
     }

@@ -7,6 +7,8 @@ enum row {
     PRODUCE,
     TOTAL,
     ACKED,
+    CONVERGENCE,
+    FAILOVER,
     UNAVAILABLE,
     LONGEST_OUTAGE,
     LEADER_CHANGES,
@@ -39,6 +41,12 @@ static const struct metric metrics[] = {
                UNIT_MS, METRIC_PARTITION, WORSE_HIGHER},
     [ACKED] = {"acked_ms", "the same, until a producer then gets an acknowledgement", UNIT_MS,
                METRIC_PARTITION, WORSE_HIGHER},
+    [CONVERGENCE] = {"convergence_ms",
+                     "the same, until a new leader leads and every reachable broker knows it",
+                     UNIT_MS, METRIC_PARTITION, WORSE_HIGHER},
+    [FAILOVER] = {"failover_ms",
+                  "the printed failover: total_ms, but none if a working leader was elected again",
+                  UNIT_MS, METRIC_PARTITION, WORSE_HIGHER},
     [UNAVAILABLE] = {"partition.unavailable_ms",
                      "time without a working leader after the first, all partitions together; not "
                      "the waits of a leader for followers",
@@ -104,6 +112,11 @@ static struct value partition(const struct partition_episode *episode, uint32_t 
         return value_between(episode->begin_ns, episode->end_ns);
     case ACKED:
         return value_between(episode->begin_ns, episode->acked_ns);
+    case CONVERGENCE:
+        return value_between(episode->begin_ns, partition_converged_ns(episode));
+    case FAILOVER:
+        return value_between(episode->begin_ns,
+                             episode->outcome == PARTITION_KEPT ? UINT64_MAX : episode->end_ns);
     case UNAVAILABLE:
     case LONGEST_OUTAGE:
     case LEADER_CHANGES:
@@ -196,6 +209,8 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == LEADERLESS)
         return tally_at_end(tally, measures, COUNT_LEADERLESS, period);
     struct value value = tally_value(tally, measures, count_of(row), period);
+    if (row == LEADER_CHANGES && period->window == 0)
+        value.number += measures_late_changes(measures);
     if (row == UNDER_REPLICATED || row == UNDER_MIN_ISR || row == OFFLINE)
         value.number /= (double)NS_PER_MS;
     if (row == PROPOSAL_RATE && period->to_ns == period->from_ns)

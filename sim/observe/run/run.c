@@ -3,6 +3,14 @@
 #include "sim/base/stopwatch.h"
 #include "sim/observe/run/sequel.h"
 
+static bool checks_results(const struct run *run)
+{
+    for (uint32_t i = 0; i < run->scenario->expect.count; i++)
+        if (!run->scenario->expect.items[i].word && metric_is_completed(&run->asked[i].ref))
+            return true;
+    return false;
+}
+
 /* The expectations are judged twice in a run that goes on: first to see which harms they admit. */
 void run_judge(struct run *run)
 {
@@ -12,7 +20,9 @@ void run_judge(struct run *run)
     run_check_linearizable(run);
     verdict_judge_expectations(run);
     account_open(run);
-    if (sequel_run(run))
+    bool ran_on = sequel_run(run);
+    bool completed = (checks_results(run) || run->sequel_options.driver) && run_complete(run);
+    if (ran_on || completed)
         verdict_judge_expectations(run);
     account_close(run);
     verdict_find(run);

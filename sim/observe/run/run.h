@@ -3,6 +3,7 @@
 #define SIM_OBSERVE_RUN_RUN_H
 
 #include "sim/observe/run/account.h"
+#include "sim/observe/run/complete.h"
 #include "sim/observe/run/steps.h"
 #include "sim/observe/run/verdict.h"
 

@@ -141,6 +141,16 @@ static void take_lost_data(struct run *run)
     }
 }
 
+struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
+{
+    struct run_options options = run->sequel_options;
+    uint64_t events = run->cluster->popped + SEQUEL_EVENTS_MAX;
+    options.run_on_ns = SEQUEL_MAX_NS;
+    options.rehearse_ns = limit_ns;
+    options.event_limit = options.event_limit ? min_u64(options.event_limit, events) : events;
+    return options;
+}
+
 bool sequel_run(struct run *run)
 {
     struct account *account = &run->account;
@@ -152,11 +162,7 @@ bool sequel_run(struct run *run)
     const struct question question = question_of(run);
     if (!awaits_any(run, &question, unusual(account)))
         return false;
-    struct run_options options = run->sequel_options;
-    options.run_on_ns = SEQUEL_MAX_NS;
-    options.rehearse_ns = question.limit_ns;
-    uint64_t events = run->cluster->popped + SEQUEL_EVENTS_MAX;
-    options.event_limit = options.event_limit ? min_u64(options.event_limit, events) : events;
+    const struct run_options options = sequel_options(run, question.limit_ns);
     if (!run->sequel)
         run->sequel = run_new();
     run_prepare(run->sequel, run->scenario, run->seed, &options);

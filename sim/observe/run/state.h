@@ -53,7 +53,7 @@ struct run_options {
     const struct raft_backend *backend; /* NULL: the scenario's */
     const struct scenario *yardstick;   /* see struct cluster_state; a loan until the run is over */
     const struct driver *driver;        /* NULL: the simulation; only for run_execute */
-    bool stops_at_duration; /* never runs on: for callers that read metrics, and no verdict */
+    bool stops_at_duration; /* has no sequel: for callers that read metrics, and no verdict */
     uint64_t run_on_ns;     /* of a sequel: how long it may go on after the duration */
     uint64_t rehearse_ns;   /* of a sequel: where a library's rehearsal stops; 0: at the end */
     /* More observers (traces, strips): called after the invariants are subscribed. */
@@ -100,6 +100,8 @@ struct run {
     bool may_run_on;
     struct run_options sequel_options;
     struct run *sequel; /* NULL until a run needs one; of this run only if account.ran_on_ns */
+    struct run *replay; /* NULL until run_complete needs one */
+    bool completed;     /* run_complete has been called */
     uint64_t trace_hash;
     uint64_t events, simulated_ns;
     uint64_t edge_ns; /* the next edge of a window */

@@ -31,6 +31,8 @@ void run_free(struct run *run)
     free(run->invariant_states);
     if (run->sequel)
         run_free(run->sequel);
+    if (run->replay)
+        run_free(run->replay);
     free(run->findings);
     free(run->asked);
     measures_free(run->measures);
@@ -69,6 +71,9 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     run->scenario = cluster->scenario;
     run->seed = seed;
     run->why[0] = '\0';
+    run->completed = false;
+    run->sequel_options = options ? *options : (struct run_options){0};
+    run->sequel_options.subscribe = NULL;
     run->pace = (struct pace){0};
     run->pace_due = PACE_EVERY;
     chains_open(cluster);
@@ -97,8 +102,6 @@ static void prepare(struct run *run, const struct scenario *scenario, uint64_t s
     world->run_on_ns = options ? options->run_on_ns : 0;
     subscribe(run, &world->state, seed, options);
     run->may_run_on = !options || !options->stops_at_duration;
-    run->sequel_options = options ? *options : (struct run_options){0};
-    run->sequel_options.subscribe = NULL;
     world_begin(world);
 }
 
@@ -186,8 +189,7 @@ static bool run_some(struct run *run, uint64_t last)
     return true;
 }
 
-/* Runs until more than `last` events have happened; false: the run is over. */
-static bool run_events(struct run *run, uint64_t last)
+bool run_events(struct run *run, uint64_t last)
 {
     do {
         if (!run_some(run, min_u64(last, run->pace_due)))
@@ -232,6 +234,13 @@ void run_through(struct run *run, const struct scenario *scenario, uint64_t seed
     }
     run_prepare(run, scenario, seed, options);
     run_events(run, run->cluster->event_limit);
+}
+
+void run_resume(struct run *run, const struct run_options *options)
+{
+    struct cluster_state *cluster = &run->world->state;
+    cluster->event_limit = min_u64(cluster->event_limit, options->event_limit);
+    world_resume(run->world, options->run_on_ns);
 }
 
 void run_finish(struct run *run)

@@ -158,8 +158,11 @@ struct samples run_samples(struct run *run, const struct expectation *expectatio
     if (!states || !account->ran_on_ns)
         return own;
     struct samples later = measure_samples(run->sequel->measures, ref, expectation->window);
-    if (ref->metric->kind != METRIC_RUN)
-        return own.unended ? later : own;
+    /* A partition's completed failover may still lack its first record or acknowledgement. */
+    if (metric_is_completed(ref))
+        return own.unended || (ref->metric->kind == METRIC_PARTITION && later.count > own.count)
+                   ? later
+                   : own;
     bool grew = later.count && (!own.count || later.items[0] > own.items[0]);
     *at_least = grew && states & account->open && expectation->window == 0;
     return grew ? later : own;
@@ -228,7 +231,7 @@ bool run_was_cut_short(const struct run *run, const struct expectation *expectat
                        const struct metric_ref *ref)
 {
     const struct account *account = &run->account;
-    if (account->ran_on_ns || expectation->window > 0 || ref->metric->kind != METRIC_RUN)
+    if (account->ran_on_ns || expectation->window > 0 || metric_is_completed(ref))
         return false;
     for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
         const struct harm_sign *sign = &account->signs[harms_gravest(left)];

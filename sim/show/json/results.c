@@ -73,23 +73,32 @@ static void add_rates(cJSON *parent, const struct change_rates *rates)
     text_close(&words);
 }
 
+static void add_first_terms(cJSON *object, struct first_terms first)
+{
+    bool any = first.elections > 0;
+    tree_add_count(object, "won", first.elections);
+    tree_add_count(object, "won_in_first_term", first.won);
+    tree_add_value(object, "first_term_share",
+                   (struct value){any, any ? (double)first.won / (double)first.elections : 0});
+}
+
 void tree_add_results(cJSON *parent, const struct results *results)
 {
-    uint64_t won = results->raft.elections.total;
     cJSON *all = cJSON_AddObjectToObject(parent, "results");
     add_leaders(all, &results->raft, results->runs);
     cJSON *object = cJSON_GetObjectItemCaseSensitive(all, "convergence");
-    add_times(cJSON_AddObjectToObject(object, "cold_start"), &results->cold_starts);
+    cJSON *cold_start = cJSON_AddObjectToObject(object, "cold_start");
+    add_times(cold_start, &results->cold_starts);
+    add_first_terms(cold_start, results->cold_first_terms);
     cJSON_AddBoolToObject(object, "followers_seen", !results->followers_unseen);
-    tree_add_count(object, "won_in_first_term", results->first_term);
-    tree_add_value(object, "first_term_share",
-                   (struct value){won > 0, won ? (double)results->first_term / (double)won : 0});
+    add_first_terms(object, results->first_terms);
     object = cJSON_GetObjectItemCaseSensitive(all, "term_churn");
     add_count(object, "terms", results->terms, results->runs);
     add_count(object, "failed_terms", results->failed_terms, results->runs);
     tree_add_value(object, "terms_per_minute", results->terms_per_minute);
     object = cJSON_GetObjectItemCaseSensitive(all, "failover");
     tree_add_value(object, "leaderless_share", results->leaderless_share);
+    tree_add_count(object, "skipped_by_total_ms", results->unchecked_failovers);
     object = cJSON_AddObjectToObject(object, "client_wait");
     add_times(object, &results->waits);
     tree_add_count(object, "not_ended", results->waits.unended);

@@ -2,7 +2,7 @@
 
 Follows docs/measures.md, for scenarios whose faults are crashes, cuts and transfers. It reads what
 nodes did, and no record that raftsim derives from that, such as `serving` or `effective`. Prints a
-claim for the JSON and one for the first 12 lines, of `run` with seed 1 and of a sweep of all seeds."""
+claim for the JSON and one for the first 13 lines, of `run` with seed 1 and of a sweep of all seeds."""
 import collections
 import json
 import os
@@ -171,7 +171,10 @@ def results(runs):
     all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
     elections = [e for run in runs for e in run["raft"]]
     found["convergence"]["cold_start"] = times(e.converged for e in elections if e.cause == "start")
-    found["convergence"]["won_in_first_term"] = sum(e.first_term for e in elections)
+    cold = [e for e in elections if e.cause == "start"]
+    later = [e for e in elections if e.cause != "start"] or cold
+    found["convergence"]["cold_start"]["won_in_first_term"] = sum(e.first_term for e in cold)
+    found["convergence"].update(won=len(later), won_in_first_term=sum(e.first_term for e in later))
     found["term_churn"].update(terms=count([run["terms"] for run in runs]), failed_terms=count([run["failed"] for run in runs]),
                                terms_per_minute=sum(run["terms"] for run in runs) * 60e9 / all_ns if long_enough else None)
     found["failover"].update(
@@ -209,13 +212,16 @@ def phrases(found, runs):
     """What the first lines must say."""
     term, raft = ("epoch", "controller: ") if topics else ("term", "")
     churn, wait = found["term_churn"], found["failover"]["client_wait"]
-    first, won = found["convergence"]["won_in_first_term"], churn["elections"]["total"]
+    first, won = found["convergence"]["won_in_first_term"], found["convergence"]["won"]
     lead = found.get("partitions", found)
     yield "PASS"
     yield f"Convergence {'partitions: ' * topics}{times_words(lead['convergence'])}"
     yield raft + "cold start: " * (not found["failover"]["causes"]) + times_words(found["convergence"])
     share = 100 * first / won
-    yield f"{first} of {won} election" if runs == 1 else f"{mean_words(share) if share < 10 else round(share)} % of elections"
+    if runs > 1:
+        yield f"{mean_words(share) if share < 10 else round(share)} % won in the first {term}"
+    else:
+        yield f"; {f'{first} of {won} ' if won > 1 else 'not ' * (not first)}won in the first {term}"
     yield f"Term churn {'partitions: ' * topics}" + mean_words((lead["term_churn"]["leader_changes"] if topics else churn["terms"])["mean"])
     yield f"{raft}{mean_words(churn['terms']['mean'])} {term}"
     yield f", {mean_words(churn['failed_terms']['mean'])} elected nobody; {mean_words(churn['leader_changes']['mean'])} leader change"
@@ -244,8 +250,8 @@ for command, some in ((["run", file, "--seed", "1"], measured[:1]), (["sweep", f
     calculated = results(some)
     claim(f"the results in the JSON of {command[0]} are those of the traces",
           differences(calculated, json.loads(raftsim(*command, "--format", "json"))["results"]))
-    head = raftsim(*command).splitlines()[:12]
+    head = raftsim(*command).splitlines()[:13]
     said = " ".join(" ".join(head).split())
     missing = [f"no '{words}'" for words in phrases(calculated, len(some)) if words not in said]
     missing += [f"too wide: {line}" for line in head if len(line) > 80]
-    claim(f"the first 12 lines of {command[0]} have the verdict and those results", missing and missing + head)
+    claim(f"the first 13 lines of {command[0]} have the verdict and those results", missing and missing + head)

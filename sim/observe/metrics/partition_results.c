@@ -1,0 +1,39 @@
+/* The counts of partitions in the three results. partition.leader_changes is in partitions.c. */
+#include "sim/observe/measure/partition_episode.h"
+
+enum row { NOT_CONVERGED, REELECTIONS, ROWS };
+
+static const struct metric metrics[] = {
+    [NOT_CONVERGED] =
+        {"partition.not_converged",
+         "elections of partitions that had no winner, or one that not all brokers learned of",
+         UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [REELECTIONS] = {"partition.reelections",
+                     "elections of partitions that the previous leader won", UNIT_COUNT, METRIC_RUN,
+                     WORSE_NEITHER},
+};
+
+static bool is_reelection(const struct partition_episode *episode)
+{
+    return episode->cause != PARTITION_LOST_START && episode->leader == episode->lost &&
+           (episode->outcome == PARTITION_KEPT || episode->outcome == PARTITION_ELECTED);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct partition_episode *episodes;
+    uint32_t all = measures_completed_partitions(measures, &episodes), count = 0;
+    (void)state;
+    for (const struct partition_episode *one = episodes; one < episodes + all; one++)
+        if (period_has_episode(period, one->begin_ns))
+            count += row == REELECTIONS ? is_reelection(one) : partition_is_unconverged(one);
+    return value_of(count);
+}
+
+const struct family family_partition_results = {
+    .metrics = metrics,
+    .count = ROWS,
+    .of_topics = true,
+    .value = value,
+};

@@ -1,0 +1,146 @@
+/* The three results of one run. Each episode's own values are in episodes.c and partitions.c, and
+ * the counts of terms in terms.c. */
+#include "sim/observe/measure/partition_episode.h"
+
+enum row {
+    CONVERGENCE,
+    COLD_START,
+    NOT_CONVERGED,
+    FIRST_TERM_SHARE,
+    LEADER_CHANGES,
+    FAILOVER,
+    ROWS
+};
+
+static const struct metric metrics[] = {
+    [CONVERGENCE] = {"convergence_ms",
+                     "longest convergence after a lost leader, or else of the cold start; with "
+                     "topics, of partitions if any lost a leader",
+                     UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [COLD_START] = {"cold_start_ms", "convergence of the first election", UNIT_MS, METRIC_RUN,
+                    WORSE_HIGHER},
+    [NOT_CONVERGED] = {"not_converged",
+                       "elections that had no winner, or one that not all voters followed",
+                       UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [FIRST_TERM_SHARE] = {"first_term_share",
+                          "share of elections won in the first term; the cold start counts only if "
+                          "it is the only one",
+                          UNIT_FRACTION, METRIC_RUN, WORSE_LOWER},
+    [LEADER_CHANGES] = {"leader_changes", "outages that ended with another node as leader",
+                        UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [FAILOVER] = {"failover_ms",
+                  "longest failover, including those that the old leader ends; with topics, of "
+                  "partitions if any lost a leader",
+                  UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+};
+
+/* The longest of some times. It has no value if one of them has not ended. */
+struct longest {
+    uint32_t count, unended;
+    uint64_t ns;
+    bool of_start; /* the only time is the cold start's */
+};
+
+static void add_time(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
+{
+    longest->count++;
+    if (end_ns == UINT64_MAX)
+        longest->unended++;
+    else
+        longest->ns = max_u64(longest->ns, end_ns - begin_ns);
+}
+
+static struct longest longest_of_raft(const struct measures *measures, enum row row,
+                                      const struct period *period)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_completed_episodes(measures, &episodes);
+    struct longest start = {.of_start = true}, later = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        const struct episode *one = &episodes[i];
+        if (period_has_episode(period, one->begin_ns) &&
+            (row == FAILOVER || one->outcome != OUTCOME_RESUMED))
+            add_time(i ? &later : &start, one->begin_ns,
+                     row == FAILOVER ? one->end_ns : episode_converged_ns(one));
+    }
+    if (row == FAILOVER)
+        return later;
+    if (row == COLD_START || !later.count)
+        return start;
+    later.unended += start.unended;
+    return later;
+}
+
+static struct longest longest_of(const struct measures *measures, enum row row,
+                                 const struct period *period)
+{
+    const struct partition_episode *episodes;
+    uint32_t count = row == COLD_START ? 0 : measures_completed_partitions(measures, &episodes);
+    struct longest longest = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        const struct partition_episode *one = &episodes[i];
+        bool failover = one->cause != PARTITION_LOST_START && one->outcome != PARTITION_KEPT;
+        bool election =
+            one->outcome == PARTITION_OPEN || (failover && one->outcome == PARTITION_ELECTED);
+        if (period_has_episode(period, one->begin_ns) && (row == FAILOVER ? failover : election))
+            add_time(&longest, one->begin_ns,
+                     row == FAILOVER ? one->end_ns : partition_converged_ns(one));
+    }
+    return longest.count ? longest : longest_of_raft(measures, row, period);
+}
+
+static struct value count_elections(const struct measures *measures, enum row row,
+                                    const struct period *period)
+{
+    const struct episode *episodes;
+    uint32_t count = measures_completed_episodes(measures, &episodes);
+    uint32_t elections = 0, first_term = 0, changes = 0;
+    for (uint32_t i = count; i-- > 0;) {
+        const struct episode *one = &episodes[i];
+        if (one->outcome != OUTCOME_ELECTED || !period_has_episode(period, one->begin_ns) ||
+            (i == 0 && elections > 0))
+            continue;
+        elections++;
+        first_term += one->terms <= 1;
+        changes += one->lost && one->leader != one->lost;
+    }
+    if (row == LEADER_CHANGES)
+        return value_of(changes);
+    return elections ? value_of((double)first_term / elections) : (struct value){0};
+}
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    bool *start_is_timed = state;
+    *start_is_timed = cluster_knows(cluster, KNOWS_START);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const bool *start_is_timed = state;
+    if (row == FIRST_TERM_SHARE || row == LEADER_CHANGES)
+        return count_elections(measures, row, period);
+    if (row == NOT_CONVERGED)
+        return value_of(longest_of_raft(measures, row, period).unended);
+    struct longest longest = longest_of(measures, row, period);
+    bool untimed = longest.of_start && !*start_is_timed;
+    return longest.count && !longest.unended && !untimed ? value_ms(longest.ns) : (struct value){0};
+}
+
+static bool unended(const struct measures *measures, uint32_t row, const struct period *period)
+{
+    return metrics[row].unit == UNIT_MS && longest_of(measures, row, period).unended > 0;
+}
+
+static const uint32_t row_needs[ROWS] = {[COLD_START] = KNOWS_START};
+
+const struct family family_results = {
+    .metrics = metrics,
+    .count = ROWS,
+    .row_needs = row_needs,
+    .state_size = sizeof(bool),
+    .open = open,
+    .value = value,
+    .unended = unended,
+};

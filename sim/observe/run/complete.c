@@ -1,0 +1,125 @@
+#include "sim/observe/run/complete.h"
+
+#include "sim/cluster/faults.h"
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/run/sequel.h"
+#include "sim/observe/run/steps.h"
+
+/* The episodes that began within the run. */
+struct cut_off {
+    uint32_t episodes, partitions;
+    uint32_t converged; /* the episodes of partitions before this one need no more time */
+};
+
+static bool is_pending(struct cut_off *cut, const struct run *later)
+{
+    if (measures_awaits_leader(later->measures, cut->episodes))
+        return true;
+    const struct partition_episode *partitions;
+    uint32_t count = cut->partitions ? measures_partitions(later->measures, &partitions) : 0;
+    for (; cut->converged < cut->partitions && cut->converged < count; cut->converged++)
+        if (partition_is_unconverged(&partitions[cut->converged]))
+            return true;
+    return false;
+}
+
+/* When to stop waiting: after the last fault has ended and the last episode has begun, a leader
+ * gets as long as liveness allows, and anything else an ordinary failover. A run that `until`
+ * stopped gets at least its duration, as it would without `until`. */
+static uint64_t limit_ns(const struct cut_off *cut, const struct run *later)
+{
+    const struct scenario *scenario = later->scenario;
+    const struct harm_view view = harm_view_of(later->cluster, later->measures);
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    uint32_t count = measures_episodes(later->measures, &episodes);
+    const struct episode *last = &episodes[min_u64(count, cut->episodes) - 1];
+    bool open = last->outcome == OUTCOME_OPEN;
+    uint64_t from_ns = open ? last->begin_ns : last->end_ns;
+    if (cut->partitions && measures_partitions(later->measures, &partitions) >= cut->partitions)
+        from_ns = max_u64(from_ns, partitions[cut->partitions - 1].begin_ns);
+    const struct fault_query any = {0};
+    for (const struct deed *deed = NULL; (deed = fault_next(later->cluster, &any, deed));)
+        from_ns =
+            max_u64(from_ns, fault_end_ns(deed) < NS_MAX ? fault_end_ns(deed) : deed->began_ns);
+    uint64_t wait_ns =
+        harm_failover_ns(&view, cut->partitions > 0) + (open ? liveness_longest_ns(scenario) : 0);
+    return max_u64(from_ns + min_u64(wait_ns, SEQUEL_MAX_NS),
+                   scenario->duration_given ? scenario->duration_ns : 0);
+}
+
+static bool needs_more_time(struct cut_off *cut, const struct run *later)
+{
+    return is_pending(cut, later) && later->cluster->now_ns < limit_ns(cut, later);
+}
+
+/* Faults that begin meanwhile move the limit, so it is calculated again when it is reached. */
+static void run_on(struct cut_off *cut, struct run *later, uint64_t until_ns)
+{
+    while (run_step(later) && is_pending(cut, later))
+        if (later->cluster->now_ns >= until_ns &&
+            later->cluster->now_ns >= (until_ns = limit_ns(cut, later)))
+            return;
+}
+
+/* The checks of a sweep read windows and harms from the run's observers afterwards. Topics close
+ * their logs at the end, and a user's library must be rehearsed first (sim/backends/guard.h). */
+static bool can_resume(const struct run *run)
+{
+    const struct scenario *scenario = run->scenario;
+    bool read_later =
+        scenario->sweep_expect.count && (run->account.harms || scenario->window_count);
+    return run->end == RUN_UNTIL && !read_later && !scenario->layout.partition_count &&
+           !scenario->nodes[1].backend.build;
+}
+
+static bool complete(struct run *run, bool in_place)
+{
+    const struct episode *episodes;
+    const struct partition_episode *partitions;
+    bool live = run->sequel_options.driver != NULL;
+    if (run->completed)
+        return false;
+    run->completed = true;
+    if ((run->end != RUN_UNTIL && (run->end != RUN_DURATION || live)) ||
+        run->account.expected & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)))
+        return false;
+    struct cut_off cut = {measures_episodes(run->measures, &episodes),
+                          measures_partitions(run->measures, &partitions), 0};
+    if (!is_pending(&cut, run))
+        return false;
+    uint64_t until_ns = limit_ns(&cut, run);
+    if (until_ns <= run->simulated_ns)
+        return false;
+    measures_begin_completion(run->measures);
+    const struct run_options options = sequel_options(run, until_ns);
+    struct cut_off in_sequel = cut;
+    struct run *later = run;
+    if (live) {
+        later = NULL;
+    } else if (run->account.ran_on_ns && !needs_more_time(&in_sequel, run->sequel)) {
+        later = run->sequel;
+    } else if (in_place && can_resume(run)) {
+        run_resume(run, &options);
+        run_on(&cut, run, until_ns);
+        run->end = RUN_UNTIL;
+    } else {
+        later = run->replay = run->replay ? run->replay : run_new();
+        run_prepare(later, run->scenario, run->seed, &options);
+        if (!run->cluster->popped || run_events(later, run->cluster->popped - 1))
+            run_on(&cut, later, until_ns);
+        run_finish(later);
+    }
+    measures_complete(run->measures, later ? later->measures : NULL);
+    return true;
+}
+
+bool run_complete(struct run *run)
+{
+    return complete(run, false);
+}
+
+void run_complete_in_place(struct run *run)
+{
+    complete(run, true);
+}

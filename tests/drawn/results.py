@@ -1,0 +1,131 @@
+"""Properties of the three results in random scenarios.
+
+usage: results.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Prints a claim for each property, and below a failed one the seeds that violate it."""
+import csv
+import io
+import json
+import math
+import random
+import subprocess
+import sys
+from collections import Counter
+from pathlib import Path
+
+from generator import Generator
+
+EVENTS_MAX = 20000  # larger runs are left out, which bounds the cost
+PRINTED = "every printed result equals its metric"
+SWEPT = "a sweep has the results and the metrics of the single run"
+UNTIL = "convergence and failover are the same with and without until"
+SHORTER = "and the same if the duration ends in the middle of a failover"
+HASH = "a check on convergence changes neither the hash nor another metric"
+RESULT_METRICS = ["convergence_ms", "cold_start_ms", "not_converged", "first_term_share", "leader_changes",
+                  "failover_ms", "partition.not_converged", "partition.reelections", "partition.leader_changes"]
+
+
+def raftsim(command, scenario, *words, form="json"):
+    file = folder / "scenario.json"
+    file.write_text(json.dumps(scenario))
+    seeds = ["--seeds", f"{scenario['seed']}..{scenario['seed']}", "--jobs", "1"] if command == "sweep" else []
+    ran = subprocess.run([program, command, str(file), *seeds, *words, "--format", form],
+                         capture_output=True, text=True, check=False)
+    assert ran.returncode in (0, 1, 2, 3, 4, 6), (scenario["seed"], command, ran.stderr)
+    if not ran.stdout:
+        return None
+    return json.loads(ran.stdout) if form == "json" else next(csv.DictReader(io.StringIO(ran.stdout)))
+
+
+def same(a, b):
+    return a == b or None not in (a, b) and math.isclose(a, b, rel_tol=1e-6, abs_tol=1e-5)
+
+
+def statistic(metrics, name, which):
+    return (metrics.get(name) or {}).get(which)
+
+
+def printed_and_measured(run):
+    """Yields the name, the printed value and the metric's value."""
+    results, metrics = run["results"], run["metrics"]
+    convergence, churn = results["convergence"], results["term_churn"]
+    yield "cold start", convergence["cold_start"]["longest_ms"], metrics["cold_start_ms"]
+    yield "cold start's term", convergence["cold_start"]["first_term_share"], statistic(metrics, "startup.won_in_first_term", "max")
+    yield "first term", convergence["first_term_share"], metrics["first_term_share"]
+    yield "terms", churn["terms"]["total"], metrics["terms.begun"]
+    yield "failed terms", churn["failed_terms"]["total"], metrics["terms.failed"]
+    if churn["terms_per_minute"] is not None:
+        yield "terms per minute", churn["terms_per_minute"], metrics["terms.per_minute"]
+        yield "leaderless share", results["failover"]["leaderless_share"], metrics["leaderless_share"]
+    kinds = [(results, "", "failover", "outage_ms")]
+    if partitions := results.get("partitions"):
+        kinds.insert(0, (partitions, "partition.", "partition", "failover_ms"))
+        counts = {name: count["total"] for name, count in partitions["term_churn"].items()}
+        yield "re-elections", counts["elections"] - counts["leader_changes"], metrics["partition.reelections"]
+    for leaders, prefix, scope, length in kinds:
+        yield "did not converge", leaders["convergence"]["not_converged"], metrics[f"{prefix}not_converged"]
+        yield "leader changes", leaders["term_churn"]["leader_changes"]["total"], metrics[f"{prefix}leader_changes"]
+        if (longest := statistic(metrics, f"{scope}.convergence_ms", "max")) is not None:
+            yield f"{scope} convergence", leaders["convergence"]["longest_ms"], longest
+        for cause in leaders["failover"]["causes"]:
+            if not cause["not_ended"]:
+                yield cause["cause"], cause["longest_ms"], statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
+    first = next((k[0]["convergence"] for k in kinds if k[0]["convergence"]["count"] + k[0]["convergence"]["not_converged"]), None)
+    yield "convergence", first["longest_ms"] if first and not first["not_converged"] else None, metrics["convergence_ms"]
+    causes = next((k[0]["failover"]["causes"] for k in kinds if k[0]["failover"]["causes"]), [])
+    ended = causes and not any(cause["not_ended"] for cause in causes)
+    yield "failover", max(cause["longest_ms"] for cause in causes) if ended else None, metrics["failover_ms"]
+
+
+def times_of(run):
+    return {"cold start": run["metrics"]["cold_start_ms"], "convergence": statistic(run["metrics"], "failover.convergence_ms", "max"),
+            "failover": statistic(run["metrics"], "failover.outage_ms", "max")}
+
+
+def check_run(scenario, run):
+    yield PRINTED, [f"{name}: {a} is printed, the metric is {b}" for name, a, b in printed_and_measured(run) if not same(a, b)]
+    row, swept = raftsim("sweep", scenario, form="csv"), raftsim("sweep", scenario)
+    wrong = [name for name in RESULT_METRICS if name in row and not same(float(row[name]) if row[name] else None, run["metrics"][name])]
+    yield SWEPT, wrong + ["results"] * (swept["results"] != run["results"])
+
+
+def check_cut(claim, scenario, whole):
+    """The scenario stops early. If it has the outages of the whole run, it must have their times."""
+    run = raftsim("run", scenario)
+    if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
+        return
+    counts["cut off"] += run["episodes"][-1]["announce_ms"] is None
+    yield claim, [f"{name}: {ms}, but {times_of(whole)[name]} in the whole run"
+                  for name, ms in times_of(run).items() if not same(ms, times_of(whole)[name])]
+    yield from check_run(scenario, run)
+    checked = raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
+    yield HASH, [key for key in ("trace_hash", "metrics", "results") if checked[key] != run[key]]
+
+
+def check(scenario):
+    whole = raftsim("run", scenario, "--max-events", str(EVENTS_MAX))
+    if not whole or whole["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
+        return
+    yield from check_run(scenario, raftsim("run", scenario))
+    last = whole["episodes"][-1]
+    if last["announce_ms"] is None or last["outcome"] != "elected":
+        return
+    for until in ({"record": "became_leader", "count": int(whole["metrics"]["leaders.count"])}, "failover"):
+        yield from check_cut(UNTIL, {**scenario, "until": until}, whole)
+    if "chaos" not in scenario:  # no chaos begins after the duration
+        end_ms = last["at_ms"] + random.Random(scenario["seed"]).random() * last["total_ms"]
+        yield from check_cut(SHORTER, {**scenario, "duration": f"{math.ceil(end_ms)}ms"}, whole)
+
+
+program, folder = sys.argv[1], Path(sys.argv[2])
+folder.mkdir(parents=True, exist_ok=True)
+generator = Generator(program)
+counts: Counter = Counter()
+failures: dict = {claim: [] for claim in (PRINTED, SWEPT, UNTIL, SHORTER, HASH)}
+for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
+    dropped = ("until", "expect", "expected_harms", "sweep", "max_events")
+    for claim, wrong in check({key: value for key, value in generator.draw(seed).items() if key not in dropped}):
+        counts[claim] += 1
+        failures[claim] += [f"seed {seed}: {line}" for line in wrong]
+for claim, wrong in failures.items():
+    print(f"{'not ok' if wrong or not counts[claim] else 'ok'} {claim}", *wrong, sep="\n    ")
+print(f"{'ok' if counts['cut off'] >= 5 else 'not ok'} at least five of these runs were cut off before they converged")
