@@ -152,12 +152,16 @@ static void convergence_lines(const struct results *results, struct lines *lines
         add_first_term(results, results->first_terms, text);
     }
     add_unconverged(raft, raft->elections.total, text);
-    if (!results->cold_starts.count || results->only_cold_starts)
-        return;
-    text = add_line(lines, "");
-    text_add(text, "cold start: %s%s; ", results->runs > 1 ? "p50 " : "",
-             result_time_text(results->cold_starts.p50).text);
-    add_first_term(results, results->cold_first_terms, text);
+    const char *median = results->runs > 1 ? "p50 " : "";
+    if (results->cold_starts.count && !results->only_cold_starts) {
+        text = add_line(lines, "");
+        text_add(text, "cold start: %s%s; ", median,
+                 result_time_text(results->cold_starts.p50).text);
+        add_first_term(results, results->cold_first_terms, text);
+    }
+    if (results->cold_starts.count && results->cold_waits.count)
+        text_add(text, "; %s waited %s%s", results->topics ? "producers" : "clients", median,
+                 result_time_text(results->cold_waits.p50).text);
 }
 
 static void add_partition_churn(const struct results *results, struct text *text)

@@ -75,7 +75,8 @@ struct results {
     struct result_count terms, failed_terms;
     /* Known only if every run lasted its whole duration, of at least a minute. */
     struct value terms_per_minute, leaderless_share;
-    struct result_times waits; /* the longest wait of a client or producer, one a run */
+    struct result_times waits;      /* the longest wait of a client or producer, one a run */
+    struct result_times cold_waits; /* the same in the cold start */
     struct change_rates rates;
 };
 

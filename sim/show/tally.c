@@ -25,7 +25,7 @@ struct results_tally {
     const struct scenario *scenario;
     struct results results; /* the counts */
     struct leaders raft, partitions;
-    struct times cold_starts, waits;
+    struct times cold_starts, waits, cold_waits;
     struct spool_file file;
     struct tallied_run run; /* the open one */
     bool whole_runs;        /* each lasted its whole duration, which is long enough for a rate */
@@ -69,11 +69,6 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     find_total_bounds(tally, &scenario->expect);
     find_total_bounds(tally, &scenario->sweep_expect);
     return tally;
-}
-
-const char *results_wait_metric(const struct scenario *scenario)
-{
-    return scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms";
 }
 
 const char *tallied_metric(enum tallied_count count)
@@ -133,6 +128,7 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
         results->partitions.unconverged += whole_of(run->counts[TALLIED_PARTITION_UNCONVERGED]);
     }
     add_time(tally, &tally->waits, run->wait_ms, run->still_waits);
+    add_time(tally, &tally->cold_waits, run->cold_wait_ms, false);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
         uint64_t outage_ns = whole_of(run->outage_total_ms * NS_PER_MS);
@@ -199,20 +195,23 @@ static struct metric_ref resolved(const char *name)
     return ref;
 }
 
-static bool is_seen(const struct run *run, const struct metric_ref *ref)
+static double seen_value(const struct run *run, const struct metric_ref *ref)
 {
-    return metric_is_measured(ref->metric, run->scenario) && measure_is_seen(run->measures, ref);
+    bool seen =
+        metric_is_measured(ref->metric, run->scenario) && measure_is_seen(run->measures, ref);
+    return seen ? number_of(measure_value(run->measures, ref, 0)) : (double)NAN;
 }
 
 static struct tallied_run facts_of(const struct run *run)
 {
-    struct metric_ref wait = resolved(results_wait_metric(run->scenario));
+    struct metric_ref wait = resolved(RESULTS_WAIT), cold_wait = resolved(RESULTS_COLD_WAIT);
     struct tallied_run facts = {
         .seed = run->seed,
         .simulated_ns = run->simulated_ns,
         .outage_total_ms = run_metric(run, "outage.total_ms"),
-        .wait_ms =
-            is_seen(run, &wait) ? number_of(measure_value(run->measures, &wait, 0)) : (double)NAN,
+        .wait_ms = seen_value(run, &wait),
+        .cold_wait_ms =
+            cluster_knows(run->cluster, KNOWS_START) ? seen_value(run, &cold_wait) : (double)NAN,
         .still_waits = harms_that_lengthen(wait.metric) & account_open_states(&run->account),
         .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
@@ -377,6 +376,7 @@ struct results results_finish(struct results_tally *tally)
     if (!results.first_terms.elections)
         results.first_terms = results.cold_first_terms;
     results.waits = finish_times(tally, &tally->waits);
+    results.cold_waits = finish_times(tally, &tally->cold_waits);
     doubt_waits(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;

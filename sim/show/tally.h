@@ -19,8 +19,9 @@ struct results results_of_run(const struct run *run);
 
 /* ---- a run in parts: begin it, add its episodes in their order, end it ---- */
 
-/* The metric that says how long clients waited. */
-const char *results_wait_metric(const struct scenario *scenario);
+/* The metrics that say how long clients waited after the cold start, and in it. */
+#define RESULTS_WAIT "client.wait_ms"
+#define RESULTS_COLD_WAIT "client.cold_start_wait_ms"
 
 enum tallied_count {
     TALLIED_TERMS,
@@ -37,7 +38,7 @@ const char *tallied_metric(enum tallied_count count);
 /* Values of metrics; NaN: null. */
 struct tallied_run {
     uint64_t seed, simulated_ns;
-    double counts[TALLIED_COUNTS], outage_total_ms, wait_ms;
+    double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
     bool still_waits;
     bool of_servers; /* real servers: the first election is not timed, and followers are not seen */
 };

@@ -51,6 +51,8 @@ def printed_and_measured(run):
     yield "cold start", convergence["cold_start"]["longest_ms"], metrics["cold_start_ms"]
     yield "cold start's term", convergence["cold_start"]["first_term_share"], statistic(metrics, "startup.won_in_first_term", "max")
     yield "first term", convergence["first_term_share"], metrics["first_term_share"]
+    yield "wait", results["failover"]["client_wait"]["longest_ms"], metrics["client.wait_ms"]
+    yield "cold start's wait", convergence["cold_start"]["client_wait"]["longest_ms"], metrics["client.cold_start_wait_ms"]
     yield "terms", churn["terms"]["total"], metrics["terms.begun"]
     yield "failed terms", churn["failed_terms"]["total"], metrics["terms.failed"]
     if churn["terms_per_minute"] is not None:

@@ -135,10 +135,22 @@ static bool fill_partition_results(struct store *store)
                "WHERE \"partition.not_converged\" IS NULL AND simulated_ms NOT NULL");
 }
 
+/* The wait that those versions printed. For Raft it includes the cold start. */
+static bool fill_waits(struct store *store)
+{
+    const struct scenario *scenario = store->columns->scenario;
+    return scenario->until_failover ||
+           store_do(
+               store,
+               "UPDATE main.run SET \"client.wait_ms\" = \"%s\" WHERE \"client.wait_ms\" IS NULL",
+               scenario->layout.partition_count ? "produce.stall_ms" : "client.outage_ms");
+}
+
 bool store_fill_columns(struct store *store)
 {
     return fill_raft_outages(store) && fill_partition_outages(store) && fill_end(store) &&
-           fill_elections(store) && fill_results(store) && fill_partition_results(store);
+           fill_elections(store) && fill_results(store) && fill_partition_results(store) &&
+           fill_waits(store);
 }
 
 /* Does any value above 0 of that metric show the harm? An excess needs the run's timeouts. */

@@ -19,7 +19,8 @@ void packed_results_open(struct packed_results *results, const struct columns *c
         .columns = columns,
         .tally = results_tally_new(columns->scenario),
         .at = {.outage_total = find(run, columns->run_count, "outage.total_ms"),
-               .wait = find(run, columns->run_count, results_wait_metric(columns->scenario)),
+               .wait = find(run, columns->run_count, RESULTS_WAIT),
+               .cold_wait = find(run, columns->run_count, RESULTS_COLD_WAIT),
                .outage = find(episode, columns->episode_count, "outage_ms"),
                .convergence = find(episode, columns->episode_count, "convergence_ms"),
                .first_term = find(episode, columns->episode_count, "won_in_first_term"),
@@ -40,6 +41,8 @@ void packed_results_head(struct packed_results *results, const struct result *ru
         .simulated_ns = run->simulated_ns,
         .outage_total_ms = run->values[results->at.outage_total],
         .wait_ms = has_wait ? run->values[results->at.wait] : (double)NAN,
+        .cold_wait_ms =
+            has_wait && !results->of_servers ? run->values[results->at.cold_wait] : (double)NAN,
         .still_waits = has_wait && columns->run[results->at.wait].grows_in & run->open,
         .of_servers = results->of_servers};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)

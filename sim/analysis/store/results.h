@@ -9,9 +9,9 @@ struct packed_results {
     const struct columns *columns;
     struct results_tally *tally;
     struct {
-        uint32_t counts[TALLIED_COUNTS], outage_total, wait; /* of runs */
-        uint32_t outage, convergence, first_term, announce;  /* of episodes */
-        uint32_t partition_failover, partition_convergence;  /* of partitions */
+        uint32_t counts[TALLIED_COUNTS], outage_total, wait, cold_wait; /* of runs */
+        uint32_t outage, convergence, first_term, announce;             /* of episodes */
+        uint32_t partition_failover, partition_convergence;             /* of partitions */
     } at;            /* the columns of these metrics; their count if there is none */
     bool of_servers; /* the runs are of real servers, whose logs show less; set after opening */
     struct unpacking unpacking;

@@ -90,6 +90,7 @@ void tree_add_results(cJSON *parent, const struct results *results)
     cJSON *cold_start = cJSON_AddObjectToObject(object, "cold_start");
     add_times(cold_start, &results->cold_starts);
     add_first_terms(cold_start, results->cold_first_terms);
+    add_times(cJSON_AddObjectToObject(cold_start, "client_wait"), &results->cold_waits);
     cJSON_AddBoolToObject(object, "followers_seen", !results->followers_unseen);
     add_first_terms(object, results->first_terms);
     object = cJSON_GetObjectItemCaseSensitive(all, "term_churn");
