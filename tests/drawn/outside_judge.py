@@ -1,0 +1,283 @@
+"""An independent judge, which sees only the clients' requests and replies, agrees with raftsim's verdicts.
+
+usage: outside_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+Prints one line per claim and each disagreement; those scenarios stay in FOLDER. The last line has the counts.
+
+The limits come from docs/measures.md and the scenario, never from raftsim's output. The margin is 10 % each way:
+a green run must stay below 1.1 times each limit, and a run with a client harm must exceed 0.9 times that harm's limit.
+Every partition has a producer. All times are in seconds."""
+import json
+import random
+import re
+import subprocess
+import sys
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+CLEAR, VISIBLE = 1.1, 0.9
+# The longest election timeout of each preset. KRaft's is the fetch timeout. A hashicorp follower checks
+# every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
+RAFT = {"paper": 0.3, "logcabin": 1.0, "etcd-3.4": 1.9, "etcd-3.6": 1.9, "hashicorp": 3.0, "raft-rs-0.7": 3.9}
+KRAFT = {"kraft-3.9": 2.0, "kraft-4.0": 2.0, "kraft-4.3": 2.0}
+SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 4 fences up to an eighth later
+# What the judge must see for each client harm.
+SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
+            "requests-failed": {"failures"}, "backlog": {"backlog"}}
+LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
+CLIENT_RECORD = re.compile(r'^.*?"record":"(?:called|answered|produced|acked|produce_given_up)".*', re.MULTILINE)
+
+Json = dict[str, Any]
+
+
+def text(time: float) -> str:
+    return f"{round(time * 1000)}ms"
+
+
+def seconds(time: str) -> float:
+    return int(time.removesuffix("ms")) / 1000
+
+
+def timeouts(scenario: Json) -> tuple[float, float]:
+    """The election timeout and an ordinary failover."""
+    preset = scenario["cluster"]["raft"]["preset"]
+    election = (RAFT | KRAFT)[preset]
+    return election, 3 * election + SESSION.get(preset, 0)
+
+
+def draw_fault(chance: random.Random, scenario: Json) -> Json:
+    kafka = "topics" in scenario
+    node = chance.choice(["leader", "leader", "follower", "n1", "majority"] + ["partition-leader:t0/0"] * 2 * kafka)
+    kinds = ["produce", "produce_reply", "fetch", "metadata"] if kafka else ["append", "call", "call_reply", "propose"]
+    return chance.choice([
+        {"do": "crash", "node": node}, {"do": "stop", "node": node}, {"do": "isolate", "node": node},
+        {"do": "pause", "node": node}, {"do": "cut", "from": node, "to": "others", "both": chance.random() < 0.5},
+        {"do": "drop", "kinds": [chance.choice(kinds)], "probability": chance.choice([0.3, 1, 1])},
+        {"do": "loss", "probability": chance.choice([0.05, 0.2, 0.5])},
+        {"do": "disk-slow", "node": chance.choice([node, "all"]), "fsync": text(chance.choice([0.1, 0.4, 1.5]))}])
+
+
+def draw(seed: int) -> Json:
+    chance, kafka = random.Random(seed), seed % 2 == 0
+    scenario: Json = {
+        "seed": seed, "clients": [], "timeline": [],
+        "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": chance.choice(list(KRAFT if kafka else RAFT))}},
+        "network": {"latency": {"uniform": ["1ms", text(chance.choice([0.002, 0.01]))]},
+                    "transport": chance.choice(["messages", "tcp"])}}
+    size = {}
+    if chance.random() < 0.2:  # near the bandwidth that the clients need
+        scenario["network"]["bandwidth"], size = f"{chance.choice([50, 100, 200, 400])}kbit/s", {"size": "4kB"}
+    acks = chance.choice(["all", "all", "1"])
+    for number in range(chance.randint(1, 2)):
+        if kafka:  # one topic per producer, because the trace does not name a record's producer
+            scenario.setdefault("topics", []).append({"name": f"t{number}", "partitions": chance.randint(1, 2),
+                                                      "min_insync_replicas": chance.randint(1, 2)})
+            timeout, give_up = chance.choice([(30, 120), (30, 120), (5, 120), (2, 4)])
+            client: Json = {"produce": {"topic": f"t{number}", "every": text(chance.choice([0.25, 0.5])), "acks": acks,
+                                        "timeout": text(timeout), "give_up": text(give_up), **size}}
+        else:
+            pace = {"every": text(chance.choice([0.1, 0.2, 0.4])), "ask": chance.choice(["leader", "any", "same"])}
+            client = {"propose": {**pace, **size, "one_at_a_time": chance.random() < 0.2},
+                      "timeout": text(chance.choice([0.5, 1, 3, 8]))}
+            client |= {"read": pace} if chance.random() < 0.4 else {}
+            client |= {"at": f"n{chance.randint(1, 3)}"} if chance.random() < 0.4 else {}
+        scenario["clients"].append(client)
+    if kafka:
+        scenario["elector"] = {"rules": "kraft"}
+    unit = max(timeouts(scenario)[1], 2)
+    duration = unit * (chance.uniform(3, 5) if kafka else chance.uniform(4, 8))
+    scenario["duration"] = text(duration)
+    for _ in range(chance.choice([1, 1, 2])):
+        start = duration * chance.uniform(0.2, chance.choice([0.4, 0.4, 0.98]))
+        length = unit * chance.uniform(0.1, chance.choice([1, 3.5]))
+        healing = {"for": text(length)} if chance.random() < 0.8 and start + length < duration - 0.01 else {}
+        scenario["timeline"].append({"at": text(start), "optional": True, **healing, **draw_fault(chance, scenario)})
+    if chance.random() < 0.2:  # it stops at the duration, so a longer run repeats raftsim's extra time
+        scenario["chaos"] = [{"every": {"exponential": text(unit * chance.uniform(0.3, 1.5))}, "from": text(unit),
+                              "until": text(duration), "for": text(unit * chance.uniform(0.1, 0.6)),
+                              **draw_fault(chance, scenario)}]
+    return scenario
+
+
+@dataclass
+class Stream:
+    """The commands, reads or records of one client, or the records of one partition."""
+    limit: float
+    is_partition: bool = False
+    gap: float = 0  # between two records of a partition
+    pending: dict[int, float] = field(default_factory=dict)
+    replies: list[tuple[float, float, bool]] = field(default_factory=list)  # time, latency, success
+    waits: list[tuple[float, float]] = field(default_factory=list)  # start, end
+    since: float | None = None  # the start of the open wait
+
+    def request(self, now: float, number: int) -> None:
+        self.pending[number] = now
+        self.since = now if self.since is None else self.since
+
+    def reply(self, now: float, number: int, success: bool) -> None:
+        self.replies.append((now, now - self.pending.pop(number), success))
+        if success or (self.is_partition and not self.pending):
+            self.end_wait(now)
+            self.since = now if self.is_partition and self.pending else None
+
+    def end_wait(self, now: float) -> None:
+        if self.since is not None:
+            self.waits.append((self.since, now))
+
+
+def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
+    failover = max(timeouts(scenario)[1], 1)
+    streams: dict[str, Stream] = {}
+    partitions: list[list[Stream]] = []  # for each partition, its own stream and its producer's
+    for number, client in enumerate(scenario["clients"], 1):
+        sends = client.get("produce") or client["propose"]
+        every = seconds(sends["every"])
+        limit = failover + every + min(seconds(sends.get("timeout") or client["timeout"]), 2 * failover)
+        streams |= {f"{kind}s of client {number}": Stream(limit) for kind in ("command", "read", "record")}
+        count = scenario["topics"][number - 1]["partitions"] if "produce" in client else 0
+        for _ in range(count):
+            partition = streams[f"partition {len(partitions)}"] = Stream(limit, True, every * count)
+            partitions.append([partition, streams[f"records of client {number}"]])
+    calls: dict[int, Stream] = {}
+    for record in map(json.loads, CLIENT_RECORD.findall(trace)):
+        now, kind = record["at_ns"] / 1e9, record["record"]
+        if kind == "called":
+            calls[record["call"]] = streams[f"{record['kind']}s of client {record['client']}"]
+            calls[record["call"]].request(now, record["call"])
+        elif kind == "answered":
+            calls[record["call"]].reply(now, record["call"], record["outcome"] == "ok")
+        elif kind == "produced":
+            for each in partitions[record["partition"]]:
+                each.request(now, record["produced"])
+        else:
+            for each in partitions[record["partition"]]:
+                each.reply(now, record["produced"], kind == "acked")
+    for each in streams.values():
+        each.end_wait(seconds(scenario["duration"]))
+    return streams
+
+
+def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str:
+    failures = [i for i, (_, success) in enumerate(outcomes) if not success and (i == 0 or outcomes[i - 1][1])]
+    for position, first in enumerate(failures):
+        for count, (previous, last) in enumerate(pairwise(failures[position:]), 2):
+            if scale > 1 and sum(success for _, success in outcomes[previous:last]) >= 20:
+                break  # after 20 successes in a row, the next failure may belong to another ordinary failover
+            start, end, requests = outcomes[first][0], outcomes[last][0], last - first + 1
+            if count >= round(10 * scale) and end - start > limit and count > requests * scale / 20:
+                return f"{count} separate failures in {requests} requests from {start:.2f} s to {end:.2f} s"
+    return ""
+
+
+def symptoms(stream: Stream, election: float, failover: float, scale: float) -> dict[str, str]:
+    """What exceeds the documented limits, each multiplied by scale."""
+    found, limit = {}, stream.limit * scale
+    # A partition that cannot acknowledge has a lower limit, which its producer notices up to one gap late.
+    longest = failover * scale - stream.gap if stream.is_partition and scale < 1 else limit
+    excess, previous = 0.0, 0.0
+    for start, end in stream.waits:
+        if end - start > longest:
+            found["wait"] = f"unserved from {start:.2f} s to {end:.2f} s, limit {stream.limit:.2f} s"
+        if end - start >= scale:  # the part of the run in which waits most exceed a tenth of the time
+            excess, previous = max(0, excess - (start - previous) / 10) + (end - start) * 0.9, end
+            if excess > 2 * longest:
+                found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
+    # The docs do not say in which order failures are consecutive. A clear case needs both orders, a visible one either.
+    by_reply = [(now, success) for now, _, success in stream.replies]
+    by_request = sorted((round(now - latency, 6), success) for now, latency, success in stream.replies)
+    failures = [frequent_failures(outcomes, limit, scale) for outcomes in (by_request, by_reply)]
+    if (all if scale > 1 else any)(failures):
+        found["failures"] = failures[0] or failures[1]
+    since = None
+    for now, latency, _ in (reply for reply in stream.replies if reply[2]):
+        if latency <= max(election, 1) * scale:
+            since = None
+        elif since is None:
+            since = now
+        elif now - since > failover * scale:
+            found["backlog"] = f"every success was slow from {since:.2f} s to {now:.2f} s"
+    return found
+
+
+def judge(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
+    return {symptom: f"{name}: {details}" for name, stream in streams.items()
+            for symptom, details in symptoms(stream, *timeouts(scenario), scale).items()}
+
+
+def worse_variants(scenario: Json, outlasted: float) -> dict[str, Json]:
+    """Runs that are the same until the time outlasted, when the outage had already exceeded its limit."""
+    duration, failover = seconds(scenario["duration"]), timeouts(scenario)[1]
+    variants = {"longer": scenario | {"duration": text(duration * 2)}}
+    timeline = []
+    for fault in scenario["timeline"]:
+        length = seconds(fault["for"]) if "for" in fault else duration - seconds(fault["at"])
+        timeline.append(fault | {"for": text(length + failover)} if seconds(fault["at"]) + length >= outlasted else fault)
+    if timeline != scenario["timeline"]:
+        variants["healed-later"] = scenario | {"timeline": timeline, "duration": text(duration + 3 * failover)}
+    return variants
+
+
+def check(program: str, folder: Path, seed: int, counts: Counter[str], problems: dict[str, list[str]]) -> None:
+    def run(scenario: Json, output: str, name: str = "") -> str:
+        path = folder / f"{seed}{name and '-'}{name}.json"
+        path.write_text(json.dumps(scenario))
+        ran = subprocess.run([program, "run", str(path), "--format", output], capture_output=True, text=True, timeout=120)
+        if ran.returncode not in (0, 1, 3, 4, 6):
+            sys.exit(f"not ok {program} run {path}: exit status {ran.returncode}\n    {ran.stderr}")
+        return ran.stdout
+
+    scenario = draw(seed)
+    result, streams = json.loads(run(scenario, "json")), read_streams(scenario, run(scenario, "trace"))
+    harms = {harm["name"]: harm["text"] for harm in result["harms"]}
+    clear, visible = judge(scenario, streams, CLEAR), judge(scenario, streams, VISIBLE)
+    kind, duration = "Kafka" if "topics" in scenario else "Raft", seconds(scenario["duration"])
+    counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
+                  [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))
+    found = [("missed", "", f"green, but {details}") for details in clear.values() if result["light"] == "green"]
+    unseen = [name for name in SYMPTOMS if name in harms and not SYMPTOMS[name] & visible.keys()]
+    if unseen and result.get("ran_on_ms"):  # the trace lacks the extra time, so repeat the run with it
+        counts["extended"] += 1
+        extended = scenario | {"duration": text(duration + result["ran_on_ms"] / 1000)}
+        visible = judge(extended, read_streams(extended, run(extended, "trace", "extended")), VISIBLE)
+    found += [("unseen", "", f"{name}: {harms[name]}") for name in unseen if not SYMPTOMS[name] & visible.keys()]
+    outlasted = [start + stream.limit * CLEAR for stream in streams.values() for start, end in stream.waits
+                 if end - start > stream.limit * CLEAR]
+    if (result["metrics"].get("outage.longest_ms") or 0) > timeouts(scenario)[1] * CLEAR * 1000:
+        outlasted.append(duration)
+    if seed % 3 == 0 and outlasted and harms.keys() & LONG_HARMS:
+        for name, variant in worse_variants(scenario, min(outlasted)).items():
+            counts[name] += 1
+            if json.loads(run(variant, "json", name))["light"] == "green":
+                found.append(("forgotten", f"-{name}", f"green, but {seed}.json has {', '.join(harms)}"))
+    for claim, suffix, details in found:
+        problems[claim].append(f"{program} run {folder}/{seed}{suffix}.json: {details}")
+    for path in [] if found else [folder / f"{seed}.json", *folder.glob(f"{seed}-*.json")]:
+        path.unlink()
+
+
+def main(program: str, folder: Path, seeds: range) -> int:
+    folder.mkdir(parents=True, exist_ok=True)
+    counts: Counter[str] = Counter()
+    problems: dict[str, list[str]] = defaultdict(list)
+    for seed in seeds:
+        check(program, folder, seed, counts, problems)
+    shares = {"Kafka green": 8, "Raft green": 8, "Kafka outage": 30, "Raft outage": 30, "Kafka client harm": 30,
+              "Raft client harm": 30, "longer": 50, "healed-later": 50}  # at least one scenario in so many
+    problems["rare"] = [f"{name}: {counts[name]}, wanted at least {max(1, len(seeds) // share)}"
+                        for name, share in shares.items() if counts[name] < max(1, len(seeds) // share)]
+    claims = {"missed": "no green run has a client outage that the outside judge sees",
+              "unseen": "the outside judge sees every client harm",
+              "rare": "green runs and client outages are both common, with and without topics",
+              "forgotten": "a long outage never turns green when the fault heals later or the run is longer"}
+    for claim, name in claims.items():
+        print(f"{'not ok' if problems[claim] else 'ok'} {name}", *problems[claim], sep="\n    ")
+    print(f"{len(seeds)} scenarios:", ", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
+    return int(any(problems.values()))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 5:
+        sys.exit(__doc__)
+    sys.exit(main(sys.argv[1], Path(sys.argv[2]), range(int(sys.argv[3]), int(sys.argv[4]) + 1)))
