@@ -13,6 +13,9 @@ fi
 
 # ---- scenarios that once ended with exit status 70 or a signal ----
 
+plan early '{"duration": "3s", "cluster": {"nodes": 3, "startup": "1s"}, "topics": [{"name": "t", "partitions": 1}],
+  "timeline": [{"at": "1ms", "do": "elect", "topic": "t"}]}'
+expect "an election may be requested before any broker has started" 0 "$program" run "$folder/early.json"
 plan observed '{"duration": "5s", "cluster": {"nodes": 3}, "network": {"latency": "2ms", "transport": "tcp"},
   "clients": [{"read": {"every": "300ms"}}], "topics": [{"name": "t", "partitions": 1}]}'
 expect "a run may have more than 64 observers" 0 "$program" run "$folder/observed.json"

@@ -428,7 +428,7 @@ explain "$folder/hung.json" --seeds 1
 tells "a client's wait that has ended is told with its cause, although no leader was lost" \
     "the client was not served for 30 s: the disk of the leader n3 hung" "between 40.000 s and 70.001 s"
 expect "it runs" 0 "$program" run "$folder/hung.json"
-holds "and the first lines of run have the wait" says "the client was not served for 30 s"
+holds "and the first lines of run have the wait" says "clients waited up to 30 s"
 expect "it runs without the fault" 0 "$program" run "$folder/hung.json" --set 'timeline=[]'
 holds "a wait for the first leader is not such a wait" says "PASS safe, live"
 

@@ -66,6 +66,17 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
         change=cluster.voters=2
         body="\"duration\": \"16s\", $etcd,
             \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n1\", \"for\": \"6s\"}]" ;;
+    client-outage)
+        change='topics[0].min_insync_replicas=3'
+        body="\"duration\": \"22s\", $kafka, \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n2\", \"for\": \"10s\"}]" ;;
+    requests-failed)
+        change='clients[0].propose.ask=any'
+        body="\"duration\": \"18s\", $etcd, \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"500ms\"}],
+            \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"follower\", \"for\": \"1h\"}]" ;;
+    backlog)
+        change='chaos[0].fsync=400ms'
+        body="\"duration\": \"18s\", $etcd, $proposer,
+            \"chaos\": [{$rarely, \"do\": \"disk-slow\", \"node\": \"all\", \"fsync\": \"10ms\", \"for\": \"1h\"}]" ;;
     step-unfinished) # only a leader that tries to hand over can fail to
         change=cluster.raft.stop_hands_over=true
         body="\"duration\": \"25s\", \"network\": {\"latency\": \"1ms\"},

@@ -62,7 +62,7 @@ expect "  and a sweep" 1 "$program" sweep "$file" --runs 5 --strict
 expect "  which shrink keeps" 0 "$program" shrink "$file" --strict --out "$folder/small.json"
 holds "  with the stall" grep -q apply-stall "$folder/small.json"
 "$program" run "$file" --set 'clients=[{"read": {"every": "100ms"}, "timeout": "9s"}]' >"$folder/out"
-tells "reads wait too, although nothing is written" "the client could not read for 5 s"
+tells "reads wait too, although nothing is written" "clients waited up to 5 s"
 incident '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
 measured "a follower that no client asks stalls without harm" "harms == [] and m['apply.stall_ms'] == 0" "$file"
 measured "  but not if a client asks each node in turn" "harms == ['apply-stalled'] and m['apply.stall_ms'] > 4600" \

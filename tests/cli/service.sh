@@ -67,6 +67,10 @@ judged "  or after its producer has stopped" client-outage below --set 'clients[
 judged "  but not for one that needs only the leader" "" below --set 'clients[0].produce.acks=1'
 strictly "  a bound on the partition's outage allows it" 0 below --set 'expect={"partition.longest_outage_ms": "<= 2min"}'
 
+judged "a partition that falls below min ISR just before the end is a harm" clients-unserved below --set duration=10100ms \
+    --set 'topics[0].min_insync_replicas=3' --set 'timeline=[{"at": "10s", "do": "crash", "node": "b3"}]' \
+    --set 'topics[0].partitions=1' --set 'clients=[]'
+
 # ---- many short outages, failures and a backlog ----
 
 kafka loop 400s "" '"chaos": [{"every": "20s", "until": "370s", "do": "crash", "node": "partition-leader:t/0", "for": "12s"}]'
@@ -82,6 +86,13 @@ holds "  with their share" metric client.failed_share '. > 0.25 and . < 0.35'
 strictly "  a bound on that share allows it" 0 lossy --set 'expect={"client.failed_share": "<= 40%"}'
 judged "  for the time of a failover it is none" "" lossy --set 'timeline[0].for=3s'
 
+etcd bursts 200s '{"propose": {"every": "20ms"}, "timeout": "500ms", "at": "zone:a"}' \
+    '"chaos": [{"every": "5s", "until": "190s", "do": "drop", "kinds": ["call"], "for": "900ms"}]'
+judged "so are many bursts of failures that are each too short for an outage" requests-failed bursts
+
+etcd delayed 60s "${placed/1s/9s}" \
+    '"timeline": [{"at": "10s", "do": "delay", "kinds": ["call_reply"], "add": "3s", "probability": 0.9, "for": "40s"}]'
+judged "a few quick answers do not hide that most are slow" backlog delayed
 kafka queue 80s '{"produce": {"topic": "t", "every": "100ms", "from": "5s", "size": "1MB"}}'
 judged "a producer that sends more than the network carries is a harm" backlog queue --set network.bandwidth=20Mbit/s
 holds "  and its wait is the latency of its records" metric client.wait_ms '. > 15000'

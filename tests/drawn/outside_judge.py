@@ -13,7 +13,7 @@ import subprocess
 import sys
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import accumulate
 from pathlib import Path
 from typing import Any
 
@@ -134,7 +134,7 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
     for number, client in enumerate(scenario["clients"], 1):
         sends = client.get("produce") or client["propose"]
         every = seconds(sends["every"])
-        limit = failover + every + min(seconds(sends.get("timeout") or client["timeout"]), 2 * failover)
+        limit = failover + every + min(seconds(sends.get("timeout") or client["timeout"]), 30 if "produce" in client else 10)
         streams |= {f"{kind}s of client {number}": Stream(limit) for kind in ("command", "read", "record")}
         count = scenario["topics"][number - 1]["partitions"] if "produce" in client else 0
         for _ in range(count):
@@ -160,18 +160,19 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
 
 
 def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str:
-    failures = [i for i, (_, success) in enumerate(outcomes) if not success and (i == 0 or outcomes[i - 1][1])]
-    for position, first in enumerate(failures):
-        for count, (previous, last) in enumerate(pairwise(failures[position:]), 2):
-            if scale > 1 and sum(success for _, success in outcomes[previous:last]) >= 20:
-                break  # after 20 successes in a row, the next failure may belong to another ordinary failover
-            start, end, requests = outcomes[first][0], outcomes[last][0], last - first + 1
-            if count >= round(10 * scale) and end - start > limit and count > requests * scale / 20:
-                return f"{count} separate failures in {requests} requests from {start:.2f} s to {end:.2f} s"
+    bursts = [i for i, (_, success) in enumerate(outcomes) if not success and (i == 0 or outcomes[i - 1][1])]
+    failed = [0, *accumulate(not success for _, success in outcomes)]
+    for position, first in enumerate(bursts):
+        for count, last in enumerate(bursts[position:], 1):
+            if failed[last + 1] - failed[first] <= (last - first + 1) * scale / 20:
+                break
+            start, end = outcomes[first][0], outcomes[last][0]
+            if count >= round(10 * scale) and end - start > limit:
+                return f"{count} bursts of failures in {last - first + 1} requests from {start:.2f} s to {end:.2f} s"
     return ""
 
 
-def symptoms(stream: Stream, election: float, failover: float, scale: float) -> dict[str, str]:
+def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
     """What exceeds the documented limits, each multiplied by scale."""
     found, limit = {}, stream.limit * scale
     # A partition that cannot acknowledge has a lower limit, which its producer notices up to one gap late.
@@ -184,26 +185,28 @@ def symptoms(stream: Stream, election: float, failover: float, scale: float) -> 
             excess, previous = max(0, excess - (start - previous) / 10) + (end - start) * 0.9, end
             if excess > 2 * longest:
                 found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
-    # The docs do not say in which order failures are consecutive. A clear case needs both orders, a visible one either.
+    # Timeouts arrive later than refusals, so both orders are tried. A clear case needs both orders, a visible one either.
     by_reply = [(now, success) for now, _, success in stream.replies]
     by_request = sorted((round(now - latency, 6), success) for now, latency, success in stream.replies)
     failures = [frequent_failures(outcomes, limit, scale) for outcomes in (by_request, by_reply)]
     if (all if scale > 1 else any)(failures):
         found["failures"] = failures[0] or failures[1]
-    since = None
+    # In a clear backlog every success is slow. A visible one may have a few quick ones in a row.
+    since, quick = None, 0
     for now, latency, _ in (reply for reply in stream.replies if reply[2]):
-        if latency <= max(election, 1) * scale:
-            since = None
+        quick = quick + 1 if latency <= scale else 0
+        if quick:
+            since = None if quick >= (1 if scale > 1 else 4) else since
         elif since is None:
             since = now
         elif now - since > failover * scale:
-            found["backlog"] = f"every success was slow from {since:.2f} s to {now:.2f} s"
+            found["backlog"] = f"successes were slow from {since:.2f} s to {now:.2f} s"
     return found
 
 
 def judge(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
     return {symptom: f"{name}: {details}" for name, stream in streams.items()
-            for symptom, details in symptoms(stream, *timeouts(scenario), scale).items()}
+            for symptom, details in symptoms(stream, timeouts(scenario)[1], scale).items()}
 
 
 def worse_variants(scenario: Json, outlasted: float) -> dict[str, Json]:

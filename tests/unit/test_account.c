@@ -159,11 +159,11 @@ static const struct {
      "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
-    {"a slow client's waits do not add up",
+    {"a slow client's waits do not add up to an outage",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
      ", {'at': '3s', 'do': 'disk-slow', 'node': 'all', 'fsync': '400ms'}]",
-     "", "", 0},
+     "backlog", "", 0},
     {"a follower that gets no entries is behind",
      "'duration': '15s', " ETCD LAN
      "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED

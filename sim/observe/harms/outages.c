@@ -6,8 +6,9 @@
 /* Short outages are a harm together if they take a third of the run, and more than so many ordinary
  * failovers could. */
 enum { MANY_OUTAGES = 3 };
-/* A client's own timeout excuses at most so many more ordinary failovers. */
-enum { TIMEOUT_FAILOVERS_MAX = 2 };
+/* A client's own timeout excuses a wait only up to what clients use by default. */
+#define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
+#define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
 /* The earliest start by which a quorum of the first voters has started. */
 static uint64_t quorum_start_ns(const struct scenario *scenario)
@@ -59,7 +60,9 @@ static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
         if (id.kind == FLOW_PARTITION
                 ? produces && plan->topic == scenario->layout.topic_of[id.number]
                 : number == id.number && (produces || plan->listens))
-            longest_ns = max_u64(longest_ns, plan->timeout_ns);
+            longest_ns =
+                max_u64(longest_ns, min_u64(plan->timeout_ns, produces ? PRODUCER_TIMEOUT_MAX_NS
+                                                                       : CLIENT_TIMEOUT_MAX_NS));
     }
     return longest_ns;
 }
@@ -72,7 +75,7 @@ uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
     uint64_t pause_ns =
         id.kind == FLOW_PARTITION ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind);
     return max_u64(failover_ns, service_usual_ns(view->cluster)) + pause_ns +
-           min_u64(timeout_ns(scenario, id), TIMEOUT_FAILOVERS_MAX * failover_ns);
+           timeout_ns(scenario, id);
 }
 
 /* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a

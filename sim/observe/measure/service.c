@@ -6,11 +6,11 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
 
-/* A failing stretch lasts while more than one request in so many fails. It saves up the credit of
- * only a few failures, so that it ends soon after they do. */
-enum { FAILING_ONE_IN = 20, FAILING_CREDIT_MAX = 5 * FAILING_ONE_IN };
-/* Fewer slow successes in a row may be chance. */
-enum { BACKLOG_LEAST = 3 };
+/* A failing stretch lasts while more than one of its requests in so many has failed. */
+enum { FAILING_ONE_IN = 20 };
+/* A slow stretch lasts while most recent successes are slow. It saves up only a little credit, so
+ * that the slow ones after a failover do not prolong it. Fewer slow successes may be chance. */
+enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
 static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
@@ -103,9 +103,12 @@ static void note_latency(struct service *service, struct flow *flow, struct flow
                          uint64_t took_ns)
 {
     if (took_ns <= LONG_WAIT_NS || took_ns <= service_usual_ns(service->cluster)) {
-        flow->slow.count = 0;
+        flow->slow_credit -= flow->slow_credit > 0;
         return;
     }
+    if (!flow->slow_credit)
+        flow->slow.count = 0;
+    flow->slow_credit += flow->slow_credit < SLOW_CREDIT_MAX;
     extend(&flow->slow, service->cluster->now_ns);
     if (flow->slow.count >= BACKLOG_LEAST && is_longer(&flow->slow, &service->backlog.stretch))
         service->backlog =
@@ -171,13 +174,12 @@ static void client_failed(struct service *service, struct flow_id id, uint64_t s
     client->flow.pending--;
     client->failed++;
     client->failed_ns = service->cluster->now_ns;
+    if (!client->failing_credit)
+        client->failing = (struct stretch){0};
+    client->failing_credit += FAILING_ONE_IN - 1;
     if (!client->skipped)
         return;
     client->skipped = false;
-    if (!client->failing_credit)
-        client->failing = (struct stretch){0};
-    client->failing_credit =
-        (uint32_t)min_u64(client->failing_credit + FAILING_ONE_IN - 1, FAILING_CREDIT_MAX);
     extend(&client->failing, sent_ns);
     if (client->failing.count >= FAILING_LEAST &&
         is_longer(&client->failing, &client->worst_failing))

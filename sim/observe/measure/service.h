@@ -47,10 +47,11 @@ struct stretch {
 };
 
 struct flow {
-    uint64_t since_ns;   /* the beginning of its wait; NS_MAX: it does not wait */
-    uint32_t pending;    /* requests without an outcome */
-    bool served;         /* a request has succeeded */
-    struct stretch slow; /* the latest successes, if each of them was slow */
+    uint64_t since_ns;    /* the beginning of its wait; NS_MAX: it does not wait */
+    uint32_t pending;     /* requests without an outcome */
+    bool served;          /* a request has succeeded */
+    uint32_t slow_credit; /* so many more quick successes end the slow stretch */
+    struct stretch slow;
 };
 
 struct partition_flow {
@@ -65,14 +66,14 @@ struct client_flow {
     struct interval first; /* its wait for the first success */
     /* Failures among successes. Consecutive failures are an outage, and count once. */
     struct stretch failing, worst_failing; /* by when the requests were sent */
-    uint32_t failing_credit;               /* so many more successes end that stretch */
+    uint64_t failing_credit;               /* so many more successes end that stretch */
     uint32_t next_sequence;                /* of the request after the latest that succeeded */
     bool skipped; /* a success has passed over requests since the last failure that counted */
     /* A client without answers: one command at a time is timed until it is committed. */
     uint64_t timed_command, timed_ns;
 };
 
-/* The longest stretch in which all successes of a flow were slow. */
+/* The longest stretch in which most successes of a flow were slow. */
 struct backlog {
     struct stretch stretch;
     struct flow_id flow;

@@ -41,7 +41,10 @@ static void begin_election(struct item_outcomes *all, const struct cluster_state
     const struct item *item = &cluster->scenario->items[deed->item];
     bool only_unclean = *(const uint32_t *)item_param(item, "type", FIELD_CHOICE) != 0;
     for (uint32_t id = 2; id <= cluster->node_count; id++)
-        newest = brokers[id].metadata.applied > newest->applied ? &brokers[id].metadata : newest;
+        if (!newest->partitions || brokers[id].metadata.applied > newest->applied)
+            newest = &brokers[id].metadata;
+    if (!newest->partitions)
+        return; /* no broker has started */
     if (!all->elects) {
         all->partitions = make_room(all->partitions, &all->partition_room, layout->partition_count,
                                     sizeof *all->partitions);

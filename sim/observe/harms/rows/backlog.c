@@ -30,8 +30,9 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_backlog = {
     .name = "backlog",
     .title = "requests queued up",
-    .help = "for longer than an ordinary failover, each success of a client or partition took more "
-            "than 1 s",
+    .help =
+        "for longer than an ordinary failover, most successes of a client or partition took more "
+        "than 1 s",
     .metric = "client.slowest_ms",
     .kind = HARM_EXCESS,
     .counts_in = LATENCIES,

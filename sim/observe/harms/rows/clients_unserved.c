@@ -32,9 +32,12 @@ static void find_partitions(const struct harm_view *view, struct search *search)
             note_wait(search, id, service->partitions[id.number].flow.since_ns,
                       flow_limit_ns(view, id));
     for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++)
-        if (gaps[i].waits && gaps[i].to_ns == NS_MAX)
+        if (gaps[i].waits && gaps[i].to_ns == NS_MAX) {
+            search->sign.ordinary_ns =
+                min_u64(search->sign.ordinary_ns, 1); /* no request in flight */
             note_wait(search, (struct flow_id){gaps[i].partition, FLOW_PARTITION}, gaps[i].since_ns,
                       harm_failover_ns(view, true));
+        }
 }
 
 /* The length is that of the longest wait, and the limit its length when any wait becomes a harm. */
