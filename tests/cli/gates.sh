@@ -69,14 +69,16 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
     client-outage)
         change='topics[0].min_insync_replicas=3'
         body="\"duration\": \"22s\", $kafka, \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"n2\", \"for\": \"10s\"}]" ;;
-    requests-failed)
-        change='clients[0].propose.ask=any'
-        body="\"duration\": \"18s\", $etcd, \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"500ms\"}],
-            \"chaos\": [{$rarely, \"do\": \"crash\", \"node\": \"follower\", \"for\": \"1h\"}]" ;;
+    requests-failed) # a delayed answer misses the client's timeout only if the commit is slow too
+        change=disk.fsync=20ms
+        body="\"duration\": \"25s\", $etcd, \"disk\": {\"fsync\": \"1ms\"},
+            \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"300ms\", \"at\": \"n1\"}],
+            \"chaos\": [{$rarely, \"do\": \"delay\", \"kinds\": [\"call_reply\"], \"add\": \"285ms\", \"probability\": 0.5, \"for\": \"1h\"}]" ;;
     backlog)
-        change='chaos[0].fsync=400ms'
-        body="\"duration\": \"18s\", $etcd, $proposer,
-            \"chaos\": [{$rarely, \"do\": \"disk-slow\", \"node\": \"all\", \"fsync\": \"10ms\", \"for\": \"1h\"}]" ;;
+        change=disk.fsync=50ms
+        body="\"duration\": \"18s\", $etcd, \"disk\": {\"fsync\": \"1ms\"},
+            \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"5s\", \"at\": \"n1\"}],
+            \"chaos\": [{$rarely, \"do\": \"delay\", \"kinds\": [\"call_reply\"], \"add\": \"960ms\", \"for\": \"1h\"}]" ;;
     step-unfinished) # only a leader that tries to hand over can fail to
         change=cluster.raft.stop_hands_over=true
         body="\"duration\": \"25s\", \"network\": {\"latency\": \"1ms\"},

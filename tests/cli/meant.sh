@@ -79,6 +79,11 @@ stuck "removing the last voter" "$etcd, $last" --set cluster.nodes=1
 expect "  unless a check expects the refusal" 0 "$program" run "$folder/case.json" --strict --set cluster.nodes=1 \
     --set 'expect={"members.changed": "== 0"}'
 green "adding a node just before the end" "$spare, \"timeline\": [{\"at\": \"19999ms\", \"do\": \"add-node\", \"node\": \"n4\"}]"
+stuck "a transfer that fails, although a later restart changes the leader" "$etcd, \"timeline\": [
+    {\"at\": \"3s\", \"do\": \"drop\", \"kinds\": [\"timeout_now\"]}, {\"at\": \"4s\", \"do\": \"transfer\", \"to\": \"follower\"},
+    {\"at\": \"14s\", \"do\": \"crash\", \"node\": \"leader\"}]"
+stuck "  a check on another kind of step does not excuse a transfer" "$etcd, $(after_crash n3 '"do": "transfer", "to": "n3"')" \
+    --set 'expect={"members.changed": "== 0"}'
 stuck "a transfer to a dead node" "$etcd, $(after_crash n3 '"do": "transfer", "to": "n3"')"
 expect "  unless a check expects it to be aborted" 0 "$program" run "$folder/case.json" --strict --set duration=30s \
     --set 'expect={"transfers.aborted": ">= 1"}'

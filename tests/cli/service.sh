@@ -49,6 +49,9 @@ strictly "  a bound on the leader's outages does not" 1 cut --set 'expect={"outa
 strictly "  nor one of a window without it" 1 cut --set 'windows={"end": ["80s", "100s"]}' \
     --set 'expect={"client.wait_ms@end": "<= 70s"}'
 judged "  a long timeout of the client does not hide it" client-outage cut --set 'clients[0].timeout=90s'
+judged "  nor does it excuse a shorter outage without a failover" client-outage cut --set 'clients[0].timeout=10s' \
+    --set 'timeline=[{"at": "10s", "do": "drop", "kinds": ["call"], "for": "12s"}]'
+strictly "  a check that nothing is read does not expect it" 1 cut --set 'expect={"read.count": "== 0"}'
 judged "  nor a client that gives up before it heals" client-outage cut --set 'clients[0].propose.until=50s'
 judged "  nor a much longer run" client-outage cut --set duration=20min
 judged "reads count like commands" client-outage cut --set cluster.raft.read=index \
@@ -65,7 +68,10 @@ tells "  and is named" "acknowledged no record for"
 judged "  also without a producer" client-outage below --set 'clients=[]'
 judged "  or after its producer has stopped" client-outage below --set 'clients[0].produce.until=8s'
 judged "  but not for one that needs only the leader" "" below --set 'clients[0].produce.acks=1'
-strictly "  a bound on the partition's outage allows it" 0 below --set 'expect={"partition.longest_outage_ms": "<= 2min"}'
+judged "a producer with acks=0 is served by a leader that stores its records" "" below --set 'clients[0].produce.acks=0'
+judged "  and unserved if none reaches one" clients-unserved below --set 'clients[0].produce.acks=0' \
+    --set 'clients[0].at=c1' --set 'timeline=[{"at": "10s", "do": "drop", "kinds": ["produce"]}]'
+strictly "a bound on the partition's outage allows the harm" 0 below --set 'expect={"partition.longest_outage_ms": "<= 2min"}'
 
 judged "a partition that falls below min ISR just before the end is a harm" clients-unserved below --set duration=10100ms \
     --set 'topics[0].min_insync_replicas=3' --set 'timeline=[{"at": "10s", "do": "crash", "node": "b3"}]' \
@@ -111,7 +117,7 @@ holds "  from its later waits" metric client.wait_ms '. < 50'
 # ---- unplanned elections ----
 
 etcd syncs 600s "$writer" '"disk": {"fsync": {"mixture": [[0.99, "3ms"], [0.01, "2500ms"]]}}'
-judged "elections that the cluster's own disks cause are term churn" term-churn syncs
+judged "elections that the cluster's own disks cause are term churn" "requests-failed term-churn" syncs
 tells "  and are called unplanned" "unplanned elections in 10 min"
 unplanned=$(jq '.metrics["elections.unplanned"]' "$folder/json")
 expect "sweep counts them" 0 "$program" sweep "$folder/syncs.json" --seeds 1..1

@@ -175,8 +175,9 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
 def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
     """What exceeds the documented limits, each multiplied by scale."""
     found, limit = {}, stream.limit * scale
-    # A partition that cannot acknowledge has a lower limit, which its producer notices up to one gap late.
-    longest = failover * scale - stream.gap if stream.is_partition and scale < 1 else limit
+    # The client's timeout is excused only at a failover, which replies do not show. A partition that
+    # cannot acknowledge has no such excuse, and its producer notices up to one gap late.
+    longest = limit if scale > 1 else failover * scale - stream.gap * stream.is_partition
     excess, previous = 0.0, 0.0
     for start, end in stream.waits:
         if end - start > longest:

@@ -44,15 +44,16 @@ def statistic(metrics, name, which):
     return (metrics.get(name) or {}).get(which)
 
 
-def printed_and_measured(run):
+def printed_and_measured(scenario, run):
     """Yields the name, the printed value and the metric's value."""
     results, metrics = run["results"], run["metrics"]
     convergence, churn = results["convergence"], results["term_churn"]
     yield "cold start", convergence["cold_start"]["longest_ms"], metrics["cold_start_ms"]
     yield "cold start's term", convergence["cold_start"]["first_term_share"], statistic(metrics, "startup.won_in_first_term", "max")
     yield "first term", convergence["first_term_share"], metrics["first_term_share"]
-    yield "wait", results["failover"]["client_wait"]["longest_ms"], metrics["client.wait_ms"]
-    yield "cold start's wait", convergence["cold_start"]["client_wait"]["longest_ms"], metrics["client.cold_start_wait_ms"]
+    if scenario.get("until") != "failover":  # such a run stops before its clients have recovered
+        yield "wait", results["failover"]["client_wait"]["longest_ms"], metrics["client.wait_ms"]
+        yield "cold start's wait", convergence["cold_start"]["client_wait"]["longest_ms"], metrics["client.cold_start_wait_ms"]
     yield "terms", churn["terms"]["total"], metrics["terms.begun"]
     yield "failed terms", churn["failed_terms"]["total"], metrics["terms.failed"]
     if churn["terms_per_minute"] is not None:
@@ -84,7 +85,7 @@ def times_of(run):
 
 
 def check_run(scenario, run):
-    yield PRINTED, [f"{name}: {a} is printed, the metric is {b}" for name, a, b in printed_and_measured(run) if not same(a, b)]
+    yield PRINTED, [f"{name}: {a} is printed, the metric is {b}" for name, a, b in printed_and_measured(scenario, run) if not same(a, b)]
     row, swept = raftsim("sweep", scenario, form="csv"), raftsim("sweep", scenario)
     wrong = [name for name in RESULT_METRICS if name in row and not same(float(row[name]) if row[name] else None, run["metrics"][name])]
     yield SWEPT, wrong + ["results"] * (swept["results"] != run["results"])

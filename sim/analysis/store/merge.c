@@ -73,6 +73,13 @@ bool store_plan_read(struct store_plan *plan, const char *path, struct error *er
     return ok;
 }
 
+bool store_plan_predates(const struct store_plan *plan, unsigned long major, unsigned long minor)
+{
+    char *rest;
+    unsigned long own = strtoul(plan->kind + strcspn(plan->kind, " "), &rest, 10);
+    return own < major || (own == major && strtoul(rest + (*rest == '.'), NULL, 10) < minor);
+}
+
 void store_plan_close(struct store_plan *plan)
 {
     for (uint32_t i = 0; i < plan->settings.count; i++)

@@ -55,6 +55,8 @@ struct store_plan {
 };
 /* Reads it; false: `error` names the file. The caller closes it, whatever came of it. */
 bool store_plan_read(struct store_plan *plan, const char *path, struct error *error);
+/* Was the store written by a version before major.minor? */
+bool store_plan_predates(const struct store_plan *plan, unsigned long major, unsigned long minor);
 void store_plan_close(struct store_plan *plan);
 /* Takes over what another store holds. Seeds that both have must agree in their hash: else false,
  * with `two_runs` set. */

@@ -100,7 +100,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
         return;
     text_add(text, "%s%sharms are unknown", gap, *gap ? "other " : "");
     sweep_runs_text(sweep, sweep->harms_unknown, text);
-    text_add(text, " (an older raftsim did not store them; sweep again into a new store)");
+    text_add(text, " (an older raftsim did not judge or store them; sweep again into a new store)");
 }
 
 void sweep_judged_text(const struct sweep *sweep, struct text *text)

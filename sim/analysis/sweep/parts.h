@@ -59,9 +59,9 @@ struct totals {
     bool without_starts;                      /* see totals_leave_out_starts */
     struct ranking worst, worst_partitions;
     struct {
-        uint32_t longest, partition_longest, stall, unplanned; /* of runs */
-        uint32_t outage, terms;                                /* of episodes */
-    } at;                                                      /* the columns of these metrics */
+        uint32_t longest, partition_longest, stall, unplanned, steps; /* of runs */
+        uint32_t outage, terms;                                       /* of episodes */
+    } at; /* the columns of these metrics */
     struct packed_results results;
     struct spool_file file;
     struct unpacking unpacking;

@@ -33,6 +33,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
     totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
     totals->at.unplanned = pools_find(&pools[METRIC_RUN], "elections.unplanned");
+    totals->at.steps = pools_find(&pools[METRIC_RUN], "steps.unfinished");
     totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
@@ -230,7 +231,6 @@ static void add_harms(struct sweep *sweep, const struct result *run)
     sweep->judged += run->judged;
     sweep->cut_off += run->verdict == VERDICT_UNDECIDED && sweep->scenario->max_events &&
                       run->simulated_ns < sweep->scenario->duration_ns;
-    sweep->harms_unknown += !run->harms_known;
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
                    (run->judged || result_met_until(run, sweep->scenario)) &&
                    !has_lasting_harm(run->harms);
@@ -279,6 +279,10 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     if (run.verdict == VERDICT_DIED)
         return;
     add_run(totals, &run);
+    /* A run without this count is from before the harms to clients and of steps were judged. */
+    totals->sweep.harms_unknown +=
+        !run.harms_known ||
+        (totals->at.steps < totals->columns->run_count && isnan(run.values[totals->at.steps]));
     packed_results_head(&totals->results, &run);
     if (run.later[0])
         add_later_rules(&totals->sweep, &run);

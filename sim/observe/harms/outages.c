@@ -2,6 +2,7 @@
 
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
 
 /* Short outages are a harm together if they take a third of the run, and more than so many ordinary
  * failovers could. */
@@ -67,15 +68,48 @@ static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
     return longest_ns;
 }
 
-/* A client that has asked a silent node waits for its timeout, and then for its next request. */
-uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
+/* After a failover a client waits for its next request. */
+static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
-    uint64_t pause_ns =
-        id.kind == FLOW_PARTITION ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind);
-    return max_u64(failover_ns, service_usual_ns(view->cluster)) + pause_ns +
-           timeout_ns(scenario, id);
+    return max_u64(failover_ns, service_usual_ns(view->cluster)) +
+           (id.kind == FLOW_PARTITION ? 0
+                                      : flow_pause_ns(&scenario->clients[id.number - 1], id.kind));
+}
+
+uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
+{
+    return limit_without_timeout_ns(view, id) + timeout_ns(view->cluster->scenario, id);
+}
+
+/* Did a node stop, or a leader fail, in that time? */
+static bool node_fell_silent(const struct harm_view *view, struct interval during)
+{
+    const struct episode *episodes;
+    const struct partition_gap *gaps;
+    for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
+        if (episodes[i].begin_ns < during.to_ns && episodes[i].end_ns > during.from_ns)
+            return true;
+    for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
+        if (gaps[i].from_ns < during.to_ns && gaps[i].to_ns > during.from_ns)
+            return true;
+    const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
+                                      .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
+    for (const struct deed *deed = NULL; (deed = fault_previous(view->cluster, &query, deed));)
+        if (deed->began_ns >= during.from_ns)
+            return true;
+    return false;
+}
+
+/* A client that has asked a silent node also waits for its timeout. The silence may have begun
+ * before the client's request. */
+uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
+{
+    uint64_t limit_ns = limit_without_timeout_ns(view, wait->flow);
+    struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
+    bool excused = wait_length_ns(wait) > limit_ns && node_fell_silent(view, during);
+    return excused ? flow_limit_ns(view, wait->flow) : limit_ns;
 }
 
 /* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a

@@ -14,6 +14,17 @@ enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
 static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
+static void observe_stored(void *state, const struct cluster_state *cluster,
+                           const struct record *record);
+
+static bool any_sends_without_acks(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks == ACKS_NONE)
+            return true;
+    return false;
+}
+
 void service_open(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -38,6 +49,9 @@ void service_open(void *state, const struct cluster_state *cluster)
     service->wait_count = service->slowest_ns = service->committed = 0;
     service->backlog = (struct backlog){0};
     packed_clear(&service->owners);
+    if (any_sends_without_acks(scenario) && cluster_knows(cluster, KNOWS_REPLICAS))
+        cluster_subscribe(cluster, KINDS(RECORD_APPENDED),
+                          (struct subscription){.observe = observe_stored, .state = service});
 }
 
 void service_close(void *state)
@@ -231,11 +245,22 @@ static void on_produced(struct service *service, const struct produced *produced
 {
     const struct metadata_layout *layout = &service->cluster->scenario->layout;
     prefetch(&service->partitions[partition_later(layout, produced->partition, 4)]);
+    if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
+        client_sent(service, (struct flow_id){produced->client, FLOW_COMMANDS});
+    if (produced->acks != ACKS_NONE)
+        begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
+                      produced->first_ns);
+}
+
+/* A producer with acks=0 gets no answer: it is served when a leader stores a record. */
+static void observe_stored(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
+{
+    const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
+    const struct produced *produced =
+        produced_at(cluster->brokers, replica_record_at(replica, record->value)->record);
     if (produced->acks == ACKS_NONE)
-        return;
-    client_sent(service, (struct flow_id){produced->client, FLOW_COMMANDS});
-    begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
-                  produced->first_ns);
+        client_served(state, (struct flow_id){produced->client, FLOW_COMMANDS});
 }
 
 static void on_outcome(struct service *service, const struct produced *produced, bool acked)

@@ -6,6 +6,9 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
+/* A leader that is elected later than so many election timeouts owes nothing to a transfer. */
+enum { TRANSFER_TIMEOUTS = 3 };
+
 static void open(void *state, const struct cluster_state *cluster)
 {
     struct item_outcomes *all = state;
@@ -90,7 +93,9 @@ static void finish_transfers(struct item_outcomes *all, const struct cluster_sta
         if (!all->items[i].unfinished || !action_does(item->action, EFFECT(TRANSFERS)))
             continue;
         const struct deed *deed = fault_find(cluster, (struct fault_query){.item = i + 1});
-        if (raft_set_has(&deed->hit, leader) || !targets_are_named(item->subject))
+        bool in_time = cluster->now_ns - deed->began_ns <=
+                       TRANSFER_TIMEOUTS * health_of(cluster)->stall.timeout_ns;
+        if (in_time && (raft_set_has(&deed->hit, leader) || !targets_are_named(item->subject)))
             all->items[i].unfinished = 0;
     }
 }

@@ -14,6 +14,7 @@ enum { FLOW_ABILITY = FLOW_KINDS, JUDGED_KINDS };
 /* The latest ordinary outages of a flow, while they take more than the tolerated share. */
 struct series {
     uint64_t from_ns, unserved_ns;
+    uint64_t limit_ns; /* the highest of theirs */
     uint64_t count;
 };
 
@@ -86,6 +87,7 @@ static void judge(struct search *search, struct series *series, struct interval 
     if (series->unserved_ns <= (wait.from_ns - series->from_ns) / TOLERATED_ONE_IN)
         *series = (struct series){.from_ns = wait.from_ns};
     series->unserved_ns += sign.length_ns;
+    sign.limit_ns = series->limit_ns = max_u64(series->limit_ns, sign.limit_ns);
     sign.count = ++series->count;
     sign.length_ns = series->unserved_ns;
     if (series->unserved_ns >
@@ -113,7 +115,7 @@ static void judge_waits(struct search *search, const struct service *service)
             judge(search, &search->series[wait->flow.number][wait->flow.kind],
                   (struct interval){wait->from_ns, wait->to_ns},
                   (struct harm_sign){.subject = flow_subject(wait->flow),
-                                     .limit_ns = flow_limit_ns(search->view, wait->flow)});
+                                     .limit_ns = wait_limit_ns(search->view, wait)});
 }
 
 /* A partition needs no producer: its gaps show when it could not have served one. */
@@ -168,7 +170,7 @@ const struct harm harm_client_outage = {
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,
     .counts_in = CLIENT_WAITS,
-    .admitted_by = {.zero = "command.acked produce.acked read.count", .high = CLIENT_WAITS},
+    .admitted_by = {.high = CLIENT_WAITS},
     .find = find,
     .text = say,
 };

@@ -6,12 +6,25 @@
 #define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
 #define LEAST_EXTRA_NS (60 * NS_PER_S)
 
-/* "members.changed": "== 1" beside two changes says that one of them is to be refused. The check
- * then judges them. For "== 0", see admitted_by. */
-static bool changes_are_counted(const struct scenario *scenario)
+/* A check such as "members.changed": "== 0", or "== 1" beside two changes, says that a step is to
+ * be refused. The check then judges the steps of that kind. */
+static bool is_counted(const struct scenario *scenario, const struct action *action)
 {
-    const struct expectation *check = expectation_find(scenario, "members.changed");
-    return check && check->bounds[0].op == BOUND_EQ && check->bounds[0].number > 0;
+    static const struct {
+        uint64_t effects;
+        const char *metric;
+    } counts[] = {{EFFECTS_ON_MEMBERS, "members.changed"},
+                  {EFFECT(TRANSFERS), "transfers.begun"},
+                  {EFFECT(TRANSFERS), "transfers.done"},
+                  {EFFECT(ELECTS), "partition.elections"}};
+    for (size_t i = 0; i < countof(counts); i++) {
+        const struct expectation *check = action_does(action, counts[i].effects)
+                                              ? expectation_find(scenario, counts[i].metric)
+                                              : NULL;
+        if (check && check->bounds[0].op == BOUND_EQ)
+            return true;
+    }
+    return false;
 }
 
 static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
@@ -22,9 +35,9 @@ static bool is_unfinished(const struct harm_view *view, const struct deed *deed)
     if (item->optional || item->chaos)
         return false;
     if (!action_does(deed->action, REPEATED_REQUESTS))
-        return all->items[deed->item].unfinished > 0;
+        return all->items[deed->item].unfinished > 0 && !is_counted(scenario, deed->action);
     return (deed->running || fault_end_ns(deed) == all->items[deed->item].deadline_ns) &&
-           !(action_does(deed->action, EFFECTS_ON_MEMBERS) && changes_are_counted(scenario));
+           !is_counted(scenario, deed->action);
 }
 
 /* How long the step may take. Copying a log may take as long as writing it did, so a request that
@@ -83,8 +96,7 @@ const struct harm harm_step_unfinished = {
             "timeline never completed, or a stopped node exited before it had handed over",
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
-    .admitted_by = {.zero = "members.changed transfers.begun transfers.done partition.elections",
-                    .high = "steps.unfinished transfers.aborted"},
+    .admitted_by = {.high = "steps.unfinished transfers.aborted"},
     .find = find,
     .text = say,
 };
