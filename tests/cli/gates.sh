@@ -72,7 +72,7 @@ case_of() # harm: writes its scenario, and sets `change`, which causes the harm 
     requests-failed) # a delayed answer misses the client's timeout only if the commit is slow too
         change=disk.fsync=20ms
         body="\"duration\": \"25s\", $etcd, \"disk\": {\"fsync\": \"1ms\"},
-            \"clients\": [{\"propose\": {\"every\": \"200ms\"}, \"timeout\": \"300ms\", \"at\": \"n1\"}],
+            \"clients\": [{\"propose\": {\"every\": \"100ms\"}, \"timeout\": \"300ms\", \"at\": \"n1\"}],
             \"chaos\": [{$rarely, \"do\": \"delay\", \"kinds\": [\"call_reply\"], \"add\": \"285ms\", \"probability\": 0.5, \"for\": \"1h\"}]" ;;
     backlog)
         change=disk.fsync=50ms

@@ -167,7 +167,7 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
             if failed[last + 1] - failed[first] <= (last - first + 1) * scale / 20:
                 break
             start, end = outcomes[first][0], outcomes[last][0]
-            if count >= round(10 * scale) and end - start > limit:
+            if count >= round(15 * scale) and end - start > limit:
                 return f"{count} bursts of failures in {last - first + 1} requests from {start:.2f} s to {end:.2f} s"
     return ""
 

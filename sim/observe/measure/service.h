@@ -10,8 +10,8 @@
 /* A healthy request takes less: Kafka's followers fetch at least every half second. */
 #define LONG_WAIT_NS NS_PER_S
 
-/* Fewer failures among successes may be chance. */
-enum { FAILING_LEAST = 10 };
+/* Fewer bursts of failures may be a rolling restart: each failover causes one or two. */
+enum { FAILING_LEAST = 15 };
 
 /* A flow is a series of requests that are served together. */
 enum flow_kind {
