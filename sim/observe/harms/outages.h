@@ -18,7 +18,7 @@ bool outages_are_many(const struct harm_view *view);
 
 /* How long an ordinary failover may leave the flow waiting. */
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id);
-/* The same for a wait that has ended. It is less if no failover explains the wait. */
+/* The same for one wait. It is less if no failover explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Since when the flow of a client has waited; NS_MAX: its last request succeeded, or it has stopped
  * sending. One that stopped still waits if it was never served, or if its requests kept failing

@@ -188,8 +188,10 @@ static void client_failed(struct service *service, struct flow_id id, uint64_t s
     client->flow.pending--;
     client->failed++;
     client->failed_ns = service->cluster->now_ns;
-    if (!client->failing_credit)
+    if (!client->failing_credit) {
         client->failing = (struct stretch){0};
+        client->skipped = true; /* the first burst */
+    }
     client->failing_credit += FAILING_ONE_IN - 1;
     if (!client->skipped)
         return;

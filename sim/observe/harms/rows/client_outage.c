@@ -1,4 +1,4 @@
-/* Waits of clients and partitions that have ended. clients-unserved has those that have not. */
+/* Long waits of clients and partitions that have ended, and series of shorter ones. */
 #include <stdlib.h>
 
 #include "sim/observe/harms/outages.h"
@@ -95,27 +95,24 @@ static void judge(struct search *search, struct series *series, struct interval 
         note(search, sign);
 }
 
-/* After one failure, a client that sends seldom is idle and not waiting. */
-static bool is_outage(const struct harm_view *view, const struct service_wait *wait)
-{
-    const struct scenario *scenario = view->cluster->scenario;
-    uint64_t usual_ns = service_usual_ns(view->cluster);
-    if (wait->flow.kind == FLOW_PARTITION)
-        return !wait->open && wait_length_ns(wait) >= usual_ns;
-    usual_ns += flow_pause_ns(&scenario->clients[wait->flow.number - 1], wait->flow.kind);
-    return wait_length_ns(wait) >= usual_ns &&
-           !(wait->open && flow_waits_since_ns(view, wait->flow) != NS_MAX);
-}
-
+/* A wait that has not ended adds to a series. By itself it is for clients-unserved to judge. */
 static void judge_waits(struct search *search, const struct service *service)
 {
+    const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
-         wait < service->waits + service->wait_count; wait++)
-        if (is_outage(search->view, wait))
-            judge(search, &search->series[wait->flow.number][wait->flow.kind],
-                  (struct interval){wait->from_ns, wait->to_ns},
-                  (struct harm_sign){.subject = flow_subject(wait->flow),
-                                     .limit_ns = wait_limit_ns(search->view, wait)});
+         wait < service->waits + service->wait_count; wait++) {
+        bool lasts = wait->open && (wait->flow.kind == FLOW_PARTITION ||
+                                    flow_waits_since_ns(view, wait->flow) != NS_MAX);
+        uint64_t limit_ns = wait_limit_ns(view, wait);
+        if (lasts && wait_length_ns(wait) > limit_ns)
+            limit_ns = flow_limit_ns(view, wait->flow);
+        if (wait_length_ns(wait) < service_usual_ns(view->cluster) ||
+            (lasts && wait_length_ns(wait) > limit_ns))
+            continue;
+        judge(search, &search->series[wait->flow.number][wait->flow.kind],
+              (struct interval){wait->from_ns, wait->to_ns},
+              (struct harm_sign){.subject = flow_subject(wait->flow), .limit_ns = limit_ns});
+    }
 }
 
 /* A partition needs no producer: its gaps show when it could not have served one. */
