@@ -35,7 +35,7 @@ holds "  the lists are updated through it" called "sudo apt-get update"
 holds "  and the packages installed" called "sudo apt-get install .*"
 stand_in sudo 'shift; exec env -i PATH="$PATH" "$@"'
 stand_in apt-get "echo \"\$http_proxy\" >'$folder/calls'"
-http_proxy="a 'proxy'" setup >/dev/null
+http_proxy="a 'proxy'" setup check >/dev/null
 holds "  with the user's proxy, which sudo drops" called "a 'proxy'"
 system brew 501 "$most" && with_sudo
 expect "setup knows Homebrew" 0 setup

@@ -74,7 +74,7 @@ def printed_and_measured(scenario, run):
                 yield cause["cause"], cause["longest_ms"], statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
     first = next((k[0]["convergence"] for k in kinds if k[0]["convergence"]["count"] + k[0]["convergence"]["not_converged"]), None)
     yield "convergence", first["longest_ms"] if first and not first["not_converged"] else None, metrics["convergence_ms"]
-    causes = next((k[0]["failover"]["causes"] for k in kinds if k[0]["failover"]["causes"]), [])
+    causes: list = next((k[0]["failover"]["causes"] for k in kinds if k[0]["failover"]["causes"]), [])
     ended = causes and not any(cause["not_ended"] for cause in causes)
     yield "failover", max(cause["longest_ms"] for cause in causes) if ended else None, metrics["failover_ms"]
 
