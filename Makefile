@@ -38,9 +38,10 @@ to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 
             [ -z "$$page" ] || echo "Open $$page in a browser."; exit $$status
 # The stages: those that only read the sources run beside the builds; of the others the longest start first.
 static   := lint tidy
-dynamic  := cli mutants docs gate same test golden transcripts conformance
-stages   := $(static) $(dynamic)
-beyond   := asan-cli regress asan-units
+dynamic  := cli docs gate same test golden transcripts conformance
+stages   := $(static) $(dynamic) mutants
+# CI runs these too. They are not in check, which must stay below 8 minutes on two cores.
+beyond   := asan-cli regress asan-units mutants
 programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 # PROGRAMS=build/quick makes a stage test the programs of that folder, as they are.
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
@@ -96,12 +97,12 @@ bench: build/full ## events and failovers a second; instructions; against libraf
 	@scripts/gate $</raftsim print
 	@scripts/bench-libraft $</raftsim
 
-check: ## all stages from tidy to gate, a line each
-	@scripts/check $(static) $(programs) $(variants) $(dynamic)
-ci: ## check, asan and regress together, a line for each stage
+check: ## the tests, a line for each stage
+	@scripts/check tidy $(programs) $(variants) $(dynamic)
+ci: ## check, lint, mutants, asan and regress, a line for each stage
 	@scripts/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
 ci-extra: ## only the stages that ci has and check lacks
-	@scripts/check $(BUILD)/raftsim build/asan $(beyond)
+	@scripts/check lint $(BUILD)/raftsim build/asan $(beyond)
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
 	@PROGRAMS=$< scripts/check test tidy golden transcripts
 tidy: ## layers, include rings, banned words, tables and files
