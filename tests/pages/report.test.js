@@ -12,6 +12,8 @@ import {chromium} from 'playwright-core';
 const {RAFTSIM, CHROMIUM, SHOTS} = process.env, top = new URL('../..', import.meta.url);
 const scenarios = {'leader-crash': 10000, 'half-link': 100, 'cloudflare-2020': 100, 'kraft-broker-crash': 50,
   'kraft-zone-lost': 50};
+const waitTiles = {'leader-crash': [], 'half-link': ['Client wait'], 'cloudflare-2020': ['Client wait'],
+  'kraft-broker-crash': ['Producer wait'], 'kraft-zone-lost': ['Producer wait']};
 let browser, folder;
 
 before(async () => {
@@ -84,14 +86,16 @@ for (const name of Object.keys(scenarios)) {
         await page.close();
       });
 
-  test(`the first screen of ${name} has the verdict, the three results and the marked curve`, async () => {
+  test(`the first screen of ${name} has the verdict, the results and the marked curve`, async () => {
     const page = await open(report(name)), curve = page.locator('svg:visible').first();
-    assert.deepEqual(await page.locator('.tile h2').allTextContents(), ['Convergence', 'Term churn', 'Failover']);
+    assert.deepEqual(await page.locator('.tile h2').allTextContents(),
+      ['Convergence', 'Term churn', 'Failover', ...waitTiles[name]]);
     for (const part of [page.locator('.verdict'), page.locator('.tiles'), curve]) {
       const {y, height} = await part.boundingBox();
       assert.ok(y + height <= 800, `it ends at ${y + height} px`);
     }
-    const median = await page.locator('.tile dd').last().textContent(), words = await curve.textContent();
+    const median = await page.locator('.tile').nth(2).locator('dd').last().textContent();
+    const words = await curve.textContent();
     assert.ok(words.includes(`p50 ${median}`) && words.includes('longest '), words);
     await page.close();
   });
