@@ -23,7 +23,7 @@ enum flow_kind {
 
 struct flow_id {
     uint32_t number; /* of the client, from 1; or of the partition, from 0 */
-    uint8_t kind;    /* enum flow_kind */
+    uint32_t kind;   /* enum flow_kind */
 };
 
 /* A time in which a flow had sent requests and none succeeded. */
