@@ -88,6 +88,8 @@ histories: $(BUILD)/raftsim ## score diagnose on new logs of real clusters: [SEE
 drills: $(BUILD)/raftsim ## mend real clusters with the advised commands: [ONLY=etcd-3.6]
 	@scripts/servers $(SERVERS) etcd-3.4-tools etcd-3.6-tools kafka-3.9-tools kafka-4.3-tools
 	@scripts/drill-remedies $< $(SERVERS) $(BUILD)/drills $(ONLY)
+statistics: $(BUILD)/raftsim ## how often intervals and gates are right; takes some minutes
+	@scripts/measure-statistics $<
 images: $(BUILD)/raftsim ## draw the images of the README and docs again; needs Chromium, webp
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here

@@ -42,7 +42,7 @@ replay   := $(call objects,tests/transcripts/replay.c)
 tests    := $(unit) $(conform) $(replay) $(call objects,tests/fuzz/*.c)
 # By how often the code runs: `hot` for every event, `warm` for every run or line of a log, `cold` once
 # in a command. `setup` opens and closes a run, or calls a user's library.
-warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch compare store sweep))
+warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch change compare store sweep))
 setup    := $(call folders,backends config scenario cluster/actions observe/harms analysis/baseline) \
             $(call objects,$(patsubst %,sim/base/%.c,json* scan quantity workers))
 cold     := $(filter-out $(warm) $(setup),$(rest))

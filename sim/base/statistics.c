@@ -8,9 +8,6 @@
 #pragma STDC FP_CONTRACT OFF
 #endif
 
-/* What the normal law leaves 2.5 % above. */
-#define Z_95 1.9599639845400543
-
 enum { DIGIT_BITS = 11, DIGITS = 6, DIGIT_VALUES = 1 << DIGIT_BITS, FEW = 48 };
 
 /* Where a double lies, its key does for a while: bits whose order as numbers is that of the
@@ -154,6 +151,19 @@ double statistics_select(double *items, size_t count, size_t rank)
     return items[wanted];
 }
 
+bool percentile_parse(const char *name, uint64_t *share, uint64_t *of)
+{
+    enum { DIGITS_MAX = 6 };
+    size_t digits = name[0] == 'p' ? strspn(name + 1, "0123456789") : 0;
+    if (digits == 0 || digits > DIGITS_MAX || name[1 + digits] != '\0' || name[1] == '0' ||
+        (digits > 2 && name[digits] == '0'))
+        return false;
+    *share = strtoull(name + 1, NULL, 10);
+    for (*of = 100; digits > 2; digits--)
+        *of *= 10;
+    return true;
+}
+
 uint64_t quantile_rank(uint64_t count, uint64_t share, uint64_t of)
 {
     return (count * share + of - 1) / of;
@@ -266,18 +276,29 @@ bool quantile_interval(uint64_t count, uint64_t share, uint64_t of, uint64_t *lo
     return true;
 }
 
+/* An interval exists once it is unlikely that all samples lie on one side of the quantile. */
+uint64_t quantile_samples_needed(uint64_t share, uint64_t of)
+{
+    double larger_side = (double)max_u64(share, of - share) / (double)of;
+    double all_there = 1;
+    uint64_t count = 0;
+    for (; all_there > TAIL_95; count++)
+        all_there *= larger_side;
+    return count;
+}
+
 bool coin_leans(uint64_t heads, uint64_t tails, double tail)
 {
     struct ranks ranks;
     return heads < tails && quantile_ranks(heads + tails, 1, 2, tail, &ranks) && heads < ranks.low;
 }
 
-struct confidence rate_interval(uint64_t hits, uint64_t count)
+struct confidence rate_interval(double hits, double count)
 {
     must(hits <= count);
     if (count == 0)
         return (struct confidence){0, 1};
-    double n = (double)count, k = (double)hits, square = Z_95 * Z_95;
+    double n = count, k = hits, square = Z_95 * Z_95;
     double middle = (k + square / 2) / (n + square);
     double half = Z_95 * sqrt(k * (n - k) / n + square / 4) / (n + square);
     return (struct confidence){hits == 0 ? 0 : middle - half, hits == count ? 1 : middle + half};

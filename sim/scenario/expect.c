@@ -141,12 +141,12 @@ static bool read_word(struct reader *reader, const cJSON *value, struct expectat
 
 static bool is_statistic(const char *name)
 {
-    static const char *const names[] = {"min", "max", "mean", "count", "first", "last", "p999"};
+    static const char *const names[] = {"min", "max", "mean", "count", "first", "last"};
     for (size_t i = 0; i < countof(names); i++)
         if (strcmp(names[i], name) == 0)
             return true;
     size_t digits = name[0] == 'p' ? strspn(name + 1, "0123456789") : 0;
-    return digits >= 1 && digits <= 2 && name[1 + digits] == '\0';
+    return digits >= 1 && name[1 + digits] == '\0';
 }
 
 static bool find_window(struct reader *reader, const cJSON *value, const char *name,

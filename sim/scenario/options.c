@@ -203,7 +203,7 @@ static const struct option options_table[] = {
            "election_timeout is then the fixed fetch timeout, and heartbeat the interval of idle "
            "records; default: raft"),
     VALUE("tick", FIELD_DURATION, WAY_TICKS, MEMBER(raft.tick_ns),
-          "what all timers count, such as 100ms"),
+          "what all timers count, such as 100ms", .exercise = &leader_loss),
     TICKS("election_ticks", APPLY(apply_election_ticks),
           "E: timeouts are drawn from E to 2E - 1 ticks; leases and quorum checks last E",
           .exercise = &leader_loss),

@@ -15,12 +15,12 @@ static double per_day(double count, uint64_t over_ms)
 
 double rate_per_day(struct change_rate rate)
 {
-    return per_day((double)rate.count, rate.over_ms);
+    return per_day((double)rate.changes.hits, rate.over_ms);
 }
 
 struct confidence rate_bounds(struct change_rate rate)
 {
-    struct confidence counts = count_interval(rate.count);
+    struct confidence counts = hits_by_run(&rate.changes);
     return (struct confidence){per_day(counts.low, rate.over_ms),
                                per_day(counts.high, rate.over_ms)};
 }
@@ -41,7 +41,7 @@ static enum agreement agreement_of(const struct change_rates *rates)
         return rate_bounds(simulated).high < rate_bounds(measured).low ? FEWER : TOO_FEW;
     if (is_far_below(measured, simulated))
         return rate_bounds(measured).high < rate_bounds(simulated).low ? MORE : TOO_FEW;
-    return min_u64(measured.count, simulated.count) >= COUNT_MIN ? SIMILAR : TOO_FEW;
+    return min_u64(measured.changes.hits, simulated.changes.hits) >= COUNT_MIN ? SIMILAR : TOO_FEW;
 }
 
 const char *rates_verdict(const struct change_rates *rates)
@@ -58,8 +58,8 @@ const char *rates_verdict(const struct change_rates *rates)
 /* More runs help until the simulation has been observed for much longer than the cluster. */
 static const char *how_to_count_more(const struct change_rates *rates)
 {
-    bool runs_help = rates->measured.count >= COUNT_MIN ||
-                     (rates->simulated.count < COUNT_MIN &&
+    bool runs_help = rates->measured.changes.hits >= COUNT_MIN ||
+                     (rates->simulated.changes.hits < COUNT_MIN &&
                       rates->simulated.over_ms / 100 < rates->measured.over_ms);
     return runs_help ? "Simulate more time, with `raftsim sweep` and more seeds."
                      : "Measure the real cluster for longer.";
@@ -134,8 +134,8 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
     struct confidence bounds = rate_bounds(rate);
     if (doc->format != DOC_TEXT)
         text_add(text, "%s: ", label);
-    text_add(text, "%s leader change%s in ", short_count(rate.count).text,
-             rate.count == 1 ? "" : "s");
+    text_add(text, "%s leader change%s in ", short_count(rate.changes.hits).text,
+             rate.changes.hits == 1 ? "" : "s");
     if (!rate.over_ms) {
         text_add(text, "an unknown time");
         return;

@@ -3,13 +3,13 @@
 #ifndef SIM_SHOW_MEASURED_H
 #define SIM_SHOW_MEASURED_H
 
-#include "sim/base/statistics.h"
+#include "sim/base/sampling.h"
 #include "sim/show/document.h"
 
 /* Elections after the first, also those that the old leader won: etcd counts them so. */
 struct change_rate {
-    uint64_t count;
-    uint64_t over_ms; /* 0: unknown */
+    struct run_hits changes; /* a real cluster is one run */
+    uint64_t over_ms;        /* 0: unknown */
 };
 
 struct change_rates {

@@ -29,10 +29,11 @@ struct results_tally {
     struct spool_file file;
     struct tallied_run run; /* the open one */
     bool whole_runs;        /* each lasted its whole duration, which is long enough for a rate */
-    uint64_t outage_ms, outage_rest_ns;     /* sums of integers do not depend on the order */
-    uint64_t elections;                     /* of Raft, in the open run */
-    uint64_t simulated_ms, first_elections; /* of all runs */
-    double total_bounds_ms[CAUSE_COUNT];    /* the lowest upper bound of a check on total_ms */
+    uint64_t outage_ms, outage_rest_ns;  /* sums of integers do not depend on the order */
+    uint64_t elections;                  /* of Raft, in the open run */
+    uint64_t simulated_ms;               /* of all runs */
+    struct run_hits changes;             /* elections after the first */
+    double total_bounds_ms[CAUSE_COUNT]; /* the lowest upper bound of a check on total_ms */
 };
 
 static void find_total_bounds(struct results_tally *tally, const struct expectations *expect)
@@ -176,7 +177,7 @@ void results_add_partition(struct results_tally *tally, const struct tallied_epi
 
 void results_end_run(struct results_tally *tally)
 {
-    tally->first_elections += tally->elections > 0;
+    run_hits_add(&tally->changes, tally->elections ? tally->elections - 1 : 0, 1);
     add_count(tally, &tally->results.raft.elections, tally->elections);
 }
 
@@ -357,9 +358,9 @@ static struct change_rates rates_of(const struct results_tally *tally,
         .given = true,
         .has_faults = tally->scenario->item_count > 0,
         .leaderless = !elections || results->leaderless_share.number > 0.5,
-        .measured = {tally->scenario->measured.leader_changes,
+        .measured = {{.runs = 1, .hits = tally->scenario->measured.leader_changes, .count = 1},
                      tally->scenario->measured.over_ns / NS_PER_MS},
-        .simulated = {elections - tally->first_elections, tally->simulated_ms}};
+        .simulated = {tally->changes, tally->simulated_ms}};
 }
 
 struct results results_finish(struct results_tally *tally)

@@ -67,7 +67,7 @@ holds "the example for GitLab is strict too" grep -q 'raftsim-check --strict' "$
 "$RAFTSIM" baseline save mine.json --seeds 1..200 >out
 example 1 >gate.yml
 expect "the guide's gate passes an unchanged scenario" 0 workflow gate.yml push
-sed -i 's/^{/{"network": {"latency": "3ms"}, /' mine.json
+sed -i 's/^{/{"network": {"latency": "30ms"}, /' mine.json
 expect "a scenario that is slower than its baseline fails" 1 workflow gate.yml push
 expect "  and passes within the tolerance" 0 action "scenarios: mine.json, tolerance: 1000%"
 

@@ -18,13 +18,17 @@ baseline "what has not changed passes" 0 check "$plan" "$folder/split-vote.json"
 holds "as the same runs" said "the same runs, 500 seeds"
 baseline "fresh seeds pass" 0 check "$plan" --seeds 501..1000
 holds "though they are other runs" said "nothing is significantly worse"
-baseline "a disk that takes 2 ms longer fails" 1 check "$plan" --set \
-    'disk.fsync={"uniform": ["3ms", "6ms"]}'
-holds "and the phase is named" said "worse   failover\[crash\].vote_ms p[0-9]* +[2-4]"
-baseline "within the tolerance it passes" 0 check "$plan" --tolerance 60% --set \
-    'disk.fsync={"uniform": ["3ms", "6ms"]}'
-baseline "what became faster passes" 0 check "$plan" --set 'disk.fsync="100us"'
-holds "and is told" said "better  failover\[crash\].vote_ms"
+disk='disk.fsync={"uniform": ["3ms", "6ms"]}'
+baseline "a disk that adds a few ms to a failover passes" 0 check "$plan" --set "$disk" --format json
+holds "and the JSON has the phase that grew" \
+    jq -e '.checks[0].changes | any(.metric == "failover[crash].vote_ms" and .worse)' "$folder/out"
+cp "$plan" "$folder/phase.json"
+baseline "a phase can be named" 0 save "$folder/phase.json" --runs 200 --metric 'failover[crash].vote_ms'
+baseline "and then it fails" 1 check "$folder/phase.json" --set "$disk"
+holds "under its name" said "worse   failover\[crash\].vote_ms p[0-9]* rises"
+baseline "within the tolerance it passes" 0 check "$folder/phase.json" --tolerance 60% --set "$disk"
+baseline "what became faster passes" 0 check "$plan" --set cluster.raft.election_ticks=8
+holds "and is told" said "better  failover p[0-9]* falls"
 cp scenarios/incidents/i1-no-transport-fixed.json "$folder/quiet.json"
 "$program" baseline save "$folder/quiet.json" --runs 5 >"$folder/out"
 baseline "a change that leaves no leader fails as such" 4 check "$folder/quiet.json" --set \
@@ -76,8 +80,9 @@ cp "$folder/leader-crash.baseline" "$folder/slower"
 graft "$folder/first" "$folder/slower"
 baseline "what this raftsim does not measure any more leaves a check undecided" 6 check "$plan"
 holds "as the model changed" said "^undecided  leader-crash  the model changed; save again"
-baseline "whatever else changed" 6 check "$plan" --set cluster.raft.pre_vote=false
-holds "and not for a change that the same raftsim sees" said "both in this raftsim"
+baseline "nor does a change for the better pass" 6 check "$plan" --set cluster.raft.election_ticks=8
+baseline "but it does not hide a change for the worse" 1 check "$plan" --set cluster.raft.pre_vote=false
+holds "which the same raftsim sees" said "both in this raftsim"
 graft "$folder/first" "$folder/slower" "same runs"
 baseline "the same runs pass, though an earlier raftsim measured them otherwise" 0 check "$plan"
 holds "without a change" test "$(cat "$folder/out")" = "ok      leader-crash  the same runs, 500 seeds"
@@ -113,7 +118,7 @@ baseline "longer ones fail" 1 check "$folder/twice.json" --set 'cluster.raft.ele
 holds "as one finding, though the total, its phases and the outages all changed" \
     test "$(grep -cE '^    (worse|better) ' "$folder/out")" = 1
 holds "which names the failover and its phase" \
-    says_like "worse failover\[crash\].total_ms .* 100 pairs\). The detect phase changed most: \+"
+    says_like "worse failover .* rises from .*\. The detect phase changed most: \+"
 baseline "the same as JSON" 1 check "$folder/twice.json" --set 'cluster.raft.election_timeout=["1s", "2s"]' \
     --format json
 holds "keeps every change" python3 -c "
@@ -128,16 +133,16 @@ sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "a leader that hears nobody gives up, with check-quorum" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": true/"check_quorum": false/' "$folder/deaf.json"
 baseline "an outage of 100 s instead of 6 s fails" 1 check "$folder/deaf.json"
-holds "and it is the outage that is named" said "worse   outage.total_ms "
+holds "and the wait of clients is named" said "worse   client wait .* to 100 s"
 expect "as part of raftsim test too" 1 "$program" test "$folder/deaf.json"
 baseline "the reverse is saved" 0 save "$folder/deaf.json" --runs 40
 sed -i 's/"check_quorum": false/"check_quorum": true/' "$folder/deaf.json"
 baseline "the shorter outage passes, though leaders are deposed" 0 check "$folder/deaf.json"
 
 jq 'del(.expect, .sweep)' scenarios/leader-crash.json >"$folder/few.json"
-for runs in 1 12; do
-    baseline "a baseline of $runs seeds is saved" 0 save "$folder/few.json" --runs "$runs"
-    baseline "a failover that triples does not pass it" 6 check "$folder/few.json" --set cluster.raft.election_ticks=30
-    holds "and more seeds are asked for" said "far worse, but in too few runs; save more seeds"
-done
+baseline "a baseline of 1 seed is saved" 0 save "$folder/few.json" --runs 1
+baseline "a failover that triples does not pass it" 6 check "$folder/few.json" --set cluster.raft.election_ticks=30
+holds "and more seeds are asked for" says_like "too few runs; save more seeds .* about [0-9]+ seeds are needed"
+baseline "a baseline of 12 seeds is saved" 0 save "$folder/few.json" --runs 12
+baseline "a failover that triples fails it" 1 check "$folder/few.json" --set cluster.raft.election_ticks=30
 baseline "one that is halved passes it" 0 check "$folder/few.json" --set cluster.raft.election_ticks=5

@@ -13,7 +13,7 @@ sys.exit(not ($1))"
 }
 
 compare "two settings are compared" 0 --set cluster.raft.pre_vote=false --seeds 1..1000
-holds "the verdict comes in words" said "B IS WORSE: p99 rises"
+holds "the verdict comes in words" said "B IS WORSE: failover p99 rises from 1.69 s to 2.5 s"
 holds "the page fits 80 columns" fits
 # Every write 1/3 ms slower: 3 of them lie on the way to a new leader's first commit.
 slower=(--format json --set 'disk.fsync={"uniform": ["1.334ms", "4.334ms"]}')
@@ -81,7 +81,7 @@ expect "a full disk exits 74" 74 sh -c "'$program' compare '$plan' --set seed=1 
 compare_outages() { "$program" compare scenarios/deaf-leader.json --runs 100 --set "cluster.raft.check_quorum=$1" >"$folder/out"; }
 compare_outages true
 holds "a shorter outage is better, though a leader is deposed for it" \
-    said "B IS BETTER: a run is without a working leader for 93.* s less"
+    says_like "B IS BETTER: long time without a leader .* Better: a run is without a working leader for 93.* s less"
 expect "a leader that waits 5 s for its disk is an outage under any election timeout" 0 \
     "$program" compare scenarios/stalled-disk-leader.json --set cluster.raft.election_ticks=60 --seeds 1..20
 holds "so a longer one is worse" grep -q "^B IS WORSE" "$folder/out"
@@ -113,7 +113,7 @@ plan quiet '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd
     "timeline": [{"at": "1ms", "do": "campaign", "node": "n2"}]}'
 plan=$folder/quiet.json
 compare "pre-vote delays the first election by a round trip" 0 --runs 30 --set cluster.raft.pre_vote=true
-holds "which is no verdict" says "THE SAME: no significant change is above 100 ms"
+holds "which is no verdict" says "WITHIN TOLERANCE: first election median goes from 9 ms to 13 ms"
 compare "unless that metric is asked for" 0 --runs 30 --set cluster.raft.pre_vote=true --metric startup.total_ms
 holds "then it is" says "B IS WORSE"
 compare "a follower that is cut off" 0 --runs 30 --set cluster.raft.pre_vote=true \
@@ -128,7 +128,7 @@ holds "is counted, whatever the metric" says "Under B, 30 of 30 runs end without
 
 plan=scenarios/leader-crash.json
 compare "a timeout that is a tick longer" 0 --runs 30 --set cluster.raft.election_ticks=11 --tolerance 30%
-holds "is within a tolerance of 30 %" says "THE SAME: no significant change is above the tolerance of 30 %"
+holds "is within a tolerance of 30 %" says "typical values change by at most 30 %"
 compare "one that is twice as long" 0 --runs 30 --set cluster.raft.election_ticks=20 --tolerance 30%
 holds "is not" says "B IS WORSE"
 
@@ -199,7 +199,7 @@ holds "  calls no vetoed setting better" said '^  1  500 .* vetoed$'
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
 tells "  but the check objects" "ok, but" "A shorter timeout is not advised. The delays"
-expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 2 --set election-timeout=500 \
+expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 400 --set election-timeout=500 \
     --junit "$folder/far.xml" --summary "$folder/far.md"
 tells "  and objects in the same words" "PASS, but" "A shorter timeout is not advised. The delays" "passed, but not advised 1"
 holds "  also in both summaries" test "$(cat "$folder/far.xml" "$folder/far.md" | grep -c 'A shorter timeout is not')" -eq 2

@@ -79,7 +79,7 @@ holds "  and the verdict says so" said '^TOO FEW RUNS'
 
 # What is kept of a run says all: the file may change or go.
 expect "a sweep keeps the values, not the file's name" 0 "$program" sweep scenarios/leader-crash.json \
-    --runs 20 --set cluster.raft.settings="$folder/old.yaml" --store "$folder/runs.db"
+    --runs 400 --set cluster.raft.settings="$folder/old.yaml" --store "$folder/runs.db"
 cp "$folder/new.yaml" "$folder/old.yaml"
 expect "so a changed file is another scenario" 2 "$program" sweep scenarios/leader-crash.json \
     --runs 20 --set cluster.raft.settings="$folder/old.yaml" --store "$folder/runs.db"

@@ -9,6 +9,8 @@ holds "every key of the schema and every parameter of an action is drawn" \
 if at_full_speed; then
     holds "all commands name the same gravest harm, and no green run ends broken" \
         python3 -B tests/drawn/one_account.py "$program" "$folder/account" 1 60
+    holds "both gates judge a drawn change alike, and no advice is worse" \
+        python3 -B tests/drawn/one_judge.py "$program" "$folder/judge" 1 10
 fi
 
 # ---- scenarios that once ended with exit status 70 or a signal ----

@@ -223,6 +223,11 @@ tells "  and says what it lacks" "lacks the harms and missed expectations of its
 digest=$(sed -n 2p "$folder/whole" | cut -d, -f1)
 LC_ALL=C sed -i "2s/^[^,]*/$digest/" "$folder/power.baseline"
 expect "other harms under the same hashes are another model" 6 "$program" baseline check "$folder/power.json"
+"$program" baseline save "$folder/power.json" "${lose[@]}" >"$folder/out"
+digest=$(sed -n 2p "$folder/power.baseline" | cut -d, -f1)
+LC_ALL=C sed "2s/^[^,]*/$digest/" "$folder/whole" >"$folder/power.baseline"
+expect "a new model that loses records fails" 1 "$program" baseline check "$folder/power.json" "${lose[@]}"
+holds "  without advice to save that" lacks "^    save again"
 
 # ---- tune ----
 

@@ -16,7 +16,7 @@ works()
     holds "  and prints its elections" said '^ELECTIONS'
     outside "  writes a starter" 0 new
     holds "  which names the installed schema" said '"file://.*/root/share/raftsim/scenario.schema.json"'
-    outside "  sweeps a scenario" 0 sweep leader-crash --runs 20
+    outside "  sweeps a scenario" 0 sweep leader-crash --runs 400
     outside "  tests it" 0 test "$folder/root/share/raftsim/scenarios/split-vote.json" --runs 10
     outside "  and says what is wrong with a name" 2 run split-votes
     holds "  its header builds a Raft library" "${CC:-cc}" -shared -fPIC -I"$folder/root/include" \

@@ -143,9 +143,9 @@ plan asks '{"duration": "5s", "cluster": {"nodes": 3,
   "raft": {"pre_vote": true}}}'
 refused "  also a setting" 'pre_vote: the Raft library minimal.py does not support "pre_vote"' run \
     "$folder/asks.json" --backend $example/minimal.py
-expect "a store is of one build" 0 "$program" sweep scenarios/leader-crash.json --runs 20 --backend "$mine" --store "$folder/runs.db"
+expect "a store is of one build" 0 "$program" sweep scenarios/leader-crash.json --runs 400 --backend "$mine" --store "$folder/runs.db"
 cp "$folder/libother.so" "$mine"
-refused "and takes no runs of another" "holds runs of another scenario" sweep scenarios/leader-crash.json --runs 30 \
+refused "and takes no runs of another" "holds runs of another scenario" sweep scenarios/leader-crash.json --runs 410 \
     --backend "$mine" --store "$folder/runs.db"
 
 # ---- programs ----

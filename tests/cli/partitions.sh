@@ -110,7 +110,7 @@ holds "compare begins with the failover of partitions" said 'partition\[isolate\
 "$program" baseline save "$folder/silent.json" --seeds 1..30 --jobs 1 >"$folder/out"
 expect "a longer session fails the gate" 1 \
     "$program" baseline check "$folder/silent.json" --jobs 1 --set elector.timeout=18s
-holds "by the failover of partitions" said 'worse  *partition\[isolate\].total_ms'
+holds "by what it costs the partitions" said 'worse  *\(client wait\|longest outage of a partition\|partition failover\) '
 
 for words in kraft kraft-3.9 "kraft --brokers 2 --nodes 1" "kraft --brokers 6 --nodes 5 --zones 3 --rtt 80ms"; do
     read -ra flags <<<"$words"

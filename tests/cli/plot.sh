@@ -63,7 +63,7 @@ expect "plot works with a gnuplot that lacks cairo" 0 without_cairo plot
 holds "and writes all but the PNG" left "$folder/svg-plot" html dat gp svg
 tells "and says what is missing" "leader-crash-seed1.svg" "no pngcairo terminal"
 holds "and lists no PNG" lacks .png
-for command in "report --runs 5" "compare --runs 5 --set cluster.raft.pre_vote=false" "tune --seeds 1..20"; do
+for command in "report --runs 400" "compare --runs 5 --set cluster.raft.pre_vote=false" "tune --seeds 1..20"; do
     read -ra words <<<"$command"
     expect "${words[0]} works without cairo" 0 without_cairo "${words[@]}"
     holds "  its page has the charts" grep -q 'gnuplot_plot_1' "$folder/svg-${words[0]}/index.html"

@@ -63,10 +63,10 @@ holds "three workers make the same page" cmp "$folder/one/index.html" "$folder/t
 report "$folder/one/runs.db" --out "$folder/store"
 holds "and so does their store" cmp "$folder/one/index.html" "$folder/store/index.html"
 cp -r "$folder/one" "$folder/kept"
-holds "another plan takes the folder over" report $plan --seeds 1..50 --set cluster.nodes=3 --out "$folder/kept"
-holds "with runs of its own" has kept "All 50 runs"
+holds "another plan takes the folder over" report $plan --seeds 1..400 --set cluster.nodes=3 --out "$folder/kept"
+holds "with runs of its own" has kept "All 400 runs"
 
-"$program" sweep $plan --seeds 1..1000000 --budget 100ms --store "$folder/part.db" >/dev/null
+"$program" sweep $plan --seeds 1..1000000 --budget 100ms --set 'sweep.expect={}' --store "$folder/part.db" >/dev/null
 report "$folder/part.db" --out "$folder/part"
 holds "a sweep that was ended early has not passed" has part "<strong>Incomplete.</strong>"
 holds "and says how much there is" has part " of 1,000,000 runs. "

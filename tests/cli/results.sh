@@ -12,7 +12,7 @@ json() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['resul
 # ---- what the length of a run would distort ----
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
-expect "a starter with a long duration is swept" 0 "$program" sweep "$folder/new.json" --runs 5 --set duration=90s
+expect "a starter with a long duration is swept" 0 "$program" sweep "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
 holds "runs that until ends have no rate and no share of time" lacks -E "a minute|of the time"
 tells "but have their counts" "Term churn 2 terms a run, 0 elected nobody; 1 leader change"
 "$program" test "$folder/new.json" --runs 5 --summary "$folder/summary.md" >"$folder/out"
@@ -114,10 +114,10 @@ holds "a report has a tile for the clients' wait" grep -q "<h2>Client wait</h2>"
 # ---- CSV ----
 
 rows() { python3 -c "import csv, sys; rows = list(csv.DictReader(open('$folder/out', newline=''), strict=True)); sys.exit(not ($1))"; }
-expect "a sweep is printed as CSV" 0 "$program" sweep "$crash" --runs 30 --jobs 3 --format csv
+expect "a sweep is printed as CSV" 0 "$program" sweep "$crash" --runs 400 --jobs 3 --format csv
 cp "$folder/out" "$folder/whole.csv"
-holds "with a row for each seed, in order" rows "[r['seed'] for r in rows] == [str(n) for n in range(1, 31)]"
-holds "and lines that end with CR LF" test "$(grep -c $'\r$' "$folder/out")" = 31
+holds "with a row for each seed, in order" rows "[r['seed'] for r in rows] == [str(n) for n in range(1, 401)]"
+holds "and lines that end with CR LF" test "$(grep -c $'\r$' "$folder/out")" = 401
 "$program" run "$crash" --seed 15 --format json >"$folder/run.json"
 holds "each metric in a row is that of its run" python3 -c "
 import csv, json
@@ -128,7 +128,7 @@ for name in list(row)[9:]:
     assert (float(row[name]) if row[name] else None) == value, (name, row[name], value)
 assert row['verdict'] == 'pass' and row['terms.begun'] == '3'"
 for shard in 1 2; do
-    "$program" sweep "$crash" --runs 30 --jobs 1 --shard "$shard/2" --store "$folder/$shard.db" >"$folder/out"
+    "$program" sweep "$crash" --runs 400 --jobs 1 --shard "$shard/2" --store "$folder/$shard.db" >"$folder/out"
 done
 expect "shards are merged as CSV" 0 "$program" merge "$folder/2.db" "$folder/1.db" --format csv
 holds "into the same bytes" cmp "$folder/out" "$folder/whole.csv"

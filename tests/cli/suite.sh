@@ -213,7 +213,7 @@ slower='network.latency={"uniform": ["8ms", "9ms"]}'
 expect "what fails the baseline fails the suite" 1 "$program" test gate --set "$slower" \
     --junit gate.xml --summary gate.md
 holds "as worse than the baseline" grep -q 'WORSE THAN BASELINE' out
-holds "with what became worse" grep -qE '^    worse   failover\[crash\]\.[a-z]+_ms (p[0-9]+|mean) ' out
+holds "with what became worse" grep -qE '^    worse   failover (p[0-9]+|median|mean) rises from ' out
 expect "in a command that works as printed" 1 sh -c "$(printed again)"
 holds "in XML" grep -q '<failure message="worse than baseline: failover' gate.xml
 holds "which is valid" valid gate.xml

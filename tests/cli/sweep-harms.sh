@@ -99,11 +99,11 @@ bound() { sweep "$1" --set "sweep.expect={\"$2\": \"$3\"}" "${@:4}"; } # plan, m
 expect "an outage that never ends is undecided below its bound" 6 bound lost outage.longest_ms.p99 "<= 2h" --runs 2
 holds "and is printed as a lower bound" said "?  *outage.longest_ms.p99  *<= 2h  *at least "
 expect "and misses a bound that it outlasts" 1 bound lost outage.longest_ms.p99 "<= 40s" --runs 2
-expect "a quantile below all open outages is judged" 0 bound some outage.longest_ms.p10 "<= 20s"
+expect "a quantile below all open outages is judged" 0 bound some outage.longest_ms.p10 "<= 20s" --runs 40
 expect "a mean that includes one is not" 6 bound some outage.longest_ms.mean "<= 2h"
 late=(--runs 5 --set duration=5500ms --set 'timeline[0].node=leader')
 expect "a failover that ends after the duration is judged by its end" 0 \
-    bound lost failover.total_ms.p99 "<= 10s" "${late[@]}"
+    bound lost failover.total_ms.max "<= 10s" "${late[@]}"
 expect "also if it is too long" 1 bound lost failover.total_ms.p99 "<= 600ms" "${late[@]}"
 expect "and counts once" 0 sweep lost "${late[@]}" \
     --set 'sweep.expect={"failover.total_ms.max": "<= 10s", "failover.total_ms.count": "== 5"}'

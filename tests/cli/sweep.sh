@@ -3,7 +3,7 @@
 . tests/cli/lib/claims.sh
 plan=scenarios/leader-crash.json
 
-sweep() { "$program" sweep "$plan" --seeds 1..300 --format json "$@" | grep -v elapsed_s; }
+sweep() { "$program" sweep "$plan" --seeds 1..600 --format json "$@" | grep -v elapsed_s; }
 
 sweep --jobs 1 >"$folder/whole"
 for jobs in 2 3; do
@@ -35,12 +35,12 @@ for order in "1 2 3 4 5 6 7" "7 3 1 6 2 5 4"; do
 done
 # shellcheck disable=SC2086
 expect "a merge keeps the whole" 0 "$program" merge $parts --store "$folder/all.db" --format json
-expect "which is a store like another" 0 "$program" sweep "$plan" --seeds 1..300 \
+expect "which is a store like another" 0 "$program" sweep "$plan" --seeds 1..600 \
     --store "$folder/all.db" --format json
 grep -v elapsed_s "$folder/out" >"$folder/again"
 holds "and says the same" cmp "$folder/whole" "$folder/again"
-expect "a hole in a merge is told" 0 "$program" merge "$folder/1.db" "$folder/2.db" --format json
-holds "with the number of seeds that are missing" grep -qF "214 of the 300 seeds" "$folder/err"
+expect "a hole in a merge is told" 6 "$program" merge "$folder/1.db" "$folder/2.db" --format json
+holds "with the number of seeds that are missing" grep -qF "428 of the 600 seeds" "$folder/err"
 
 # Twenty at once, killed one after the other within some 1.2 s: saves come every half second, so some
 # have saved nothing yet and some a part. What is missing is run, and nothing else.
@@ -72,7 +72,7 @@ sys.exit(not 0 < told['runs'] < 1000000)"
 
 if command -v sqlite3 >/dev/null; then
     ask() { sqlite3 "$folder/all.db" "$1"; }
-    holds "SQL finds a row for each run" test "$(ask 'SELECT count(*) FROM run')" = 300
+    holds "SQL finds a row for each run" test "$(ask 'SELECT count(*) FROM run')" = 600
     holds "and each episode" test "$(ask 'SELECT count(*) FROM episode')" -ge 600
     holds "and metrics as columns" test "$(ask 'SELECT min("leaders.count") FROM run')" = 2.0
     holds "and what a column means" test "$(ask '.schema run' | grep -c ' -- ')" -gt 20
@@ -98,7 +98,7 @@ expect "a full disk is told" 74 "$program" sweep "$plan" --seeds 1..3 --store /d
 # Root may write anywhere, so it asks as somebody else.
 open=$(mktemp -d)
 cp "$program" "$plan" "$open"
-"$program" sweep "$plan" --seeds 1..20 --store "$open/kept.db" >/dev/null
+"$program" sweep "$plan" --seeds 1..400 --store "$open/kept.db" >/dev/null
 cp "$open/kept.db" "$folder/before.db"
 chmod 755 "$open" "$open/${program##*/}"
 chmod 444 "$open/kept.db"
@@ -106,7 +106,7 @@ somebody=
 [ "$(id -u)" -ne 0 ] || somebody="setpriv --reuid=65534 --regid=65534 --clear-groups"
 # shellcheck disable=SC2086
 asked() { $somebody "$open/${program##*/}" "$@"; }
-expect "a read-only store cannot be written" 74 asked sweep "$open/${plan##*/}" --seeds 1..40 \
+expect "a read-only store cannot be written" 74 asked sweep "$open/${plan##*/}" --seeds 1..440 \
     --store "$open/kept.db"
 holds "which is said in one sentence" sh -c "
     [ \$(wc -l <'$folder/err') -eq 1 ] && grep -q 'kept.db: cannot be written: it is read-only' '$folder/err'"
@@ -207,7 +207,7 @@ if command -v sqlite3 >/dev/null; then
     holds "an older store tells its outages from its episodes" cmp "$folder/counted" "$folder/derived"
     holds "and stays unchanged" cmp "$folder/before.db" "$folder/older.db"
     sqlite3 "$folder/shared.db" "UPDATE sweep SET tables = '0'"
-    expect "a shard that an older store has is read" 0 "$program" sweep "$plan" --runs 40 --shard 1/4 \
+    expect "a shard that an older store has is read, though it is too small for a p99" 6 "$program" sweep "$plan" --runs 40 --shard 1/4 \
         --store "$folder/shared.db"
     refused "new runs are not mixed with old ones" "made by another version of raftsim" \
         sweep "$plan" --runs 50 --store "$folder/older.db"

@@ -14,7 +14,7 @@ cp "$program" "$folder/copied/bin/raftsim"
 copied() { (cd "$folder/copied" && PATH=$PWD/bin raftsim "$@"); }
 expect "a copy of the program has no scenarios to search" 2 copied list scenarios churn
 holds "  and says so" complained "there are no scenarios"
-expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 20
+expect "a sweep without --jobs runs" 0 "$program" sweep leader-crash --runs 400
 expect "a user's program runs" 0 "$program" run leader-crash --backend examples/own-raft/minimal.py
 
 # The program and its child hold the pipe on stderr: `cat` ends when both are gone.

@@ -56,7 +56,7 @@ holds "shows them" has_control
 for words in "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false" \
     "sweep scenarios/leader-crash.json" "test scenarios/leader-crash.json"; do
     # shellcheck disable=SC2086
-    at dumb 60 "$program" $words --runs 50 >"$folder/out"
+    at dumb 60 "$program" $words --runs 400 >"$folder/out"
     holds "${words%% *} fits a narrow terminal" is_between 30 60
 done
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
@@ -67,7 +67,7 @@ at dumb 60 "$program" tune scenarios/leader-crash.json --runs 20 --budget 1s | s
 holds "tune fits a narrow terminal" is_between 40 60
 expect "an explanation" 0 at xterm 80 "$program" explain scenarios/leader-crash.json
 holds "says how far it is" said "of [0-9]* runs"
-for words in "run scenarios/split-vote.json" "sweep scenarios/leader-crash.json --runs 200" \
+for words in "run scenarios/split-vote.json" "sweep scenarios/leader-crash.json --runs 400" \
     "compare scenarios/leader-crash.json --set cluster.raft.pre_vote=false --runs 100" \
     "test scenarios/split-vote.json --runs 200"; do
     # shellcheck disable=SC2086

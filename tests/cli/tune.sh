@@ -23,7 +23,7 @@ holds "and as etcd has it" said "heartbeat-interval = 15 ms, election-timeout = 
 holds "the page fits 80 columns" fits
 if at_full_speed; then
     holds "other seeds agree: the command that it prints finds p99 better" sh -c "
-        $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q 'B IS BETTER: p99 falls'"
+        $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q 'B IS BETTER: failover p99 falls'"
 fi
 
 tune "after three crashes" 0 $plan --seeds 1..3 --budget 100ms

@@ -29,15 +29,15 @@ refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.r
 
 ask() { sqlite3 "$folder/$1.db" "$2"; }
 false_words='availability|of the time|a day|a_day|per_minute|disrupted|deposed|leaderless'
-"$program" sweep "$folder/new.json" --runs 20 --store "$folder/whole.db" >"$folder/out"
+"$program" sweep "$folder/new.json" --runs 400 --store "$folder/whole.db" >"$folder/out"
 expect "runs can stop at their failover" 0 \
-    "$program" sweep "$folder/new.json" --runs 20 --store "$folder/cut.db" --until-failover
+    "$program" sweep "$folder/new.json" --runs 400 --store "$folder/cut.db" --until-failover
 holds "the page says so" said "^Each run stopped when its failover was over"
 holds "and has no figure of a whole run" lacks -E "$false_words"
 failovers="SELECT seed, at_ms, total_ms, terms FROM episode WHERE cause = 'crash'"
 holds "each failover is that of the whole run" [ "$(ask cut "$failovers")" = "$(ask whole "$failovers")" ]
 holds "and ends its run" [ "$(ask cut "SELECT count(*) FROM run JOIN episode USING (seed)
-    WHERE cause = 'crash' AND abs(at_ms + outage_ms - simulated_ms) < 0.001")" = 20 ]
+    WHERE cause = 'crash' AND abs(at_ms + outage_ms - simulated_ms) < 0.001")" = 400 ]
 ask cut "SELECT name FROM pragma_table_info('run') UNION SELECT name FROM pragma_table_info('episode')" >"$folder/out"
 holds "the store has no column of a whole run" lacks -E "$false_words"
 "$program" merge "$folder/cut.db" --format json | grep -vE '"(terms_per_minute|leaderless_share)":.null' >"$folder/out"

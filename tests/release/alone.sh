@@ -14,7 +14,7 @@ holds "  and gives the accepted run" cmp "$folder/out" "$top/tests/golden/split-
 expect "so it does by the path that --help shows" 0 "$program" run scenarios/split-vote.json --format json
 holds "  its replay runs" eval "./$(replay)"
 expect "a scenario of a subfolder runs" 0 "$program" run i26-three-leaders
-expect "a sweep runs" 0 "$program" sweep leader-crash --runs 20 --jobs 2
+expect "a sweep runs" 0 "$program" sweep leader-crash --runs 400 --jobs 2
 expect "a library is tested with the scenarios for libraries" 0 \
     "$program" test library --quick --backend "$folder/minimal.so"
 holds "  all of them" says "$(find "$top/scenarios/library" -name '*.json' | wc -l) scenarios"

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/baseline/swap.h"
+#include "sim/analysis/change/swap.h"
 #include "tests/unit/unit.h"
 
 enum { SEEDS = 30 };
@@ -224,8 +224,6 @@ START_TEST(values_that_are_all_the_same_are_told_apart)
     }
     for (size_t i = 0; i < countof(quantiles); i++)
         ck_assert_int_eq(swap_quantile(samples, CLUSTERS, &quantiles[i], &rare), 1);
-    ck_assert_int_eq(swap_above(samples, CLUSTERS, 10, &rare), 1);
-    ck_assert_int_eq(swap_above(samples, CLUSTERS, 20, &rare), 0);
     ck_assert_int_eq(swap_mean(samples, CLUSTERS, &rare), 1);
 }
 END_TEST

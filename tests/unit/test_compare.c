@@ -2,7 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/change/change.h"
+#include "sim/analysis/change/ranking.h"
 #include "tests/unit/unit.h"
 
 /* ---- intervals of changes ---- */
@@ -209,7 +210,7 @@ START_TEST(episodes_are_pairs_by_their_order_within_a_seed)
     struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
     make(runs, seeds, countof(seeds), 3);
-    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
+    compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){0});
     ck_assert_uint_eq(c.seeds, 3);
     ck_assert_uint_eq(c.pairs, 4);
     ck_assert_uint_eq(c.unpaired, 1);
@@ -222,10 +223,10 @@ START_TEST(episodes_are_pairs_by_their_order_within_a_seed)
     ck_assert_double_eq_tol(c.gained.sum, -20, 1e-9);
     ck_assert(!c.changes[CHANGE_MEAN].b.known); /* an unended one has no mean */
     ck_assert_double_eq_tol(c.changes[CHANGE_SEED].gap.number, 0, 1e-9); /* of -5, 0, never */
-    ck_assert_uint_eq(c.rates[RATE_TERMS].hits[1], 2);
-    ck_assert_uint_eq(c.rates[RATE_TERMS].count[1], 4);
-    ck_assert_uint_eq(c.rates[RATE_TERMS].only[1], 2);
-    ck_assert_uint_eq(c.rates[RATE_UNENDED].hits[1], 1);
+    ck_assert_uint_eq(c.rates[RATE_TERMS].sides[1].hits, 2);
+    ck_assert_uint_eq(c.rates[RATE_TERMS].sides[1].count, 4);
+    ck_assert_uint_eq(c.rates[RATE_TERMS].only[1], 1); /* both are of one seed */
+    ck_assert_uint_eq(c.rates[RATE_UNENDED].sides[1].hits, 1);
     ck_assert_uint_eq(c.fell.seed, 0);
     ck_assert_uint_eq(c.rose.seed, 2);
     compare_close(&c);
@@ -247,31 +248,37 @@ static const struct {
      {.a = {0}},
      0,
      WORTH_SAME,
-     "THE SAME: every seed gives the same value under A and B"},
+     "WITHIN TOLERANCE: every seed gives the same failover under A and B"},
     {"all are faster",
      {.a = {500}, .b = {480}},
      {.a = {0}},
      0,
      WORTH_BETTER,
-     "B IS BETTER: p99 falls by 20 ms, the median falls by 20 ms."},
+     "B IS BETTER: failover p99 falls from 595 ms to 575 ms, median falls from 546 ms to 526 ms."},
     {"all are slower",
      {.a = {500}, .b = {501}},
      {.a = {0}},
      0,
      WORTH_WORSE,
-     "B IS WORSE: p99 rises by 1 ms, the median rises by 1 ms."},
+     "B IS WORSE: failover p99 rises from 595 ms to 596 ms, median rises from 546 ms to 547 ms."},
     {"the slow are faster, the usual slower",
      {.a = {500}, .b = {510}},
      {.a = {3000}, .b = {1000}},
      2,
      WORTH_MIXED,
-     "MIXED: p99 falls by 2 s"},
-    {"half change either way",
+     "MIXED: failover p99 falls from 3.09 s to 1.09 s"},
+    {"half change a little either way",
+     {.a = {500}, .b = {510}},
+     {.a = {510}, .b = {500}},
+     5,
+     WORTH_SAME,
+     "WITHIN TOLERANCE: failover median goes from"},
+    {"half change much either way, which may hide a change of the median",
      {.a = {500}, .b = {700}},
      {.a = {700}, .b = {500}},
      5,
-     WORTH_SAME,
-     "THE SAME"},
+     WORTH_UNSURE,
+     "TOO FEW RUNS: failover median goes from"},
     {"safety weighs more than time",
      {.a = {500}, .b = {100}},
      {.a = {500}, .b = {100}, .b_broken = true},
@@ -301,8 +308,10 @@ START_TEST(a_verdict_is_what_an_operator_would_say)
     for (int i = 0; i < 10; i++)
         seeds[i] = i < verdicts[_i].others ? verdicts[_i].other : verdicts[_i].one;
     make(runs, seeds, countof(seeds), 400);
-    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
-    compare_sentence(&c, &sentence);
+    compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){.title = "failover"});
+    change_sentence(
+        &(struct change_verdict){.worth = c.verdict, .of_criteria = c.verdict, .decider = &c}, &c,
+        &sentence);
     ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name,
                   text_of(&sentence));
     ck_assert_msg(
@@ -321,7 +330,7 @@ START_TEST(pairs_find_what_samples_of_their_own_would_not)
     struct runs *runs = allocate(1, sizeof *runs);
     struct comparison c;
     make(runs, seeds, 1, 400);
-    compare_sides(&c, runs, 0, 1, (struct tolerance){0});
+    compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){0});
     const struct change *median = &c.changes[CHANGE_P50], *mean = &c.changes[CHANGE_MEAN];
     ck_assert_double_eq_tol(median->paired.low, 1, 1e-9);
     ck_assert_double_eq_tol(median->paired.high, 1, 1e-9);
@@ -332,6 +341,90 @@ START_TEST(pairs_find_what_samples_of_their_own_would_not)
     compare_close(&c);
     close_made(runs);
     free(runs);
+}
+END_TEST
+
+/* ---- several criteria ---- */
+
+#define GAIN(ms)                                                                                   \
+    {                                                                                              \
+        WORTH_BETTER, .gain_ms = (ms)                                                              \
+    }
+#define LOSS(ms)                                                                                   \
+    {                                                                                              \
+        WORTH_WORSE, .loss_ms = (ms)                                                               \
+    }
+#define DOUBT(ms)                                                                                  \
+    {                                                                                              \
+        WORTH_UNSURE, .loss_ms = (ms)                                                              \
+    }
+static const struct {
+    const char *name;
+    struct move moves[3]; /* the rest are SAME */
+    struct ranked wanted;
+} rankings[] = {
+    {"nothing changes", {{.worth = WORTH_SAME}}, {WORTH_SAME, NO_MOVE, NO_MOVE}},
+    {"the least criterion alone decides", {[2] = LOSS(100)}, {WORTH_WORSE, 2, NO_MOVE}},
+    {"the first change decides", {GAIN(100), GAIN(9000)}, {WORTH_BETTER, 0, NO_MOVE}},
+    {"a small loss is the price", {GAIN(23000), LOSS(26)}, {WORTH_BETTER, 0, 1}},
+    {"a loss of like size is mixed", {GAIN(400), LOSS(20), LOSS(100)}, {WORTH_MIXED, 0, 2}},
+    {"so is a much larger loss", {GAIN(100), LOSS(20000)}, {WORTH_MIXED, 0, 1}},
+    {"a mixed criterion has a loss",
+     {GAIN(400), {WORTH_MIXED, 300, 200, false}},
+     {WORTH_MIXED, 0, 1}},
+    {"doubt alone is no pass", {[1] = DOUBT(50)}, {WORTH_UNSURE, 1, NO_MOVE}},
+    {"a gain is undecided beside what seems a larger loss",
+     {DOUBT(300), GAIN(200)},
+     {WORTH_UNSURE, 0, NO_MOVE}},
+    {"but not a smaller one", {DOUBT(100), GAIN(200)}, {WORTH_BETTER, 1, NO_MOVE}},
+    {"and a loss beside what seems a larger gain",
+     {{WORTH_UNSURE, .gain_ms = 300}, LOSS(200)},
+     {WORTH_UNSURE, 0, NO_MOVE}},
+    {"doubt does not excuse a loss", {DOUBT(300), LOSS(200)}, {WORTH_WORSE, 1, NO_MOVE}},
+    {"no gain makes up for a named metric",
+     {GAIN(9000), {WORTH_WORSE, .loss_ms = 1, .named = true}},
+     {WORTH_WORSE, 1, NO_MOVE}},
+    {"nor does its gain soften a loss",
+     {{WORTH_BETTER, .gain_ms = 2, .named = true}, LOSS(2400)},
+     {WORTH_WORSE, 1, NO_MOVE}},
+    {"unsafe runs have no better times",
+     {GAIN(9000), {.worth = WORTH_UNSAFE}},
+     {WORTH_UNSAFE, 1, NO_MOVE}},
+};
+
+START_TEST(the_first_criterion_that_changed_decides)
+{
+    struct ranked got = ranking_decide(rankings[_i].moves, 3);
+    const struct ranked *wanted = &rankings[_i].wanted;
+    ck_assert_msg(got.worth == wanted->worth && got.decider == wanted->decider &&
+                      got.against == wanted->against,
+                  "%s: %s by %d against %d", rankings[_i].name, worth_name(got.worth), got.decider,
+                  got.against);
+}
+END_TEST
+
+/* ---- harms that advice adds ---- */
+
+static const struct {
+    const char *name;
+    uint64_t seeds;
+    struct harm_change change;
+    enum harm_id id;
+    bool added;
+} additions[] = {
+    {"lost data in one run", 20, {.runs = {0, 1}, .against = {0, 1}}, HARM_data_lost, true},
+    {"churn in one run of many", 20, {.runs = {0, 1}, .against = {0, 1}}, HARM_term_churn, false},
+    {"churn in one run of few", 3, {.runs = {0, 1}, .against = {0, 1}}, HARM_term_churn, true},
+    {"one more of eight", 20, {.runs = {8, 9}, .against = {2, 3}}, HARM_data_lost, false},
+    {"one more unsafe run", 20, {.runs = {8, 9}, .against = {2, 3}}, HARM_safety, true},
+    {"twice as many", 20, {.runs = {8, 16}, .against = {0, 8}}, HARM_data_lost, true},
+};
+
+START_TEST(advice_adds_a_harm_that_is_new_or_clearly_more_frequent)
+{
+    ck_assert_msg(harm_is_added(&additions[_i].change, additions[_i].id, additions[_i].seeds) ==
+                      additions[_i].added,
+                  "%s", additions[_i].name);
 }
 END_TEST
 
@@ -388,6 +481,9 @@ Suite *suite_compare(void)
     tcase_add_test(each, what_has_no_end_in_the_interval_has_no_interval);
     tcase_add_test(each, episodes_are_pairs_by_their_order_within_a_seed);
     tcase_add_loop_test(each, a_verdict_is_what_an_operator_would_say, 0, countof(verdicts));
+    tcase_add_loop_test(each, the_first_criterion_that_changed_decides, 0, countof(rankings));
+    tcase_add_loop_test(each, advice_adds_a_harm_that_is_new_or_clearly_more_frequent, 0,
+                        countof(additions));
     tcase_add_test(each, pairs_find_what_samples_of_their_own_would_not);
     tcase_add_test(each, runs_are_the_same_however_many_workers_there_are);
     suite_add_tcase(suite, each);

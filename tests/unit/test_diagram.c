@@ -55,7 +55,7 @@ START_TEST(a_curve_keeps_its_shape_and_has_few_points)
     static const size_t counts[] = {1, 2, 7, 1000, MILLION};
     for (size_t i = 0; i < countof(counts); i++) {
         double *items = make_samples(counts[i]);
-        struct drawn_samples samples = {items, counts[i], counts[i]};
+        struct drawn_samples samples = {items, counts[i], .all = counts[i]};
         struct axis x = {.to = 20};
         struct series series = {.kind = SERIES_STEPS};
         size_t points = 0;
@@ -102,7 +102,8 @@ START_TEST(a_tail_ends_where_the_samples_no_longer_bound_it)
         size_t count = cases[i].all - cases[i].unended;
         double *items = make_samples(count);
         struct diagram diagram = {.count = 0};
-        diagram_add_tail(&diagram, &(struct drawn_samples){items, count, cases[i].all}, BLUE, "");
+        diagram_add_tail(
+            &diagram, &(struct drawn_samples){items, count, cases[i].all, cases[i].all}, BLUE, "");
         double last = highest(&diagram);
         ck_assert_msg(last >= cases[i].least && last <= cases[i].most + 1e-6, "%zu: up to %g",
                       cases[i].all, last);

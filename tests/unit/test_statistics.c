@@ -94,7 +94,7 @@ START_TEST(a_rate_has_wilsons_interval)
         {7, 1000000, 3.3908678349e-6, 1.44505224488e-5},
     };
     for (size_t i = 0; i < countof(cases); i++) {
-        struct confidence got = rate_interval(cases[i].hits, cases[i].count);
+        struct confidence got = rate_interval((double)cases[i].hits, (double)cases[i].count);
         expect_close(got.low, cases[i].low);
         expect_close(got.high, cases[i].high);
     }

@@ -1,8 +1,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/analysis/batch/silence.h"
 #include "sim/analysis/tune/report.h"
-#include "sim/analysis/tune/silence.h"
 #include "sim/scenario/preset.h"
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
@@ -28,7 +28,7 @@ static struct candidate candidate_of(const struct setting *setting)
         .present = setting->present,
         .crashes = 1000,
         .p99 = {.at = {setting->p99 > 0, setting->p99}},
-        .unplanned = (uint64_t)setting->unplanned,
+        .unplanned = {.hits = (uint64_t)setting->unplanned},
         .days = 1,
         .calculated = setting->calculated,
         .patience_ns = timeout_ns,

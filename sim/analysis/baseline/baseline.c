@@ -19,24 +19,46 @@ _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline)
 {
-    struct text total = {0};
-    if (compare_partition_failover(plan, seed, &total))
-        baseline->gated[baseline->gated_count++] = copy_text(text_of(&total));
+    struct usual_episodes usual = usual_episodes_find(plan, seed);
+    const char *total = text_of(&usual.raft);
+    if (usual.partitions.count)
+        baseline->gated[baseline->gated_count++] = copy_text(text_of(&usual.partitions));
     if (plan->layout.partition_count) {
         baseline->gated[baseline->gated_count++] = copy_text("partition.unavailable_ms");
         baseline->gated[baseline->gated_count++] = copy_text("produce.stall_ms");
     }
-    text_clear(&total);
-    compare_default_metric(plan, seed, &total);
-    size_t stem = (size_t)(strrchr(text_of(&total), '.') - text_of(&total));
-    baseline->gated[baseline->gated_count++] = copy_text(text_of(&total));
+    baseline->gated[baseline->gated_count++] = copy_text(total);
     for (uint32_t i = 0; i < PHASE_COUNT; i++) {
         struct text phase = {0};
-        text_bytes(&phase, text_of(&total), stem + 1);
+        text_bytes(&phase, total, (size_t)(strrchr(total, '.') - total) + 1);
         text_add(&phase, "%s_ms", phase_name(i));
         baseline->gated[baseline->gated_count++] = phase.data;
     }
-    text_close(&total);
+    usual_episodes_close(&usual);
+}
+
+/* `gated` is what baseline_gates made, and then the named metric. Its totals are used as they were
+ * saved, so that no run is needed to find them. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria)
+{
+    struct usual_episodes usual = {0};
+    uint32_t end = 0;
+    for (uint32_t i = 0; i < baseline->gated_count && !usual.raft.count; i++) {
+        const char *name = baseline->gated[i];
+        enum metric_kind kind = runs->metrics[runs_ask(runs, name)].ref.metric->kind;
+        if (kind == METRIC_PARTITION && i == 0)
+            text_add(&usual.partitions, "%s", name);
+        if (kind == METRIC_EPISODE) {
+            text_add(&usual.raft, "%s", name);
+            end = i + 1 + PHASE_COUNT;
+        }
+    }
+    if (end < baseline->gated_count)
+        criteria_add_named(criteria, runs, baseline->gated[baseline->gated_count - 1]);
+    if (usual.raft.count)
+        criteria_add_table(criteria, runs, &usual);
+    usual_episodes_close(&usual);
 }
 
 void baseline_close(struct baseline *baseline)

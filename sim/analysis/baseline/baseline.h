@@ -2,24 +2,17 @@
  * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
  * of the scenario as it is now.
  *
- * A check fails only on a change for the worse that is both significant and above the tolerance,
- * and only if the scenario causes it. To know that, it also runs the saved scenario: if neither its
- * runs nor its values are the saved ones, the model has changed, and the check is undecided. */
+ * The saved scenario is run again and compared with the present one by analysis/change. If neither
+ * its runs nor its values are the saved ones, the model has changed: such a check never passes. */
 #ifndef SIM_ANALYSIS_BASELINE_BASELINE_H
 #define SIM_ANALYSIS_BASELINE_BASELINE_H
 
 #include <stdio.h>
 
-#include "sim/analysis/compare/exercise.h"
-#include "sim/analysis/compare/harms.h"
+#include "sim/analysis/change/change.h"
 #include "sim/show/document.h"
 
-enum {
-    GATED_MAX = 12,
-    KEPT_MAX = 32,
-    SAVED_ROWS_MAX = 48,
-    ALARMS_MAX = HARM_ROWS + (GATED_MAX + 1) * CHANGES + RATES
-};
+enum { GATED_MAX = 12, KEPT_MAX = 32, SAVED_ROWS_MAX = 48 };
 /* Changes for the worse up to this share pass, unless the user says otherwise. */
 #define BASELINE_TOLERANCE .05
 
@@ -49,6 +42,10 @@ char *baseline_path(const char *scenario);
  * Adds them to `gated`; the caller frees each. */
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline);
 
+/* Requests the criteria of a check: the metric that the user named when saving, and the table. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria);
+
 /* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a
  * check are rounded alike. */
 void baseline_round(struct runs *runs, uint32_t side);
@@ -69,39 +66,6 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
                    struct error *error);
 void baseline_close(struct baseline *baseline);
 
-/* ---- judge.c ---- */
-
-/* What a change is about; the changes of one subject are printed as one finding. */
-enum subject { SUBJECT_HARMS, SUBJECT_PARTITIONS, SUBJECT_ELECTIONS, SUBJECT_OTHER, SUBJECTS };
-/* How much of its subject a metric measures. */
-enum extent { EXTENT_WHOLE, EXTENT_PHASE, EXTENT_RATE };
-
-/* A significant change. */
-struct alarm {
-    const char *metric, *statistic; /* loans of runs */
-    double a, b, share;             /* share: change / a; infinite when a is 0 */
-    struct confidence bounds;       /* of the share */
-    uint64_t pairs;                 /* that were compared */
-    bool worse;
-    bool neutral;      /* neither worse nor better */
-    bool of_elections; /* it is a time of elections, or a rate */
-    bool in_ms;
-    enum subject subject; /* of HARMS, `metric` is the name of a row of `harms` */
-    enum extent extent;
-    const char *phase; /* of a sum of phases: the one that moved most in its direction; or NULL */
-    double phase_ms;   /* the mean change of that phase */
-};
-
-struct judgement {
-    struct alarm alarms[ALARMS_MAX];
-    uint32_t alarm_count, worse_count;
-    uint32_t look_worse; /* a bit for each subject that is far worse, significantly or not */
-    uint64_t pairs;
-    bool same_runs; /* every run has the hash and the metrics that it had */
-    struct harm_comparison harms;
-    struct differences unexercised;
-};
-
 /* ---- check.c ---- */
 
 /* The sides of a check. */
@@ -119,11 +83,14 @@ struct baseline_check {
     struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
     struct runs *runs;     /* sides: saved values, `now`, `saved` */
     uint32_t metrics[GATED_MAX];
-    struct judgement judgement;
+    struct criteria criteria;
+    struct change_verdict change;
+    double tolerance;
+    uint64_t pairs;       /* of the first gated metric, or else the seeds */
+    bool same_runs;       /* every run has the hash and the metrics that it had */
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */
     bool model_changed;
-    struct text veto; /* what forbids a timeout that is shorter than the saved one; or empty */
 };
 
 /* Is there a baseline beside this scenario? */
@@ -133,14 +100,22 @@ bool baseline_exists(const char *scenario);
 bool baseline_check_open(struct baseline_check *check, struct error *error);
 /* All runs are over: judges them, and asks the veto on shorter timeouts. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
-/* Harms, settings that were not judged, and a finding for each subject that changed; indented by
- * 4. In findings.c. */
-void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 /* Adds the sentences of the veto, if there is one. It changes no exit status. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);
 
-/* Compares side 1 with `side` in all harms and all gated metrics. */
-void baseline_compare(struct baseline_check *check, uint32_t side, double tolerance);
+/* ---- findings.c ---- */
+
+/* Harms, settings that were not judged, and the criteria that decided; indented by 4. */
+void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
+/* Adds the name of the harm, or the metric and its statistic, that became worse. */
+void baseline_add_worst(const struct baseline_check *check, struct text *text);
+
+/* ---- json.c ---- */
+
+/* Adds "light", and the lists "harms" and "missed", as `compare` has them. */
+void baseline_add_harms(struct cJSON *object, const struct harm_comparison *harms, bool passed);
+/* The caller owns the result. */
+struct cJSON *baseline_check_tree(const struct baseline_check *check);
 
 #endif

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/batch/shorter.h"
 #include "sim/base/json.h"
 
 bool baseline_exists(const char *scenario)
@@ -104,8 +103,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
-    for (uint32_t i = 0; i < baseline->gated_count; i++)
-        runs_note_compared(check->runs, check->metrics[i]);
+    baseline_criteria(baseline, check->runs, &check->criteria);
     return baseline_read(baseline, check->path, check->runs, error);
 }
 
@@ -114,10 +112,9 @@ void baseline_check_close(struct baseline_check *check)
     if (check->runs)
         runs_close(check->runs);
     free(check->runs);
-    differences_close(&check->judgement.unexercised);
+    change_close(&check->change);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
-    text_close(&check->veto);
     free(check->path);
     *check = (struct baseline_check){0};
 }
@@ -175,23 +172,53 @@ static bool names_samples(const struct baseline *baseline)
     return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
 }
 
-/* Why a check that found nothing worse still does not pass; NULL: it does. */
-static const char *doubt_of(struct baseline_check *check)
+/* Why a check that is not worse still does not pass. */
+static const char *doubt_of(const struct baseline_check *check)
 {
-    const struct harm_comparison *harms = &check->judgement.harms;
+    const struct change_verdict *change = &check->change;
+    const struct harm_comparison *harms = &change->harms;
+    if (check->model_changed)
+        return names_samples(&check->baseline)
+                   ? "the model or a file of samples changed; save again"
+                   : "the model changed; save again";
     if (harms->verdict == WORTH_UNSURE)
         return harms->rows[harms_leading_row(harms)].unseen
                    ? "cannot tell: the saved runs stop too early to compare with"
                    : "cannot tell: too few runs have the new harm; save more seeds";
-    if (check->judgement.look_worse)
-        return "cannot tell: far worse, but in too few runs; save more seeds";
-    if (check->runs->side_count <= SAVED_AGAIN)
-        return NULL;
-    const struct harm_change *undecided = &harms->undecided;
-    if (undecided->worth == WORTH_UNSURE || undecided->against[1] == check->runs->done)
+    if (change_is_unsafe_and_slower(change))
+        return "cannot tell: times are longer, but runs that break safety end early";
+    if (change->worth == WORTH_MIXED)
+        return "mixed: some results are better and some are worse";
+    if (change->undecided)
         return "more runs are undecided than in the baseline";
-    check->judgement.unexercised = unexercised_find(check->runs, SAVED_AGAIN, NOW);
-    return check->judgement.unexercised.count ? "a changed setting is not judged" : NULL;
+    if (change->unexercised.count)
+        return "a changed setting is not judged";
+    return change->decider->seeds_needed ? "cannot tell: too few runs; save more seeds"
+                                         : "cannot tell: a metric has no values to compare";
+}
+
+/* Both scenarios may have a harm under a new model, although the saved runs did not. */
+static void judge_saved_harms(struct baseline_check *check)
+{
+    struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
+    if (harms.verdict == WORTH_WORSE && check->change.harms.verdict != WORTH_WORSE)
+        check->change.harms = harms;
+    if (harms.verdict == WORTH_WORSE)
+        check->change.worth = WORTH_WORSE;
+}
+
+static enum verdict gate(const struct baseline_check *check, uint32_t before)
+{
+    enum verdict verdict = change_gate(&check->change);
+    if (check->model_changed) {
+        /* Against saved values, other times say nothing about the scenario. */
+        bool worse = before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
+                                           : check->change.harms.verdict == WORTH_WORSE;
+        return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
+    }
+    /* An unchanged scenario needs no evidence, even on fresh seeds. */
+    bool unchanged = check->baseline.plan == check->now->digest && !check->change.undecided;
+    return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
 
 void baseline_check_judge(struct baseline_check *check, double tolerance)
@@ -201,32 +228,33 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     for (uint32_t side = NOW; side < runs->side_count; side++)
         baseline_round(check->runs, side);
     bool same = same_model(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
-    check->judgement = (struct judgement){.same_runs = before == SAVED_AGAIN
-                                                           ? runs_are_identical(runs, before, NOW)
-                                                           : same && runs->sides[before].hash ==
-                                                                         runs->sides[NOW].hash};
+    check->same_runs = before == SAVED_AGAIN
+                           ? runs_are_identical(runs, before, NOW)
+                           : same && runs->sides[before].hash == runs->sides[NOW].hash;
+    check->tolerance = tolerance;
+    criteria_settle(&check->criteria, check->runs);
     /* Where the scenario and its runs are as they were, only this version's measures can differ. */
-    baseline_compare(check, same && before == SAVED_VALUES ? NOW : before, tolerance);
-    if (before == SAVED_AGAIN)
-        shorter_is_vetoed(&check->saved, check->now, &check->veto);
+    check->change = change_judge(runs, &check->criteria,
+                                 same && before == SAVED_VALUES ? NOW : before, NOW, tolerance);
+    check->pairs = runs->done;
+    for (uint32_t i = 0; i < check->change.count; i++) {
+        const struct comparison *c = &check->change.comparisons[i];
+        if (c->metric == check->metrics[0] && c->pairs)
+            check->pairs = c->pairs;
+    }
     check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
     check->model_changed = !same;
-    if (!same)
-        check->why = names_samples(&check->baseline)
-                         ? "the model or a file of samples changed; save again"
-                         : "the model changed; save again";
-    else if (check->judgement.worse_count > 0)
-        check->verdict = VERDICT_EXPECTATION;
-    else
+    if (check->model_changed)
+        judge_saved_harms(check);
+    check->verdict = gate(check, before);
+    if (check->verdict == VERDICT_UNDECIDED)
         check->why = doubt_of(check);
-    if (check->why)
-        check->verdict = VERDICT_UNDECIDED;
 }
 
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
-    if (check->veto.count)
-        text_add(text, "A shorter timeout is not advised. %s", text_of(&check->veto));
+    if (check->change.veto.count)
+        text_add(text, "A shorter timeout is not advised. %s", text_of(&check->change.veto));
 }

@@ -149,8 +149,8 @@ static bool count_of(const cJSON *head, const char *name, uint64_t *count)
     return true;
 }
 
-/* Names of metrics, each once. */
-static bool names_of(const cJSON *list, char **names, uint32_t *count, uint32_t most)
+/* Names of metrics, each once. The last gated one is the user's, and may repeat another. */
+static bool names_of(const cJSON *list, char **names, uint32_t *count, uint32_t most, bool gated)
 {
     const cJSON *one;
     cJSON_ArrayForEach(one, list)
@@ -159,7 +159,7 @@ static bool names_of(const cJSON *list, char **names, uint32_t *count, uint32_t 
         const char *name = cJSON_GetStringValue(one);
         if (!name || *count == most || !metric_resolve(name, &ref, NULL))
             return false;
-        for (uint32_t i = 0; i < *count; i++)
+        for (uint32_t i = 0; i < *count && (one->next || !gated); i++)
             if (strcmp(names[i], name) == 0)
                 return false;
         names[(*count)++] = copy_text(name);
@@ -197,9 +197,10 @@ static bool read_head(struct baseline *baseline, const cJSON *head)
            count_of(head, "size", &baseline->size) && count_of(head, "packed", &baseline->packed) &&
            baseline->size < SIZE_LIMIT && baseline->packed < SIZE_LIMIT &&
            baseline->last - baseline->first < baseline->size &&
-           names_of(json_member(head, "gated"), baseline->gated, &baseline->gated_count,
-                    GATED_MAX) &&
-           names_of(json_member(head, "kept"), baseline->kept, &baseline->kept_count, KEPT_MAX);
+           names_of(json_member(head, "gated"), baseline->gated, &baseline->gated_count, GATED_MAX,
+                    true) &&
+           names_of(json_member(head, "kept"), baseline->kept, &baseline->kept_count, KEPT_MAX,
+                    false);
 }
 
 static bool refuse_file(struct error *error, const char *path, const char *why)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/batch/quiet.h"
+#include "sim/analysis/batch/silence.h"
 #include "sim/analysis/batch/tails.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
@@ -117,6 +118,26 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
                  scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name,
                  short_duration(timeout_ns).text, scenario->preset, trips,
                  short_duration(slowest_ns).text);
+    return true;
+}
+
+double needless_a_day(const struct scenario *scenario, const struct raft_options *timers)
+{
+    return unplanned_calculated(scenario, timers) + stalls_a_day(scenario, timers);
+}
+
+bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
+{
+    const struct raft_options *timers =
+        &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
+    uint64_t timeout_ns = timers->election_base * timer_unit_ns(timers);
+    if (timeout_is_below_floor(scenario, timeout_ns, why))
+        return true;
+    if (needless_a_day(scenario, timers) <= NEEDLESS_A_DAY)
+        return false;
+    text_add(why,
+             "By calculation, a timeout of %s causes more than one needless election a month here.",
+             short_duration(timeout_ns).text);
     return true;
 }
 

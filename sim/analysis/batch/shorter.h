@@ -20,6 +20,13 @@ bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, st
 
 /* The same without its last check, a long run, which takes up to 0.2 s. */
 bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
+/* At most one needless election a month is acceptable, unless `tune` is told otherwise. */
+#define NEEDLESS_A_DAY (1.0 / 30)
+/* Needless elections a day under these timers, calculated from the scenario's delays. */
+double needless_a_day(const struct scenario *scenario, const struct raft_options *timers);
+/* Are the scenario's election timeouts too short for its own links and disks? `why` gets a
+ * sentence. */
+bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Is this election timeout shorter than the scenario's system asks for on its links? */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
 

@@ -23,14 +23,33 @@ static bool has_count(const struct asked_metric *metric)
     return is_of_episodes(metric) && metric->column == 0;
 }
 
-static void write_head(const struct runs *runs, struct csv *csv)
+static bool is_unlisted_criterion(const struct compare_report *report, uint32_t metric)
+{
+    for (uint32_t i = 0; i < report->criteria.count; i++) {
+        const struct chosen_criterion *chosen = &report->criteria.items[i];
+        if (chosen->metric == metric)
+            return chosen->row && !chosen->row->listed;
+    }
+    return false;
+}
+
+/* All metrics of the runs, with the criteria that have no table of their own last. */
+static void order_metrics(const struct compare_report *report, uint32_t *order)
+{
+    for (int late = 0; late < 2; late++)
+        for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
+            if (is_unlisted_criterion(report, metric) == late)
+                *order++ = metric;
+}
+
+static void write_head(const struct runs *runs, const uint32_t *order, struct csv *csv)
 {
     static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
     struct text name = {0};
     for (size_t i = 0; i < countof(names); i++)
         csv_text(csv, names[i]);
-    for (const struct asked_metric *metric = runs->metrics;
-         metric < runs->metrics + runs->metric_count; metric++) {
+    for (uint32_t i = 0; i < runs->metric_count; i++) {
+        const struct asked_metric *metric = &runs->metrics[order[i]];
         text_clear(&name);
         text_add(&name, "%s.count", metric->name);
         if (has_count(metric))
@@ -43,9 +62,11 @@ static void write_head(const struct runs *runs, struct csv *csv)
     text_close(&name);
 }
 
-static void write_metrics(const struct runs *runs, uint32_t side, uint64_t seed, struct csv *csv)
+static void write_metrics(const struct runs *runs, const uint32_t *order, uint32_t side,
+                          uint64_t seed, struct csv *csv)
 {
-    for (uint32_t metric = 0; metric < runs->metric_count; metric++) {
+    for (uint32_t i = 0; i < runs->metric_count; i++) {
+        uint32_t metric = order[i];
         uint32_t rows = runs_rows(runs, side, metric, seed);
         double largest = NAN;
         for (uint32_t row = 0; row < rows; row++)
@@ -56,8 +77,8 @@ static void write_metrics(const struct runs *runs, uint32_t side, uint64_t seed,
     }
 }
 
-static void write_run(const struct compare_report *report, uint32_t side, uint64_t seed,
-                      struct csv *csv)
+static void write_run(const struct compare_report *report, const uint32_t *order, uint32_t side,
+                      uint64_t seed, struct csv *csv)
 {
     const struct variant *variant = &report->variants[side];
     const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
@@ -72,7 +93,7 @@ static void write_run(const struct compare_report *report, uint32_t side, uint64
     text_clear(&words);
     harms_write(facts->account.harms, facts->account.outweighed, &words);
     csv_text(csv, text_of(&words));
-    write_metrics(report->runs, side, seed, csv);
+    write_metrics(report->runs, order, side, seed, csv);
     csv_end_row(csv);
     text_close(&words);
 }
@@ -81,9 +102,11 @@ void compare_csv(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct csv csv = {.out = out};
-    write_head(runs, &csv);
+    uint32_t order[METRICS_MAX] = {0};
+    order_metrics(report, order);
+    write_head(runs, order, &csv);
     for (uint64_t job = 0; job <= runs->last - runs->first; job++)
         for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
              side++)
-            write_run(report, side, runs->first + job, &csv);
+            write_run(report, order, side, runs->first + job, &csv);
 }

@@ -14,11 +14,19 @@ enum { NAME_COLUMNS = 60 };
 static struct drawn_samples samples_of(const struct sample *sample)
 {
     struct drawn_samples samples = {.all = sample->count};
+    size_t runs = 0;
+    for (size_t i = 0; i < sample->count; i++)
+        runs = max_u64(runs, sample->items[i].cluster + 1);
     samples.items = allocate(sample->count, sizeof *samples.items);
     while (samples.count < sample->count && isfinite(sample->items[samples.count].value)) {
         samples.items[samples.count] = sample->items[samples.count].value;
         samples.count++;
     }
+    struct dependence dependence =
+        dependence_open((struct sorted_values){samples.items, samples.count, samples.all}, runs);
+    for (size_t i = 0; i < sample->count; i++)
+        dependence_add(&dependence, sample->items[i].cluster, sample->items[i].value);
+    samples.independent = dependence_finish(&dependence);
     return samples;
 }
 
@@ -42,7 +50,7 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
 
 static void draw_sides(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = &report->comparisons[0];
+    const struct comparison *c = report_comparison(report, 1, 0);
     tail_axis(&diagram->y);
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
     diagram->x = (struct axis){.label = plain_name(c), .time = time};
@@ -61,8 +69,7 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
 
 static const struct sample *sample_of(const struct compare_report *report, uint32_t side)
 {
-    return &report->comparisons[(size_t)(side ? side - 1 : 0) * report->metric_count]
-                .samples[side > 0];
+    return &report_comparison(report, side ? side : 1, 0)->samples[side > 0];
 }
 
 /* The p99 of A and of B, from left to right; their p50 if there are too few samples for a p99. */
@@ -88,7 +95,7 @@ static void add_marks(const struct comparison *c, struct diagram *diagram)
 /* Nothing if the sides are more than there are colours. */
 static void draw_curves(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = &report->comparisons[0];
+    const struct comparison *c = report_comparison(report, 1, 0);
     uint32_t sides = report->runs->side_count;
     diagram->x = (struct axis){.label = plain_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
@@ -141,8 +148,7 @@ static void add_curve(const struct compare_report *report, struct diagram *diagr
         text_add(&name, ", %s=%s", report->axes[axis], report->variants[first].values[axis]);
     struct series *series = NULL;
     for (uint32_t side = first; side < report->runs->side_count; side++) {
-        const struct change *change =
-            &report->comparisons[(size_t)(side - 1) * report->metric_count].changes[row];
+        const struct change *change = &report_comparison(report, side, 0)->changes[row];
         bool measured;
         double x = place_of(report, side, &measured), y = change->b.number;
         if (!same_curve(report, first, side) || !change->b.known || !isfinite(y))
@@ -156,7 +162,7 @@ static void add_curve(const struct compare_report *report, struct diagram *diagr
 
 static void draw_matrix(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = &report->comparisons[0];
+    const struct comparison *c = report_comparison(report, 1, 0);
     diagram->x = (struct axis){.label = report->axes[0]};
     diagram->y = (struct axis){.label = plain_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
@@ -221,6 +227,6 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
     if (!empty)
         return first > second ? first : second;
     refuse(error, "no run has a value of %s, so there is nothing to draw",
-           report->runs->metrics[report->comparisons[0].metric].name);
+           report->runs->metrics[report_comparison(report, 1, 0)->metric].name);
     return DRAWN_FAILED;
 }

@@ -1,61 +1,56 @@
 /* What a comparison has found, the worst first: harms, settings that were not judged, metrics. */
 #include <stdlib.h>
 
-#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/compare/report.h"
 
 /* ---- their order ---- */
-
-static enum worth worth_of_metric(const struct comparison *comparison)
-{
-    return compare_lacks_seeds(comparison) ? WORTH_UNSURE : comparison->verdict;
-}
-
-enum worth side_verdict(const struct compare_report *report, uint32_t side)
-{
-    const struct variant *variant = &report->variants[side];
-    enum worth verdict = worth_worst(variant->harms.verdict, variant->harms.undecided.worth);
-    for (uint32_t i = 0; i < report->metric_count; i++)
-        verdict = worth_worst(
-            verdict, worth_of_metric(&report->comparisons[(side - 1) * report->metric_count + i]));
-    bool all_undecided =
-        side_failure(report->runs, side, VERDICT_UNDECIDED).runs == report->runs->done;
-    return variant->unexercised.count || all_undecided ? worth_worst(verdict, WORTH_UNSURE)
-                                                       : verdict;
-}
 
 enum worth compare_verdict(const struct compare_report *report)
 {
     enum worth verdict = WORTH_SAME;
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        verdict = worth_worst(verdict, side_verdict(report, side));
+        verdict = worth_worst(verdict, report->variants[side].change.worth);
     return verdict;
 }
 
 uint32_t first_vetoed(const struct compare_report *report)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        if (report->variants[side].veto.count)
+        if (report->variants[side].change.veto.count)
             return side;
     return 0;
 }
 
 enum light compare_light(const struct compare_report *report)
 {
-    bool passed = worth_rank(compare_verdict(report)) >= worth_rank(WORTH_BETTER), harmed = false;
+    bool passed = true;
+    bool harmed = false;
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         passed = passed && runs_verdict(report->runs, side) == VERDICT_PASS;
-        harmed = harmed || (side > 0 && harms_remain(&report->variants[side].harms));
+        if (side == 0)
+            continue;
+        const struct change_verdict *change = &report->variants[side].change;
+        passed = passed && change_gate(change) == VERDICT_PASS && change->worth != WORTH_UNSAFE;
+        harmed = harmed || change_has_caveat(change);
     }
-    return light_of(passed, harmed || first_vetoed(report));
+    return light_of(passed, harmed);
+}
+
+/* A metric comes neither before the one that decided, nor before a harm that outweighs it. */
+static enum worth worth_of_metric(const struct change_verdict *change, const struct comparison *c)
+{
+    enum worth worth =
+        c == change->decider || c->verdict != WORTH_SAME ? change->of_criteria : WORTH_SAME;
+    return worth_rank(worth) < worth_rank(change->worth) ? change->worth : worth;
 }
 
 /* A harm that B has comes before all good news, even if A has it too. */
 static int rank_of(const struct compare_report *report, const struct compare_finding *finding)
 {
-    const struct harm_comparison *harms = &report->variants[finding->side].harms;
+    const struct harm_comparison *harms = &report->variants[finding->side].change.harms;
     if (finding->kind == FOUND_METRIC)
-        return 2 * worth_rank(worth_of_metric(finding->comparison));
+        return 2 * worth_rank(worth_of_metric(&report->variants[finding->side].change,
+                                              finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * worth_rank(WORTH_UNSURE);
     if (harms->verdict == WORTH_SAME && !harms_remain(harms))
@@ -78,37 +73,45 @@ struct compare_findings findings_in_order(const struct compare_report *report)
     struct compare_findings findings = {allocate(most, sizeof *findings.items), 0};
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct variant *variant = &report->variants[side];
-        const struct comparison *comparisons =
-            &report->comparisons[(size_t)(side - 1) * report->metric_count];
-        if (harms_remain(&variant->harms) || variant->harms.harms[0] ||
-            variant->harms.rows[ROW_MISSED].runs[0])
+        if (harms_remain(&variant->change.harms) || variant->change.harms.harms[0] ||
+            variant->change.harms.rows[ROW_MISSED].runs[0])
             insert(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
-        if (variant->unexercised.count)
+        if (variant->change.unexercised.count)
             insert(report, &findings, (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
-        for (uint32_t i = 0; i < report->metric_count; i++)
-            insert(report, &findings,
-                   (struct compare_finding){FOUND_METRIC, side, &comparisons[i]});
+        const struct comparison *decider = variant->change.decider;
+        insert(report, &findings, (struct compare_finding){FOUND_METRIC, side, decider});
+        for (uint32_t i = 0; i < report->metric_count; i++) {
+            const struct comparison *c = report_comparison(report, side, i);
+            if (c != decider)
+                insert(report, &findings, (struct compare_finding){FOUND_METRIC, side, c});
+        }
     }
     return findings;
 }
 
-void compare_judge(struct compare_report *report, double tolerance)
+static bool affects_a_verdict(const struct compare_report *report, uint32_t criterion)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        struct variant *variant = &report->variants[side];
-        variant->harms = harms_compare(report->runs, 0, side, tolerance);
-        variant->unexercised = unexercised_find(report->runs, 0, side);
-        bool vetoed =
-            shorter_is_vetoed(&report->variants[0].scenario, &variant->scenario, &variant->veto);
-        bool has_bad_news = vetoed ||
-                            worth_rank(side_verdict(report, side)) < worth_rank(WORTH_BETTER) ||
-                            harms_remain(&variant->harms);
-        for (uint32_t i = 0; i < report->metric_count; i++) {
-            struct comparison *one = &report->comparisons[(side - 1) * report->metric_count + i];
-            one->beside_bad_news = has_bad_news;
-            one->vetoed = vetoed;
-        }
+        const struct change_verdict *change = &report->variants[side].change;
+        const struct comparison *c = &change->comparisons[criterion];
+        if (c == change->decider || c == change->against)
+            return true;
     }
+    return false;
+}
+
+void compare_judge(struct compare_report *report, double tolerance)
+{
+    const struct criteria *criteria = &report->criteria;
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        report->variants[side].change = change_judge(report->runs, criteria, 0, side, tolerance);
+    for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
+        for (uint32_t i = 0; i < criteria->count; i++)
+            if (criteria->items[i].listed == place)
+                report->printed[report->metric_count++] = i;
+    for (uint32_t i = 0; i < criteria->count; i++)
+        if (!criteria->items[i].listed && affects_a_verdict(report, i))
+            report->printed[report->metric_count++] = i;
 }
 
 /* ---- in words ---- */
@@ -117,18 +120,18 @@ void veto_sentence(const struct compare_report *report, uint32_t side, struct te
 {
     text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
              report->axis_count ? "Setting " : "", side_name(report, side).text,
-             text_of(&report->variants[side].veto));
+             text_of(&report->variants[side].change.veto));
 }
 
 static const char *harms_headline(const struct variant *variant, uint32_t row)
 {
-    const struct harm_comparison *harms = &variant->harms;
+    const struct harm_comparison *harms = &variant->change.harms;
     if (harms->verdict == WORTH_WORSE)
         return "B IS WORSE";
     if (harms->verdict == WORTH_UNSURE)
         return "CANNOT TELL";
     if (harms->verdict == WORTH_BETTER)
-        return variant->veto.count ? VETOED_HEADLINE : "B IS BETTER";
+        return variant->change.veto.count ? VETOED_HEADLINE : "B IS BETTER";
     return harms->rows[row].runs[0] ? "BOTH SIDES HAVE HARM" : "B HAS HARM";
 }
 
@@ -150,7 +153,7 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
 
 static void add_harms(const struct variant *variant, struct text *text)
 {
-    const struct harm_comparison *harms = &variant->harms;
+    const struct harm_comparison *harms = &variant->change.harms;
     uint32_t row = harms_leading_row(harms);
     if (row == HARM_ROWS) {
         text_add(text, "Only A has harm, and the difference is not significant.");
@@ -175,19 +178,33 @@ static void add_harms(const struct variant *variant, struct text *text)
     text_add(text, ".");
 }
 
+/* Longer times that less harm outweighs. */
+static void add_price(const struct change_verdict *change, struct text *text)
+{
+    const struct comparison *loss =
+        change->decider->verdict == WORTH_BETTER ? change->against : change->decider;
+    if (change->worth != WORTH_BETTER || !loss ||
+        (loss->verdict != WORTH_WORSE && loss->verdict != WORTH_MIXED))
+        return;
+    text_add(text, " The price: ");
+    compare_text(loss, text);
+    text_add(text, ".");
+}
+
 void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
                       struct text *text)
 {
     const struct variant *variant = &report->variants[finding->side];
     if (finding->kind == FOUND_METRIC) {
-        compare_sentence(finding->comparison, text);
+        change_sentence(&variant->change, finding->comparison, text);
         if (finding->comparison->verdict == WORTH_BETTER)
             add_failed_checks(report, finding->side, text);
     } else if (finding->kind == FOUND_HARMS) {
         add_harms(variant, text);
+        add_price(&variant->change, text);
     } else {
         text_add(text, "NOT JUDGED: ");
-        unexercised_text(&variant->unexercised, text);
+        unexercised_text(&variant->change.unexercised, text);
     }
 }
 
@@ -198,7 +215,7 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
                                                 {"B", .at = 60, .narrow = 51, .right = true},
                                                 {"", .at = 62, .narrow = 53},
                                                 {0}};
-    const struct harm_comparison *harms = &report->variants[side].harms;
+    const struct harm_comparison *harms = &report->variants[side].change.harms;
     doc_table(doc, columns);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(harms, place);
@@ -214,7 +231,7 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
 
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
 {
-    const struct harm_comparison *harms = &report->variants[side].harms;
+    const struct harm_comparison *harms = &report->variants[side].change.harms;
     uint32_t row = harms_leading_row(harms);
     if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == WORTH_BETTER))
         return false;

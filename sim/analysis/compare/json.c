@@ -108,9 +108,9 @@ static cJSON *tree_of_rates(const struct comparison *c)
         cJSON_AddStringToObject(one, "of", rate->of);
         for (int which = 0; which < 2; which++) {
             cJSON *side = cJSON_AddObjectToObject(one, which ? "b" : "a");
-            tree_add_count(side, "hits", rate->hits[which]);
-            tree_add_count(side, "count", rate->count[which]);
-            add_bounds(side, "", true, rate->bounds[which]);
+            tree_add_count(side, "hits", rate->sides[which].hits);
+            tree_add_count(side, "count", rate->sides[which].count);
+            add_bounds(side, "", true, share_by_run(&rate->sides[which]));
             tree_add_count(side, "alone", rate->only[which]);
         }
         cJSON_AddStringToObject(one, "worth_99", worth_name(rate->sure));
@@ -144,9 +144,11 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddStringToObject(object, "b", side_name(report, c->sides[1]).text);
     cJSON_AddStringToObject(object, "metric", c->runs->metrics[c->metric].name);
     cJSON_AddStringToObject(object, "verdict", worth_name(c->verdict));
-    compare_sentence(c, &sentence);
+    change_sentence(&report->variants[c->sides[1]].change, c, &sentence);
     cJSON_AddStringToObject(object, "sentence", text_of(&sentence));
     tree_add_count(object, "seeds", c->seeds);
+    if (c->seeds_needed)
+        tree_add_count(object, "seeds_needed", c->seeds_needed);
     tree_add_count(object, "pairs", c->pairs);
     tree_add_count(object, "unpaired", c->unpaired);
     for (int which = 0; which < 2; which++) {
@@ -166,12 +168,12 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddItemToObject(object, "lost", tree_of_movers(c, &c->lost));
     cJSON_AddItemToObject(object, "rates", tree_of_rates(c));
     for (int which = 0; which < 2 && !c->until_failover; which++) {
-        struct confidence bounds = count_interval(c->unplanned[which]);
+        struct confidence bounds = hits_by_run(&c->unplanned[which]);
         double days = c->simulated_days[which];
         cJSON *one = cJSON_AddObjectToObject(object, which ? "b_unplanned" : "a_unplanned");
-        tree_add_count(one, "count", c->unplanned[which]);
+        tree_add_count(one, "count", c->unplanned[which].hits);
         tree_add_number(one, "days", days);
-        tree_add_number(one, "a_day", (double)c->unplanned[which] / days);
+        tree_add_number(one, "a_day", (double)c->unplanned[which].hits / days);
         add_bounds(one, "", true, (struct confidence){bounds.low / days, bounds.high / days});
     }
     cJSON *extremes = cJSON_AddArrayToObject(object, "most_changed");
@@ -211,7 +213,7 @@ static cJSON *tree_of_failures(const struct compare_report *report)
 static void add_harm_row(cJSON *list, const struct compare_report *report, uint32_t row)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        const struct harm_comparison *harms = &report->variants[side].harms;
+        const struct harm_comparison *harms = &report->variants[side].change.harms;
         if (!harms->rows[row].runs[0] && !harms->rows[row].runs[1])
             continue;
         cJSON *one = tree_of_harm_change(harms, row);
@@ -224,7 +226,7 @@ static void add_vetoes(cJSON *object, const struct compare_report *report)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "vetoes");
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        if (!report->variants[side].veto.count)
+        if (!report->variants[side].change.veto.count)
             continue;
         struct text sentence = {0};
         cJSON *one = cJSON_CreateObject();
@@ -236,20 +238,40 @@ static void add_vetoes(cJSON *object, const struct compare_report *report)
     }
 }
 
+/* Also those that have no table. */
+static void add_criteria(cJSON *list, const struct compare_report *report, uint32_t side)
+{
+    for (uint32_t i = 0; i < report->criteria.count; i++) {
+        const struct criterion *row = report->criteria.items[i].row;
+        const struct comparison *c = &report->variants[side].change.comparisons[i];
+        cJSON *one = cJSON_CreateObject();
+        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddStringToObject(one, "metric", c->runs->metrics[c->metric].name);
+        cJSON_AddStringToObject(one, "verdict", worth_name(c->verdict));
+        cJSON *results = cJSON_AddArrayToObject(one, "results");
+        for (size_t at = 0; row && at < countof(row->results) && row->results[at]; at++)
+            cJSON_AddItemToArray(results, cJSON_CreateString(row->results[at]));
+        cJSON_AddItemToArray(list, one);
+    }
+}
+
 static void add_verdict(cJSON *object, const struct compare_report *report)
 {
     cJSON_AddStringToObject(object, "verdict", worth_name(compare_verdict(report)));
     cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
     add_vetoes(object, report);
+    cJSON *criteria = cJSON_AddArrayToObject(object, "criteria");
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        add_criteria(criteria, report, side);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
     uint32_t outweighed = 0;
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        outweighed |= report->variants[side].harms.outweighed;
+        outweighed |= report->variants[side].change.harms.outweighed;
     for (uint32_t left = HARMS_ALL; left;)
         add_harm_row(harms, report, harms_take(&left, outweighed));
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        unexercised_add_json(object, &report->variants[side].unexercised,
+        unexercised_add_json(object, &report->variants[side].change.unexercised,
                              side_name(report, side).text);
 }
 
@@ -276,7 +298,7 @@ void compare_json(const struct compare_report *report, FILE *out)
     add_verdict(object, report);
     cJSON_AddItemToObject(object, "failures", tree_of_failures(report));
     add_results(object, report);
-    tree_add_number(object, "tolerance", report->comparisons[0].tolerance.share);
+    tree_add_number(object, "tolerance", report_comparison(report, 1, 0)->tolerance.share);
     text_add(&seeds, "%" PRIu64 "..%" PRIu64, runs->first, runs->last);
     cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
     tree_add_count(object, "done", runs->done);
@@ -287,8 +309,10 @@ void compare_json(const struct compare_report *report, FILE *out)
     for (uint32_t i = 0; i < runs->side_count; i++)
         cJSON_AddItemToArray(sides, tree_of_side(report, i));
     cJSON *comparisons = cJSON_AddArrayToObject(object, "comparisons");
-    for (uint32_t i = 0; i < (runs->side_count - 1) * report->metric_count; i++)
-        cJSON_AddItemToArray(comparisons, tree_of_comparison(report, &report->comparisons[i]));
+    for (uint32_t side = 1; side < runs->side_count; side++)
+        for (uint32_t i = 0; i < report->metric_count; i++)
+            cJSON_AddItemToArray(comparisons,
+                                 tree_of_comparison(report, report_comparison(report, side, i)));
     tree_print(object, out);
     cJSON_Delete(object);
     text_close(&seeds);

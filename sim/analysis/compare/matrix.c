@@ -38,9 +38,7 @@ static int slow_row(const struct compare_report *report, uint32_t metric)
     for (int row = CHANGE_P99; row > CHANGE_P50; row--) {
         bool all = true;
         for (uint32_t side = 1; side < report->runs->side_count; side++)
-            all = all && report->comparisons[(side - 1) * report->metric_count + metric]
-                             .changes[row]
-                             .bounded;
+            all = all && report_comparison(report, side, metric)->changes[row].bounded;
         if (all)
             return row;
     }
@@ -60,8 +58,7 @@ static struct grid table_of(const struct compare_report *report, uint32_t metric
     struct grid table = {.slow = slow_row(report, metric), .bounds = (int)strlen("95 %")};
     size_t width = NUMBER_WIDTH + FIGURES_WIDTH + 2 + 1 + WORTH_WIDTH;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        const struct comparison *c =
-            &report->comparisons[(side - 1) * report->metric_count + metric];
+        const struct comparison *c = report_comparison(report, side, metric);
         int here = (int)strlen(bounds_of(c, table.slow).text);
         table.bounds = here > table.bounds ? here : table.bounds;
     }
@@ -104,19 +101,17 @@ static void print_side(const struct compare_report *report, const struct compari
                         doc);
     else if (doc->format != DOC_HTML)
         doc_cell(doc, "");
-    enum worth worth = worth_worst(c->verdict, variant->harms.verdict);
-    if (variant->unexercised.count)
-        worth = worth_worst(worth, WORTH_UNSURE);
-    if (c->rates[RATE_BROKEN].hits[1])
+    enum worth worth = variant->change.worth;
+    if (c->rates[RATE_BROKEN].sides[1].hits)
         worth = WORTH_UNSAFE;
-    bool seems_fine = worth_rank(worth) >= worth_rank(WORTH_BETTER);
-    doc_cell(doc, c->vetoed && seems_fine ? "vetoed" : worth_name(worth));
+    bool seems_fine = worth != WORTH_UNSAFE && change_gate(&variant->change) == VERDICT_PASS;
+    doc_cell(doc, variant->change.veto.count && seems_fine ? "vetoed" : worth_name(worth));
 }
 
 static void print_head(const struct compare_report *report, uint32_t metric,
                        const struct grid *table, struct doc *doc)
 {
-    const struct comparison *first = &report->comparisons[metric];
+    const struct comparison *first = report_comparison(report, 1, metric);
     const struct change *slow = &first->changes[table->slow];
     uint32_t axes = table->settled ? report->axis_count : 0;
     struct doc_column columns[DOC_COLUMNS_MAX] = {{"", .at = 3, .right = true}},
@@ -143,15 +138,15 @@ static void print_head(const struct compare_report *report, uint32_t metric,
 static void print_rates_of(const struct compare_report *report, struct doc *doc)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        const struct comparison *c =
-            &report->comparisons[(size_t)(side - 1) * report->metric_count];
+        const struct comparison *c = report_comparison(report, side, 0);
         for (int i = RATE_RISING; i < RATES; i++) {
             const struct rate *rate = &c->rates[i];
-            if (rate->hits[1] > 0)
+            if (rate->sides[1].hits > 0)
                 text_add(doc_paragraph(doc, "", 2), "%s: %s in %s of %s (A: %s)",
                          side_name(report, side).text, rate_title(rate->name),
-                         short_count(rate->hits[1]).text, short_counted(rate->count[1], "run").text,
-                         short_count(rate->hits[0]).text);
+                         short_count(rate->sides[1].hits).text,
+                         short_counted(rate->sides[1].count, "run").text,
+                         short_count(rate->sides[0].hits).text);
         }
     }
 }
@@ -162,8 +157,7 @@ void compare_matrix(const struct compare_report *report, struct doc *doc)
         struct grid table = table_of(report, metric, doc->columns);
         print_head(report, metric, &table, doc);
         for (uint32_t side = 1; side < report->runs->side_count; side++)
-            print_side(report, &report->comparisons[(side - 1) * report->metric_count + metric],
-                       &table, doc);
+            print_side(report, report_comparison(report, side, metric), &table, doc);
     }
     print_rates_of(report, doc);
 }

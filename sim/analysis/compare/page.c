@@ -68,7 +68,7 @@ void compare_notes(const struct compare_report *report, struct doc *doc)
 
 void compare_settings(const struct compare_report *report, struct doc *doc)
 {
-    const struct comparison *first = &report->comparisons[0];
+    const struct comparison *first = report_comparison(report, 1, 0);
     for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++) {
         struct text words = {0};
         add_side(&words, report, i);
@@ -107,7 +107,7 @@ static void print_change(const struct comparison *c, const struct change *change
     if (change->bounded) {
         metric_interval(metric, change->paired, doc);
         bool unsafe =
-            c->rates[RATE_BROKEN].hits[1] > 0; /* such a run ends early: it is not faster */
+            c->rates[RATE_BROKEN].sides[1].hits > 0; /* such a run ends early: it is not faster */
         doc_cell(doc, unsafe || change->sure == WORTH_SAME ? "" : worth_name(change->sure));
     } else {
         doc_cell(doc, c->unended[0] + c->unended[1] ? "unended, or too few" : "too few");
@@ -237,14 +237,14 @@ static struct short_text percent(double hundredths)
 
 static void rate_cell(const struct rate *rate, int which, struct doc *doc)
 {
-    double share = (double)rate->hits[which] / (double)rate->count[which];
-    if (rate->hits[which] == 0)
+    double share = (double)rate->sides[which].hits / (double)rate->sides[which].count;
+    if (rate->sides[which].hits == 0)
         doc_cell(doc, "0");
     else
         text_add(doc_cell(doc, percent(share * 10000).text),
                  doc_is_narrow(doc) ? " %%" : " %% [%s, %s]",
-                 percent(floor(rate->bounds[which].low * 10000)).text,
-                 percent(ceil(rate->bounds[which].high * 10000)).text);
+                 percent(floor(share_by_run(&rate->sides[which]).low * 10000)).text,
+                 percent(ceil(share_by_run(&rate->sides[which]).high * 10000)).text);
 }
 
 /* Only the first rate depends on the metric: the others are printed once, `with_runs`. */
@@ -260,7 +260,7 @@ static void print_rates(const struct comparison *c, bool with_runs, struct doc *
     doc_table(doc, columns);
     for (int i = c->has_terms ? 0 : 1; i < (with_runs ? RATES : 1); i++) {
         const struct rate *rate = &c->rates[i];
-        if (rate->count[0] == 0 || rate->count[1] == 0)
+        if (rate->sides[0].count == 0 || rate->sides[1].count == 0)
             continue;
         doc_row(doc, rate_title(rate->name));
         rate_cell(rate, 0, doc);
@@ -281,9 +281,9 @@ static struct short_text short_rate(double number)
 static struct short_text daily_text(const struct comparison *c, int which)
 {
     struct short_text text;
-    uint64_t count = c->unplanned[which];
+    uint64_t count = c->unplanned[which].hits;
     double days = c->simulated_days[which];
-    struct confidence bounds = count_interval(count);
+    struct confidence bounds = hits_by_run(&c->unplanned[which]);
     if (count == 0)
         snprintf(text.text, sizeof text.text, "0 (below %.12s)",
                  short_rate(count_below(0) / days).text);
@@ -411,7 +411,7 @@ static bool is_told(const struct compare_report *report, const struct compare_fi
 static enum paint paint_of(const struct compare_report *report,
                            const struct compare_finding *finding)
 {
-    const struct harm_comparison *harms = &report->variants[finding->side].harms;
+    const struct harm_comparison *harms = &report->variants[finding->side].change.harms;
     if (finding->kind == FOUND_METRIC)
         return PAINT_NONE;
     if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
@@ -441,12 +441,9 @@ enum paint compare_headline(const struct compare_report *report, struct text *te
     struct compare_findings findings = findings_in_order(report);
     must(findings.count > 0);
     enum paint paint = paint_of(report, findings.items);
-    const struct comparison *about = findings.items[0].comparison;
     add_sentence(report, findings.items, text);
-    if (about && report->metric_count > 1)
-        text_add(text, " Metric: %s.", about->runs->metrics[about->metric].name);
     uint32_t side = findings.items[0].side;
-    uint32_t vetoed = report->variants[side].veto.count ? side : first_vetoed(report);
+    uint32_t vetoed = report->variants[side].change.veto.count ? side : first_vetoed(report);
     if (vetoed) {
         text_add(text, " ");
         veto_sentence(report, vetoed, text);

@@ -4,8 +4,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/compare/exercise.h"
-#include "sim/analysis/compare/harms.h"
+#include "sim/analysis/change/change.h"
 #include "sim/show/document.h"
 #include "sim/show/gnuplot/draw.h"
 #include "sim/show/light.h"
@@ -19,11 +18,7 @@ struct variant {
     const char *items[CHANGES_MAX];
     const char *values[AXES_MAX]; /* of a matrix: where it stands on each axis */
     struct scenario scenario;
-    /* Against A, after compare_judge: */
-    struct harm_comparison harms;
-    struct differences unexercised;
-    struct text
-        veto; /* what speaks against its shorter timeout (batch/shorter.h); empty: nothing */
+    struct change_verdict change; /* against A, after compare_judge */
 };
 
 struct compare_report {
@@ -33,10 +28,18 @@ struct compare_report {
     struct variant *variants; /* [runs->side_count]; the first is A */
     uint32_t both;            /* changes that all sides have */
     const char *axes[AXES_MAX];
-    uint32_t axis_count;            /* 0: no matrix, two sides */
-    struct comparison *comparisons; /* [(side - 1) * metric_count + metric] */
+    uint32_t axis_count; /* 0: no matrix, two sides */
+    struct criteria criteria;
+    uint32_t printed[CRITERIA_MAX]; /* [metric_count]: the criteria that have tables, in order */
     uint32_t metric_count;
 };
+
+/* The comparison of a side with A in one of the printed metrics. */
+static inline const struct comparison *report_comparison(const struct compare_report *report,
+                                                         uint32_t side, uint32_t metric)
+{
+    return &report->variants[side].change.comparisons[report->printed[metric]];
+}
 
 /* "A", "B"; of a matrix "A", "1", "2" .. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
@@ -69,11 +72,9 @@ void compare_failures(const struct compare_report *report, struct doc *doc);
 
 /* ---- findings.c ---- */
 
-/* Once the metrics are compared: compares the harms, finds the settings that were not exercised,
- * and asks the veto on shorter timeouts. The caller closes `unexercised` and `veto` of each. */
+/* Judges each side, and chooses the metrics to print. The caller closes each side's `change`. */
 void compare_judge(struct compare_report *report, double tolerance);
-/* The worst of all that was found of a side; of all sides. */
-enum worth side_verdict(const struct compare_report *report, uint32_t side);
+/* The worst of all sides. */
 enum worth compare_verdict(const struct compare_report *report);
 enum light compare_light(const struct compare_report *report);
 /* The first side whose shorter timeout is vetoed; 0: none. */

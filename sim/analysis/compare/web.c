@@ -49,7 +49,7 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
 static void add_figures(const struct compare_report *report, const char *folder, const char *name,
                         struct doc *doc)
 {
-    const char *metric = plain_name(&report->comparisons[0]);
+    const char *metric = plain_name(report_comparison(report, 1, 0));
     struct text curves = {0};
     text_add(&curves, "%s" CURVES_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");

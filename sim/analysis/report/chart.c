@@ -129,6 +129,9 @@ void curves_open(struct curves *curves, const struct study *study)
         struct drawn_samples samples = source_samples(source, study->compared.text);
         if (!samples.count)
             continue;
+        const struct summary *summary =
+            sweep_find(i ? &source->sweep : &study->sweep, study->compared.text);
+        samples.independent = summary ? min_u64(summary->independent, samples.all) : 0;
         add_name(study, source, &curves->names[curves->count]);
         curves->samples[curves->count++] = samples;
     }

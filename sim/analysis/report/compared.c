@@ -1,28 +1,18 @@
 /* The runs of other stores beside those of this one. */
-#include <stdlib.h>
-
 #include "sim/analysis/report/parts.h"
 
 static void add_source(const struct study *study, const struct source *source, struct doc *doc)
 {
     enum { TOLD = 3 }; /* p50, p90, p99 */
-    struct drawn_samples samples = source_samples(source, study->compared.text);
-    struct sweep other = {0};
-    const struct sweep *sweep = source == &study->own ? &study->sweep : &other;
-    if (sweep == &other) /* report_write finds a store that has failed */
-        sweep_read(&other, &source->columns, source->store, &source->range);
+    const struct sweep *sweep = source == &study->own ? &study->sweep : &source->sweep;
+    const struct summary *summary = sweep_find(sweep, study->compared.text);
+    must(summary != NULL);
     struct text *name = doc_row(doc, text_of(&source->name));
     if (sweep->unsafe)
         text_add(name, ": SAFETY BROKEN in %s", short_counted(sweep->unsafe, "run").text);
-    doc_cell(doc, short_count(samples.all).text);
-    struct samples all = {.count = (uint32_t)samples.count,
-                          .unended = (uint32_t)(samples.all - samples.count),
-                          .items = samples.items};
-    for (size_t i = 0; i < TOLD; i++) {
-        struct estimate estimate = estimate_of(&all, i);
-        estimate.bounded &= study_group(study, false) != NULL;
-        sweep_cell(estimate, doc);
-    }
+    doc_cell(doc, short_count(summary->count + summary->unended).text);
+    for (size_t i = 0; i < TOLD; i++)
+        sweep_cell(sweep_quantile(summary, i), doc);
     if (source == &study->own)
         doc_cell(doc, "this scenario");
     else
@@ -30,8 +20,6 @@ static void add_source(const struct study *study, const struct source *source, s
     bool harmless = !sweep_harms(sweep) && !sweep->harms_unknown;
     sweep_harms_text(sweep, doc_cell(doc, harmless ? "none" : ""));
     doc_paint(doc, harmless ? PAINT_GOOD : PAINT_WARN);
-    sweep_close(&other);
-    free(samples.items);
 }
 
 void part_compared(const struct leaf *leaf, struct doc *doc)

@@ -98,6 +98,8 @@ enum store_end source_make(struct source *source, const char *path, const struct
 bool source_close(struct source *source, struct error *error)
 {
     bool ok = !source->store || store_close(source->store, error);
+    if (source->sweep.scenario)
+        sweep_close(&source->sweep);
     columns_close(&source->columns);
     scenario_close(&source->scenario);
     store_plan_close(&source->plan);
@@ -153,5 +155,5 @@ struct drawn_samples source_samples(const struct source *source, const char *met
     text_close(&sql);
     if (count > 0)
         statistics_sort(items, count);
-    return (struct drawn_samples){items, count, count + unended};
+    return (struct drawn_samples){items, count, .all = count + unended};
 }

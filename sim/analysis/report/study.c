@@ -104,9 +104,8 @@ const struct group *study_main_group(const struct study *study)
 static const struct source *without(const struct study *study)
 {
     for (uint32_t i = 0; i < study->other_count; i++) {
-        struct drawn_samples samples = source_samples(&study->others[i], study->compared.text);
-        free(samples.items);
-        if (!samples.count)
+        const struct summary *summary = sweep_find(&study->others[i].sweep, study->compared.text);
+        if (!summary || !summary->count)
             return &study->others[i];
     }
     return NULL;
@@ -118,6 +117,9 @@ bool study_compare(struct study *study, struct error *error)
     char *metric = study->compared.text;
     if (!group || !study->other_count)
         return true;
+    /* report_write finds a store that has failed. */
+    for (struct source *other = study->others; other < study->others + study->other_count; other++)
+        sweep_read(&other->sweep, &other->columns, other->store, &other->range);
     snprintf(metric, sizeof study->compared.text, "%s.total_ms", group->name);
     study->compared_words = group->words;
     if (!without(study))

@@ -15,6 +15,7 @@ struct source {
     struct columns columns;
     struct store *store;
     struct seed_range range;
+    struct sweep sweep; /* of one of the others, after study_compare */
 };
 
 /* Opens what `raftsim sweep --store` made. STORE_OPEN or not, the caller closes it. */

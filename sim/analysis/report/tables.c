@@ -98,10 +98,6 @@ void part_times(const struct leaf *leaf, struct doc *doc)
     for (uint32_t i = 0; i < study->group_count; i++)
         if (!has_table(study, &study->groups[i]))
             add_sentence(&study->groups[i], doc);
-    if (study_group(study, true))
-        doc_print(
-            doc, "<p>Partitions of one run lose their leaders together, so their quantiles have no "
-                 "intervals.</p>\n");
     doc_print(doc, "</div>\n<div class=\"beside\">\n");
     add_figures(leaf, PLACE_TIMES, doc);
     doc_print(doc, "</div>\n</div>\n");
@@ -109,27 +105,35 @@ void part_times(const struct leaf *leaf, struct doc *doc)
 
 /* ---- terms ---- */
 
-static void add_rate(struct doc *doc, uint64_t hits, uint64_t count)
+static void add_rate(struct doc *doc, const struct run_hits *sums)
 {
-    struct confidence rate = rate_interval(hits, count);
-    text_add(doc_cell(doc, ""), "%s %%", short_number(100 * (double)hits / (double)count, 2).text);
+    struct confidence rate = share_by_run(sums);
+    text_add(doc_cell(doc, ""), "%s %%",
+             short_number(100 * (double)sums->hits / (double)sums->count, 2).text);
     doc_interval(doc, short_number(100 * rate.low, 2).text, short_number(100 * rate.high, 2).text);
 }
 
 static void add_terms(const struct study *study, const struct group *group, struct doc *doc)
 {
     struct text sql = {0};
+    struct run_hits rates[2] = {{0}};
+    uint64_t most = 0;
     group_question(study, group, "count(*), sum(terms > 1), sum(split_votes > 0), max(terms)",
                    &sql);
-    text_add(&sql, " AND outcome = 'elected'");
+    text_add(&sql, " AND outcome = 'elected' GROUP BY seed");
     sqlite3_stmt *row = store_prepare(study->own.store, "%s", text_of(&sql));
-    if (store_step(study->own.store, row) && sqlite3_column_int64(row, 0) > 0) {
-        uint64_t count = (uint64_t)sqlite3_column_int64(row, 0);
+    while (store_step(study->own.store, row)) {
+        for (int i = 0; i < 2; i++)
+            run_hits_add(&rates[i], (uint64_t)sqlite3_column_int64(row, 1 + i),
+                         (uint64_t)sqlite3_column_int64(row, 0));
+        most = max_u64(most, (uint64_t)sqlite3_column_int64(row, 3));
+    }
+    if (rates[0].count > 0) {
         doc_row(doc, group->words);
-        doc_cell(doc, short_count(count).text);
-        add_rate(doc, (uint64_t)sqlite3_column_int64(row, 1), count);
-        add_rate(doc, (uint64_t)sqlite3_column_int64(row, 2), count);
-        text_add(doc_cell(doc, ""), "%d", sqlite3_column_int(row, 3));
+        doc_cell(doc, short_count(rates[0].count).text);
+        add_rate(doc, &rates[0]);
+        add_rate(doc, &rates[1]);
+        doc_cell(doc, short_count(most).text);
     }
     sqlite3_finalize(row);
     text_close(&sql);

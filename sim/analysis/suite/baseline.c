@@ -72,14 +72,10 @@ static char *words_for(const struct suite *suite, const struct suite_case *one)
 /* What it is about in a word: why it is undecided, or what became worse first. */
 static void add_key(const struct baseline_check *check, struct text *key)
 {
-    const struct judgement *judgement = &check->judgement;
     if (check->why)
         text_add(key, "%s", check->why);
-    for (uint32_t i = 0; check->verdict == VERDICT_EXPECTATION && !key->count; i++)
-        if (judgement->alarms[i].worse)
-            text_add(key, "%s%s%s", judgement->alarms[i].metric,
-                     judgement->alarms[i].statistic ? " " : "",
-                     judgement->alarms[i].statistic ? judgement->alarms[i].statistic : "");
+    else if (check->verdict == VERDICT_EXPECTATION)
+        baseline_add_worst(check, key);
 }
 
 void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
@@ -101,7 +97,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
         failure->detail = words_for(suite, one);
-        failure->runs = check->judgement.pairs;
+        failure->runs = check->pairs;
         text_close(&key);
     }
     suite_baseline_close(one);

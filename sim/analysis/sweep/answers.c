@@ -58,7 +58,8 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
                                const struct samples *samples, const char *statistic)
 {
     if (!has_corrections(asked))
-        return (struct answer){.got = sample_statistic(samples, statistic)};
+        return (struct answer){.got = sample_statistic(samples, statistic),
+                               .samples = (uint64_t)samples->count + samples->unended};
     const struct pool *added = &asked->kinds[ASKED_SAMPLE], *open = &asked->kinds[ASKED_AT_LEAST];
     const struct pool *replaced = &asked->kinds[ASKED_REPLACED];
     size_t open_count = spool_count(&open->values);
@@ -73,7 +74,8 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
     return (struct answer){.got = got,
                            .at_least = got.known && (!at_most.known || at_most.number > got.number),
                            .at_most = asked->must_end ? at_most : got,
-                           .unended = added->unended > 0};
+                           .unended = added->unended > 0,
+                           .samples = count + open_count + unended};
 }
 
 void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
@@ -89,9 +91,10 @@ void sweep_open_answers(struct sweep *sweep, const struct totals *totals)
     }
 }
 
-void sweep_answer(struct sweep *sweep, const struct totals *totals, const char *name,
+void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct summary *summary,
                   const struct samples *samples)
 {
+    const char *name = summary->name;
     const struct expectations *expect = &sweep->scenario->sweep_expect;
     size_t size = strlen(name);
     for (uint32_t i = 0; i < expect->count; i++) {
@@ -101,7 +104,10 @@ void sweep_answer(struct sweep *sweep, const struct totals *totals, const char *
         if (one->word || one->window > 0 || strncmp(one->text, name, size) != 0 ||
             !expectation_resolve(one, &ref, &statistic))
             continue;
-        if (one->text[size] == '\0' || (statistic && one->text[size] == '.'))
-            sweep->answers[i] = answer_of(totals, &totals->asked[i], samples, statistic);
+        if (one->text[size] != '\0' && (!statistic || one->text[size] != '.'))
+            continue;
+        sweep->answers[i] = answer_of(totals, &totals->asked[i], samples, statistic);
+        if (summary->independent < summary->count + summary->unended)
+            sweep->answers[i].samples = summary->independent;
     }
 }

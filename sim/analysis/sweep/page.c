@@ -219,13 +219,13 @@ void sweep_unplanned(const struct sweep *sweep, struct text *text)
         text_add(text, "not measured: the runs stopped at their failover");
         return;
     }
-    text_add(text, "%s in %s h of simulated time", short_count(sweep->unplanned).text,
+    text_add(text, "%s in %s h of simulated time", short_count(sweep->unplanned.hits).text,
              short_number(days * 24, 1).text);
-    if (days > 0 && sweep->unplanned == 0) {
+    if (days > 0 && sweep->unplanned.hits == 0) {
         text_add(text, " (below %s a day, 95 %%)", sweep_rate(count_below(0) / days).text);
     } else if (days > 0) {
-        struct confidence interval = count_interval(sweep->unplanned);
-        text_add(text, ": %s a day", sweep_rate((double)sweep->unplanned / days).text);
+        struct confidence interval = hits_by_run(&sweep->unplanned);
+        text_add(text, ": %s a day", sweep_rate((double)sweep->unplanned.hits / days).text);
         text_add(text, " [%s,", sweep_rate(interval.low / days).text);
         text_add(text, " %s]", sweep_rate(interval.high / days).text);
     }

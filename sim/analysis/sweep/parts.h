@@ -9,7 +9,7 @@
 /* The values of a metric in the order of their arrival; NaN: there is none. */
 struct pool {
     struct spool values;
-    uint64_t unended; /* episodes that have no value yet */
+    uint64_t unended; /* times that have no value yet; those of episodes are INFINITY in `values` */
 };
 
 /* Rows are kept apart by scope: the first episode of a run, and the others by cause. */
@@ -26,7 +26,10 @@ enum {
 struct pools {
     const struct column *columns;
     uint32_t count;
-    struct pool *items; /* [scope * count + column] */
+    struct pool *items;        /* [scope * count + column] */
+    struct spool runs[SCOPES]; /* the number of each episode's run, from 0 */
+    uint64_t last_run;         /* that of the last episode but a first one, from 1 */
+    bool shared;               /* a run has several of those */
 };
 
 /* The corrections for one of sweep.expect. */
@@ -79,7 +82,7 @@ void sweep_summarise(struct sweep *sweep, const struct totals *totals);
 
 /* Appends the summary of these samples. */
 struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
-                            const struct samples *samples);
+                            const struct samples *samples, uint64_t independent);
 
 /* Marks what may be longer than the summary says. */
 void summary_cut_short(struct summary *summary, const struct cut_short *cut);
@@ -89,8 +92,8 @@ void summary_cut_short(struct summary *summary, const struct cut_short *cut);
 /* Answers the expectations about windows. The others get the answer for a metric that no run had
  * anything to say about, a count of 0 and nothing else, until sweep_answer has their samples. */
 void sweep_open_answers(struct sweep *sweep, const struct totals *totals);
-/* Answers what sweep.expect asks of the metric of that full name. */
-void sweep_answer(struct sweep *sweep, const struct totals *totals, const char *name,
+/* Answers what sweep.expect asks of that summary's metric. */
+void sweep_answer(struct sweep *sweep, const struct totals *totals, const struct summary *summary,
                   const struct samples *samples);
 
 #endif

@@ -16,7 +16,7 @@ struct summarising {
 
 /* ---- samples ---- */
 
-/* Appends all values of a pool, also the NaNs. */
+/* Appends all values of a pool, also those that are no numbers. */
 static void load(struct summarising *work, const struct pool *pool)
 {
     size_t count = spool_count(&pool->values);
@@ -33,7 +33,7 @@ static struct samples take_samples(struct summarising *work)
     size_t count = 0;
     bool sorted = true;
     for (size_t i = 0; i < work->count; i++)
-        if (!isnan(items[i]))
+        if (isfinite(items[i]))
             items[count++] = items[i];
     for (size_t i = 1; sorted && i < count; i++)
         sorted = items[i - 1] <= items[i];
@@ -86,16 +86,37 @@ static void add_slowest(struct summarising *work, struct summary *total, uint32_
 }
 
 /* "failover.X" is of all causes together; "partition.X" of all but the start. */
-static void load_scopes(struct summarising *work, const struct metric_ref *ref, uint32_t column)
+static bool has_scope(const struct metric_ref *ref, size_t scope)
 {
-    if (ref->metric->kind == METRIC_RUN || ref->startup) {
-        load(work, pool_at(work->pools, SCOPE_FIRST, column));
-        return;
+    if (ref->metric->kind == METRIC_RUN || ref->startup)
+        return scope == SCOPE_FIRST;
+    if (ref->one_cause)
+        return scope == SCOPE_OF_CAUSE + ref->cause;
+    return scope != SCOPE_FIRST &&
+           (ref->metric->kind == METRIC_EPISODE || scope != SCOPE_OF_CAUSE + PARTITION_LOST_START);
+}
+
+static uint64_t count_independent(const struct summarising *work, const struct metric_ref *ref,
+                                  uint32_t column, const struct samples *samples)
+{
+    struct sorted_values sorted = {samples->items, samples->count,
+                                   (uint64_t)samples->count + samples->unended};
+    if (!work->pools->shared || ref->startup)
+        return sorted.all;
+    struct dependence dependence = dependence_open(sorted, work->sweep->runs);
+    for (size_t scope = 0; scope < SCOPES; scope++) {
+        size_t count = spool_count(&work->pools->runs[scope]);
+        if (!count || !has_scope(ref, scope))
+            continue;
+        double *runs = allocate(2 * count, sizeof *runs), *values = runs + count;
+        spool_read(&work->pools->runs[scope], &work->totals->file, runs);
+        spool_read(&pool_at(work->pools, scope, column)->values, &work->totals->file, values);
+        for (size_t i = 0; i < count; i++)
+            if (!isnan(values[i]))
+                dependence_add(&dependence, (size_t)runs[i], values[i]);
+        free(runs);
     }
-    for (uint32_t cause = 0; SCOPE_OF_CAUSE + cause < SCOPES; cause++)
-        if (ref->one_cause ? cause == ref->cause
-                           : ref->metric->kind == METRIC_EPISODE || cause != PARTITION_LOST_START)
-            load(work, pool_at(work->pools, SCOPE_OF_CAUSE + cause, column));
+    return dependence_finish(&dependence);
 }
 
 /* Called with every name of every metric. */
@@ -107,12 +128,15 @@ static void summarise(void *context, const char *name, const struct metric_ref *
         column++;
     if (column == work->pools->count)
         return;
-    load_scopes(work, ref, column);
+    for (size_t scope = 0; scope < SCOPES; scope++)
+        if (has_scope(ref, scope))
+            load(work, pool_at(work->pools, scope, column));
     struct samples samples = take_samples(work);
     if (ref->metric->kind != METRIC_RUN && samples.count + samples.unended == 0)
         return;
-    struct summary *summary = summary_add(work->sweep, name, ref, &samples);
-    sweep_answer(work->sweep, work->totals, name, &samples);
+    struct summary *summary = summary_add(work->sweep, name, ref, &samples,
+                                          count_independent(work, ref, column, &samples));
+    sweep_answer(work->sweep, work->totals, summary, &samples);
     if (ref->metric->kind == METRIC_RUN && samples.count > 0)
         summary_cut_short(summary, &work->totals->cut_short[column]);
     if (ref->metric->kind == METRIC_EPISODE && ref->one_cause && summary->quantiles[2].at.known &&

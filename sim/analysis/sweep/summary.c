@@ -10,16 +10,17 @@ static const struct {
     uint64_t share, of;
 } quantiles[QUANTILES] = {{"p50", 1, 2}, {"p90", 9, 10}, {"p99", 99, 100}, {"p999", 999, 1000}};
 
-struct estimate estimate_of(const struct samples *samples, size_t which)
+struct estimate estimate_of(const struct samples *samples, uint64_t independent, size_t which)
 {
     struct estimate estimate = {.at = sample_statistic(samples, quantiles[which].name)};
-    uint64_t all = samples->count + samples->unended, low, high;
-    if (!estimate.at.known ||
-        !quantile_interval(all, quantiles[which].share, quantiles[which].of, &low, &high))
+    struct ranks ranks;
+    if (!estimate.at.known || !quantile_by_run(samples->count + samples->unended, independent,
+                                               quantiles[which].share, quantiles[which].of, &ranks))
         return estimate;
     estimate.bounded = true;
-    estimate.low = samples->items[low - 1];
-    estimate.high = high <= samples->count ? samples->items[high - 1] : (double)INFINITY;
+    estimate.low = samples->items[ranks.low - 1];
+    estimate.high =
+        ranks.high <= samples->count ? samples->items[ranks.high - 1] : (double)INFINITY;
     return estimate;
 }
 
@@ -48,7 +49,7 @@ static void add_bins(struct summary *summary, const struct samples *samples)
 }
 
 struct summary *summary_add(struct sweep *sweep, const char *name, const struct metric_ref *ref,
-                            const struct samples *samples)
+                            const struct samples *samples, uint64_t independent)
 {
     sweep->summaries = make_room(sweep->summaries, &sweep->summary_room, sweep->summary_count + 1,
                                  sizeof *sweep->summaries);
@@ -57,11 +58,12 @@ struct summary *summary_add(struct sweep *sweep, const char *name, const struct 
                                 .ref = *ref,
                                 .count = samples->count,
                                 .unended = samples->unended,
+                                .independent = independent,
                                 .min = sample_statistic(samples, "min"),
                                 .max = sample_statistic(samples, "max"),
                                 .mean = sample_statistic(samples, "mean")};
     for (size_t i = 0; i < QUANTILES; i++)
-        summary->quantiles[i] = estimate_of(samples, i);
+        summary->quantiles[i] = estimate_of(samples, independent, i);
     if (ref->metric->unit == UNIT_MS)
         add_bins(summary, samples);
     return summary;

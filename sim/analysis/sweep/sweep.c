@@ -78,6 +78,19 @@ static void find_word(const struct sweep *sweep, struct finding *finding)
     snprintf(finding->got_text, sizeof finding->got_text, "%s", got);
 }
 
+/* How many runs a check of a percentile needs, if the sweep has fewer; else 0. */
+static uint64_t runs_needed(const struct sweep *sweep, const struct answer *answer,
+                            const char *statistic)
+{
+    uint64_t share = 0, of = 0;
+    if (!statistic || !answer->got.known || !percentile_parse(statistic, &share, &of))
+        return 0;
+    uint64_t samples = quantile_samples_needed(share, of);
+    if (answer->samples >= samples)
+        return 0;
+    return (samples * sweep->runs + answer->samples - 1) / answer->samples;
+}
+
 static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct finding *findings)
 {
     const struct expectation *expectation = &sweep->scenario->sweep_expect.items[number];
@@ -87,6 +100,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
     bool known = expectation_resolve(expectation, &ref, &statistic);
     must(known);
     const struct summary *total = sweep_find(sweep, episodes_metric(expectation->metric).name);
+    uint64_t needed = runs_needed(sweep, answer, statistic);
     char got[32];
     if (answer->got.known)
         value_text(got, sizeof got, ref.metric, statistic, answer->got);
@@ -106,7 +120,13 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
         if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
             !bound_holds(bound, answer->at_most))
             doubt(finding);
-        if (!finding->held && sweep->cut_off && !miss_is_final(expectation, bound, answer->got)) {
+        if (finding->held && needed) {
+            snprintf(finding->got_text, sizeof finding->got_text, "needs %.30s runs",
+                     short_count(needed).text);
+            finding->too_few = true;
+            doubt(finding);
+        } else if (!finding->held && sweep->cut_off &&
+                   !miss_is_final(expectation, bound, answer->got)) {
             snprintf(finding->got_text, sizeof finding->got_text, "runs were cut off");
             doubt(finding);
         }
@@ -137,7 +157,9 @@ int sweep_status(const struct sweep *sweep, const struct finding *findings, uint
         return MUST_STATUS;
     for (uint32_t i = 0; i < count; i++) {
         missed = missed || (!findings[i].held && !findings[i].in_doubt);
-        undecided = undecided || findings[i].in_doubt;
+        /* An older store is amber already and takes no more runs: it keeps its exit status. */
+        bool excused = findings[i].too_few && sweep->harms_unknown;
+        undecided = undecided || (findings[i].in_doubt && !excused);
     }
     for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)
         if (sweep->verdicts[verdict] > 0 && verdict < VERDICT_EXPECTATION)

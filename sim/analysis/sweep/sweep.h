@@ -6,7 +6,7 @@
 #include <cjson/cJSON.h>
 
 #include "sim/analysis/store/store.h"
-#include "sim/base/statistics.h"
+#include "sim/base/sampling.h"
 #include "sim/show/light.h"
 #include "sim/show/results.h"
 
@@ -29,14 +29,15 @@ struct estimate {
     bool at_least; /* runs ended during this time, so it may be longer */
 };
 enum { QUANTILES = 4 }; /* p50, p90, p99, p999 */
-struct estimate estimate_of(const struct samples *samples, size_t which);
+/* `independent`: what the samples are worth (base/sampling.h). */
+struct estimate estimate_of(const struct samples *samples, uint64_t independent, size_t which);
 enum { BINS = 12 };
 
 /* The samples of one metric over all runs; an unended episode counts above every quantile. */
 struct summary {
     char *name; /* "failover[crash].total_ms" */
     struct metric_ref ref;
-    uint64_t count, unended;
+    uint64_t count, unended, independent;
     struct value min, max, mean;
     bool max_at_least; /* its run ended during this time */
     struct estimate quantiles[QUANTILES];
@@ -95,6 +96,7 @@ struct answer {
     bool at_least;        /* times that have not ended could raise it */
     struct value at_most; /* then: what an upper bound must hold of; not known: no bound can */
     bool unended;         /* a time that no column shows has not ended */
+    uint64_t samples;     /* the independent ones that `got` is a statistic of */
 };
 
 struct sweep {
@@ -116,7 +118,7 @@ struct sweep {
     uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
     struct results results;
-    uint64_t unplanned;
+    struct run_hits unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
     struct terms_taken terms;
     struct summary *summaries; /* in the order of the table of metrics */

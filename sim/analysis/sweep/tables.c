@@ -38,7 +38,7 @@ struct estimate sweep_quantile(const struct summary *summary, size_t which)
     struct estimate estimate = summary->quantiles[which];
     if (which + 1 == QUANTILES && !estimate.bounded)
         estimate.at.known = false;
-    if (summary->ref.metric->kind == METRIC_PARTITION || estimate.at_least)
+    if (estimate.at_least)
         estimate.bounded = false;
     return estimate;
 }

@@ -16,7 +16,8 @@ uint32_t pools_find(const struct pools *pools, const char *name)
 
 static struct pools pools_of(const struct column *columns, uint32_t count)
 {
-    return (struct pools){columns, count, allocate((size_t)SCOPES * count, sizeof(struct pool))};
+    return (struct pools){columns, count,
+                          .items = allocate((size_t)SCOPES * count, sizeof(struct pool))};
 }
 
 struct totals *totals_new(const struct columns *columns, const struct seed_range *range)
@@ -129,15 +130,6 @@ static void rank(struct ranking *ranking, double by, struct worst worst)
     }
 }
 
-/* NaN is an episode that has not ended. */
-static void add_or_unended(struct totals *totals, struct pool *pool, double value)
-{
-    if (isnan(value))
-        pool->unended++;
-    else
-        spool_add(&pool->values, &totals->file, value);
-}
-
 static void add_cut_short(struct totals *totals, const struct result *run)
 {
     const struct columns *columns = totals->columns;
@@ -162,8 +154,8 @@ static void add_run(struct totals *totals, const struct result *run)
     const double *value = run->values;
     for (struct pool *pool = pools->items, *end = pool + pools->count; pool < end; pool++)
         spool_add(&pool->values, &totals->file, *value++);
-    if (run->values[totals->at.unplanned] > 0)
-        sweep->unplanned += (uint32_t)fmin(run->values[totals->at.unplanned], UINT32_MAX);
+    double unplanned = run->values[totals->at.unplanned];
+    run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
     if (run->open)
         add_cut_short(totals, run);
     if (totals->at.partition_longest < pools->count &&
@@ -176,21 +168,35 @@ static void add_run(struct totals *totals, const struct result *run)
     }
 }
 
+/* The pools for one more episode of the present run. */
+static struct pool *next_row(struct totals *totals, struct pools *pools, size_t scope, bool first)
+{
+    spool_add(&pools->runs[scope], &totals->file, (double)(totals->sweep.runs - 1));
+    if (!first) {
+        pools->shared |= pools->last_run == totals->sweep.runs;
+        pools->last_run = totals->sweep.runs;
+    }
+    return &pools->items[scope * pools->count];
+}
+
+static void add_value(struct totals *totals, struct pool *pool, double value, bool unended)
+{
+    pool->unended += unended;
+    spool_add(&pool->values, &totals->file, unended ? (double)INFINITY : value);
+}
+
 /* `worst` becomes this episode if it is the run's longest outage so far. */
 static void add_episode(struct totals *totals, const struct result *run, uint32_t number,
                         struct worst *worst)
 {
-    const struct pools *pools = &totals->pools[METRIC_EPISODE];
+    struct pools *pools = &totals->pools[METRIC_EPISODE];
     struct episode_result episode = unpack_episode(&totals->unpacking);
     size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
-    struct pool *row = &pools->items[scope * pools->count];
+    struct pool *row = next_row(totals, pools, scope, number == 0);
     bool open = episode.outcome == OUTCOME_OPEN;
     packed_results_episode(&totals->results, &episode);
     for (uint32_t i = 0; i < pools->count; i++)
-        if (open)
-            row[i].unended++;
-        else
-            spool_add(&row[i].values, &totals->file, episode.values[i]);
+        add_value(totals, &row[i], episode.values[i], open);
     if (number == 0 && !open)
         return;
     double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
@@ -248,23 +254,25 @@ static void add_harms(struct sweep *sweep, const struct result *run)
 /* The phases that an open episode of a partition has reached have their values. */
 static void add_partition(struct totals *totals)
 {
-    const struct pools *pools = &totals->pools[METRIC_PARTITION];
+    struct pools *pools = &totals->pools[METRIC_PARTITION];
     struct episode_result episode = unpack_partition(&totals->unpacking);
-    struct pool *row = &pools->items[(size_t)(SCOPE_OF_CAUSE + episode.cause) * pools->count];
     bool open = episode.outcome == PARTITION_OPEN;
     packed_results_partition(&totals->results, &episode);
     if (totals->without_starts && episode.cause == PARTITION_LOST_START)
         return;
+    struct pool *row = next_row(totals, pools, SCOPE_OF_CAUSE + episode.cause, false);
     for (uint32_t i = 0; i < pools->count; i++)
-        if (open || !isnan(episode.values[i]))
-            add_or_unended(totals, &row[i], episode.values[i]);
+        add_value(totals, &row[i], episode.values[i], open && isnan(episode.values[i]));
 }
 
 static void add_asked(struct totals *totals, const struct result *run)
 {
     struct asked_result sample = unpack_asked(&totals->unpacking);
     struct asked_pools *asked = &totals->asked[sample.expectation];
-    add_or_unended(totals, &asked->kinds[sample.kind], sample.value);
+    if (isnan(sample.value))
+        asked->kinds[sample.kind].unended++;
+    else
+        spool_add(&asked->kinds[sample.kind].values, &totals->file, sample.value);
     asked->must_end |= sample.kind == ASKED_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
 }
 
@@ -394,6 +402,8 @@ static void free_totals(struct totals *totals)
     for (size_t kind = 0; kind < countof(totals->pools); kind++) {
         for (size_t i = 0; i < (size_t)SCOPES * totals->pools[kind].count; i++)
             spool_close(&totals->pools[kind].items[i].values);
+        for (size_t scope = 0; scope < SCOPES; scope++)
+            spool_close(&totals->pools[kind].runs[scope]);
         free(totals->pools[kind].items);
     }
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)

@@ -29,6 +29,8 @@ static cJSON *tree_of_summary(const struct summary *summary)
     tree_add_count(object, "count", summary->count);
     if (summary->unended)
         tree_add_count(object, "unended", summary->unended);
+    if (summary->independent < summary->count + summary->unended)
+        tree_add_count(object, "independent", summary->independent);
     tree_add_value(object, "min", summary->min);
     tree_add_value(object, "max", summary->max);
     if (summary->max_at_least)
@@ -100,12 +102,12 @@ static void add_unplanned(cJSON *object, const struct sweep *sweep)
 {
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
     double days = sweep->simulated_ms / 86400e3;
-    struct confidence interval = count_interval(sweep->unplanned);
+    struct confidence interval = hits_by_run(&sweep->unplanned);
     bool whole = !sweep->scenario->until_failover, known = whole && days > 0;
-    tree_add_value(unplanned, "count", (struct value){whole, (double)sweep->unplanned});
+    tree_add_value(unplanned, "count", (struct value){whole, (double)sweep->unplanned.hits});
     tree_add_value(unplanned, "simulated_days", (struct value){true, days});
     tree_add_value(unplanned, "per_day",
-                   (struct value){known, known ? (double)sweep->unplanned / days : 0});
+                   (struct value){known, known ? (double)sweep->unplanned.hits / days : 0});
     tree_add_value(unplanned, "low", (struct value){known, known ? interval.low / days : 0});
     tree_add_value(unplanned, "high", (struct value){known, known ? interval.high / days : 0});
 }

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/tune/silence.h"
+#include "sim/analysis/batch/silence.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"

@@ -14,20 +14,21 @@ const char *flaw_name(enum flaw flaw)
 
 double unplanned_a_day(const struct candidate *candidate)
 {
-    double seen = candidate->unplanned ? (double)candidate->unplanned / candidate->days : 0;
+    double seen =
+        candidate->unplanned.hits ? (double)candidate->unplanned.hits / candidate->days : 0;
     return fmax(seen, candidate->calculated);
 }
 
 double unplanned_bound(const struct candidate *candidate)
 {
-    must(candidate->unplanned == 0);
+    must(candidate->unplanned.hits == 0);
     return count_below(0) / candidate->days;
 }
 
 bool is_calculated(const struct candidate *candidate, const struct demands *demands)
 {
     return candidate->calculated > demands->a_day &&
-           (double)candidate->unplanned <= demands->a_day * candidate->days;
+           (double)candidate->unplanned.hits <= demands->a_day * candidate->days;
 }
 
 static enum flaw missed_demand(const struct candidate *candidate, const struct demands *demands)
@@ -83,8 +84,14 @@ static bool dominates(const struct candidate *a, const struct candidate *b)
 
 static void judge(struct candidate *candidates, uint32_t count, const struct demands *demands)
 {
+    bool can_stay = false; /* else a loss is the price of a demand */
     for (uint32_t i = 0; i < count; i++)
+        can_stay |= candidates[i].present && meets_demands(&candidates[i], demands);
+    for (uint32_t i = 0; i < count; i++) {
         candidates[i].flaw = flaw_of(&candidates[i], demands);
+        if (candidates[i].flaw == FLAW_NONE && *candidates[i].loss && can_stay)
+            candidates[i].flaw = FLAW_WORSE;
+    }
     for (uint32_t i = 0; i < count; i++) {
         candidates[i].dominated = false;
         for (uint32_t other = 0; other < count; other++)

@@ -105,9 +105,9 @@ static void add_seen(struct diagram *diagram, const struct tune *tune)
     const char *name = "measured";
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        struct confidence bounds = count_interval(one->unplanned);
+        struct confidence bounds = hits_by_run(&one->unplanned);
         double days = one->days;
-        if (one->unplanned == 0) {
+        if (one->unplanned.hits == 0) {
             series = NULL; /* no line passes over a setting that had none */
             continue;
         }
@@ -115,8 +115,8 @@ static void add_seen(struct diagram *diagram, const struct tune *tune)
             series = diagram_add(diagram, SERIES_POINTS, VERMILION, name);
         name = NULL;
         series_row(series,
-                   (double[]){timeout_ms(one), (double)one->unplanned / days, bounds.low / days,
-                              bounds.high / days},
+                   (double[]){timeout_ms(one), (double)one->unplanned.hits / days,
+                              bounds.low / days, bounds.high / days},
                    4);
     }
 }
@@ -128,7 +128,7 @@ static void add_unseen(struct diagram *diagram, const struct tune *tune, double 
     const char *name = "none seen";
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        if (one->unplanned || is_calculated(one, &tune->demands))
+        if (one->unplanned.hits || is_calculated(one, &tune->demands))
             continue;
         series_row(diagram_add(diagram, SERIES_POINTS, SKY, name),
                    (double[]){timeout_ms(one), zero, zero, zero}, 4);
@@ -159,8 +159,8 @@ static double open_rates(struct axis *axis, const struct tune *tune)
     double least = tune->demands.a_day, most = least;
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        struct confidence bounds = count_interval(one->unplanned);
-        if (one->unplanned) {
+        struct confidence bounds = hits_by_run(&one->unplanned);
+        if (one->unplanned.hits) {
             least = fmin(least, bounds.low / one->days);
             most = fmax(most, bounds.high / one->days);
         }

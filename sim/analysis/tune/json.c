@@ -59,15 +59,15 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     cJSON *split = cJSON_AddObjectToObject(object, "split_votes");
     tree_add_count(split, "count", candidate->split);
     tree_add_number(split, "share", (double)candidate->split / (double)candidate->crashes);
-    add_bounds(split, rate_interval(candidate->split, candidate->crashes));
+    add_bounds(split, rate_interval((double)candidate->split, (double)candidate->crashes));
     cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
-    struct confidence bounds = count_interval(candidate->unplanned);
-    tree_add_count(unplanned, "count", candidate->unplanned);
+    struct confidence bounds = hits_by_run(&candidate->unplanned);
+    tree_add_count(unplanned, "count", candidate->unplanned.hits);
     tree_add_number(unplanned, "days", days);
-    tree_add_number(unplanned, "a_day", (double)candidate->unplanned / days);
+    tree_add_number(unplanned, "a_day", (double)candidate->unplanned.hits / days);
     add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
     tree_add_number(unplanned, "below_a_day",
-                    candidate->unplanned ? (double)NAN : unplanned_bound(candidate));
+                    candidate->unplanned.hits ? (double)NAN : unplanned_bound(candidate));
     tree_add_number(unplanned, "calculated_a_day", candidate->calculated);
     tree_add_ms(object, "stall_outlasted_ms", candidate->patience_ns);
     return object;

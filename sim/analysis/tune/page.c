@@ -120,15 +120,15 @@ static void add_none_in(struct text *text, double days)
 static void add_unplanned(struct text *text, const struct candidate *candidate,
                           const struct demands *demands, int room)
 {
-    struct confidence bounds = count_interval(candidate->unplanned);
+    struct confidence bounds = hits_by_run(&candidate->unplanned);
     double days = candidate->days;
     struct text interval = {0};
     if (is_calculated(candidate, demands)) {
         double rate = candidate->calculated;
         text_add(text, "~ %s", short_number(rate, rate < 10 ? 2 : 0).text);
-        text_add(&interval, " (%s seen)", short_count(candidate->unplanned).text);
-    } else if (candidate->unplanned) {
-        text_add(text, "%s", sweep_number((double)candidate->unplanned / days).text);
+        text_add(&interval, " (%s seen)", short_count(candidate->unplanned.hits).text);
+    } else if (candidate->unplanned.hits) {
+        text_add(text, "%s", sweep_number((double)candidate->unplanned.hits / days).text);
         text_add(&interval, " [%s, ", sweep_number(bounds.low / days).text);
         text_add(&interval, "%s]", sweep_number(bounds.high / days).text);
     } else {
@@ -277,6 +277,8 @@ static void print_legend(const struct tune *tune, struct doc *doc)
     if (flaws[FLAW_STALL])
         text_add(legend_line(doc, "s"), "replaces a leader that pauses for %s",
                  short_duration(tune->demands.stall_ns).text);
+    if (flaws[FLAW_WORSE])
+        text_add(legend_line(doc, "w"), "`compare` calls it worse than the current setting");
     if (dominated)
         text_add(legend_line(doc, "d"), "a longer timeout is no slower");
     if (calculated)

@@ -7,8 +7,7 @@
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/batch/shorter.h"
-#include "sim/analysis/batch/tails.h"
-#include "sim/analysis/tune/silence.h"
+#include "sim/analysis/batch/silence.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
@@ -85,8 +84,8 @@ static void count_crashes(const struct runs *runs, uint32_t side, struct candida
     statistics_sort(times, samples.count);
     samples.items = times;
     samples.unended = (uint32_t)candidate->unended;
-    candidate->p50 = estimate_of(&samples, P50);
-    candidate->p99 = estimate_of(&samples, P99);
+    candidate->p50 = estimate_of(&samples, candidate->crashes, P50);
+    candidate->p99 = estimate_of(&samples, candidate->crashes, P99);
     free(times);
 }
 
@@ -154,21 +153,6 @@ static uint64_t whole_seeds(const struct tune *tune, const struct scenario *plan
     return (uint64_t)fmin(fmax(seeds, WHOLE_LEAST), WHOLE_MOST);
 }
 
-/* The seeds may be too few for significance, so one run with a new harm is enough. */
-static uint32_t added_harms(const struct harm_comparison *harms)
-{
-    uint32_t added = 0;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        const struct harm_change *change = &harms->rows[id];
-        bool is_new =
-            !change->runs[0] && change->against[1] && change->against[1] >= change->against[0];
-        bool doubtful = change->worth == WORTH_UNSURE && change->runs[1] > change->runs[0];
-        if (is_new || doubtful || (change->worth == WORTH_WORSE && change->runs[1]))
-            added |= 1U << id;
-    }
-    return added;
-}
-
 /* The runs are those of the whole scenario, under the present timers and the candidate's. */
 static void veto_deposing(const struct runs *runs, struct candidate *candidate)
 {
@@ -186,30 +170,34 @@ static void veto_deposing(const struct runs *runs, struct candidate *candidate)
 }
 
 /* Runs the scenario as it is, and with the candidate's timers unless these are the present ones. */
-static struct harm_comparison run_whole(struct tune *tune, struct candidate *candidate)
+static void run_whole(struct tune *tune, struct candidate *candidate)
 {
     struct scenario plan;
-    struct runs runs;
     bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
     must(ok);
-    runs_open(&runs, tune->first, tune->first + whole_seeds(tune, &plan) - 1);
-    runs_add_side(&runs, tune->scenario);
-    if (!candidate->present)
-        runs_add_side(&runs, &plan);
-    runs_execute(&runs, tune->jobs, "runs of the whole scenario");
-    tune->lost += runs.lost;
-    struct harm_comparison harms = harms_compare(&runs, 0, runs.side_count - 1, 0);
-    harms.runs = NULL;
+    struct change_trial *trial =
+        change_try(tune->scenario, candidate->present ? tune->scenario : &plan, tune->first,
+                   whole_seeds(tune, &plan), tune->jobs);
+    const struct harm_comparison *harms = &trial->verdict.harms;
+    tune->lost += trial->runs.lost;
+    candidate->adds = harms_added(harms);
+    candidate->undecides = harms->undecided.worth == WORTH_UNSURE ||
+                           (harms->undecided.runs[1] && !harms->undecided.runs[0]);
     if (candidate->present) {
-        tune->whole_runs = harms.seeds;
-        tune->outweighed = harms.outweighed;
-        memcpy(tune->harms, harms.rows, sizeof tune->harms);
-    } else if (shortens_timeouts(tune->scenario, &plan) && !added_harms(&harms)) {
-        veto_deposing(&runs, candidate);
+        tune->whole_runs = harms->seeds;
+        tune->outweighed = harms->outweighed;
+        memcpy(tune->harms, harms->rows, sizeof tune->harms);
+    } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
+        veto_deposing(&trial->runs, candidate);
     }
-    runs_close(&runs);
+    if (trial->verdict.worth == WORTH_WORSE) {
+        struct text loss = {0};
+        change_loss_text(&trial->verdict, "now", &loss);
+        snprintf(candidate->loss, sizeof candidate->loss, "%s", text_of(&loss));
+        text_close(&loss);
+    }
+    change_trial_free(trial);
     scenario_close(&plan);
-    return harms;
 }
 
 /* Keeps the sentence of one of the vetoes of shorter.h. */
@@ -228,7 +216,8 @@ static bool ask_veto(const struct tune *tune, struct candidate *candidate,
     return vetoed;
 }
 
-/* The best of those that pass the veto and add no harm. The present timers do, so there is one. */
+/* The best of those that pass the veto and that the judge of a change lets pass. The present timers
+ * do, so there is one. */
 static uint32_t choose_harmless(struct tune *tune)
 {
     for (;;) {
@@ -237,12 +226,8 @@ static uint32_t choose_harmless(struct tune *tune)
         if (candidate->present || candidate->tried || interrupt_signal())
             return best;
         candidate->tried = true;
-        if (ask_veto(tune, candidate, shorter_is_vetoed))
-            continue;
-        struct harm_comparison harms = run_whole(tune, candidate);
-        candidate->adds = added_harms(&harms);
-        candidate->undecides = harms.undecided.worth == WORTH_UNSURE ||
-                               (harms.undecided.runs[1] && !harms.undecided.runs[0]);
+        if (!ask_veto(tune, candidate, shorter_is_vetoed))
+            run_whole(tune, candidate);
     }
 }
 
@@ -257,8 +242,10 @@ static void count_unplanned(const struct runs *runs, uint32_t side, struct candi
             continue;
         uint64_t simulated_ns = runs->sides[side].facts[seed - runs->first].simulated_ns;
         candidate->days += (double)simulated_ns / 86400e9;
+        uint64_t elected = 0;
         for (uint32_t row = 0; row < runs_rows(runs, side, TOTAL, seed); row++)
-            candidate->unplanned += isfinite(runs_value(runs, side, TOTAL, seed, row)) ? 1 : 0;
+            elected += isfinite(runs_value(runs, side, TOTAL, seed, row)) ? 1 : 0;
+        run_hits_add(&candidate->unplanned, elected, 1);
     }
 }
 
@@ -339,7 +326,7 @@ static void calculate(const struct tune *tune, struct candidate *candidate)
 {
     const struct scenario *scenario = tune->scenario;
     const struct raft_options *timers = &candidate->timers;
-    candidate->calculated = unplanned_calculated(scenario, timers) + stalls_a_day(scenario, timers);
+    candidate->calculated = needless_a_day(scenario, timers);
     candidate->patience_ns = patience_ns(scenario, timers);
     candidate->below_floor = timeout_is_below_floor(scenario, least_timeout_ns(timers), NULL);
     ask_veto(tune, candidate, shorter_is_ruled_out);

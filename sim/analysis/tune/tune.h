@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_TUNE_TUNE_H
 #define SIM_ANALYSIS_TUNE_TUNE_H
 
-#include "sim/analysis/compare/harms.h"
+#include "sim/analysis/change/change.h"
 #include "sim/analysis/sweep/sweep.h"
 
 enum { CANDIDATES_MAX = 60 };
@@ -17,9 +17,10 @@ enum { CRASH_TIMEOUTS = 50 };
     X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
-    X(UNPLANNED, "unplanned", "u") /* more needless elections than are allowed */                 \
+    X(UNPLANNED, "unplanned", "u") /* more needless elections than are allowed */                  \
     X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
+    X(WORSE, "worse", "w")         /* than the present timers, which meet the demands */           \
     X(NONE, "none", "")
 
 enum flaw {
@@ -42,7 +43,7 @@ struct candidate {
     uint64_t split;            /* crashes after which a term failed by a split vote */
     struct estimate p50, p99;
     /* Nobody crashed, and another leader was elected all the same. */
-    uint64_t unplanned;
+    struct run_hits unplanned;
     double days;          /* simulated */
     double calculated;    /* such elections a day, from the distributions (silence.h, tails.h) */
     double events_a_ns;   /* what simulating it costs */
@@ -51,6 +52,7 @@ struct candidate {
     bool tried;
     bool undecides; /* it leaves runs undecided, which may hide any harm */
     uint32_t adds;  /* the harms that it adds to those under the present timers */
+    char loss[300]; /* why the judge calls it worse than them; "": it does not */
     /* What the choice says of it. */
     enum flaw flaw;
     bool dominated; /* a longer timeout is faster, and no worse in anything else */

@@ -18,9 +18,9 @@ static struct short_text failover_figure(const struct candidate *one)
 
 static struct short_text unplanned_figure(const struct candidate *one)
 {
-    double a_day = (double)one->unplanned / one->days;
-    return one->unplanned ? short_number(a_day, a_day < 10 ? 2 : 0)
-                          : (struct short_text){"none seen"};
+    double a_day = (double)one->unplanned.hits / one->days;
+    return one->unplanned.hits ? short_number(a_day, a_day < 10 ? 2 : 0)
+                               : (struct short_text){"none seen"};
 }
 
 static const struct {

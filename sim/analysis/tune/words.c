@@ -102,6 +102,8 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         text_add(text, "the scenario has %s harm: %s",
                  tune->harms[harms_gravest(one->adds)].runs[1] ? "more of a" : "a new",
                  harm_at(harms_gravest(one->adds))->title);
+    } else if (one->flaw == FLAW_WORSE) {
+        text_add(text, "the scenario is worse: %s", one->loss);
     } else if (one->flaw == FLAW_REFUSED) {
         text_add(text, "%s would not start", tune->scenario->preset);
     } else if (one->flaw == FLAW_UNENDED) {
@@ -110,7 +112,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         add_stall(tune, text);
     } else {
         bool calculated = is_calculated(one, &tune->demands);
-        double a_day = calculated ? one->calculated : (double)one->unplanned / one->days;
+        double a_day = calculated ? one->calculated : (double)one->unplanned.hits / one->days;
         text_add(text, "%s %s needless elections a day",
                  calculated ? "a cautious calculation gives" : "the runs had",
                  (a_day < 1 ? short_number(a_day, 3) : sweep_rate(a_day)).text);
@@ -282,7 +284,7 @@ void add_jitter_flag(const struct tune *tune, struct text *text)
 void add_basis(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune);
-    double below = chosen->unplanned ? 0 : unplanned_bound(chosen);
+    double below = chosen->unplanned.hits ? 0 : unplanned_bound(chosen);
     text_add(text,
              "The scenario's network and disks: for the best setting, %s leader crashes and %s "
              "simulated hours without a crash.",

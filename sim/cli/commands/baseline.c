@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/suite/cases.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/base/embedded.h"
 #include "sim/base/input.h"
@@ -14,7 +15,6 @@
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
-#include "sim/show/light.h"
 #include "sim/show/notes.h"
 
 enum { FILES_MAX = 10000 };
@@ -65,14 +65,14 @@ static const struct usage usage = {
     .operands = "save|check FILE|DIR...",
     .help = "save: store each seed's harms and how long its elections take, in a small file beside "
             "each scenario. check: run the same seeds again, and fail if significantly more runs "
-            "have a harm or miss an expectation, or if outages or elections became significantly "
-            "longer, by more than the tolerance.",
+            "have a harm or miss an expectation, or if waits, outages or elections became "
+            "significantly longer, by more than the tolerance.",
     .examples = "example: raftsim baseline save scenarios/leader-crash.json\n"
                 "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n"
                 "exit status: 0 passed, 1 worse, 2 an error in the input, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 undecided: the model changed since it was saved, too few runs show a new\n"
-                "    harm or a longer time to tell, or no run exercised a changed setting\n",
+                "  6 undecided: the model changed since it was saved, the result is mixed,\n"
+                "    there are too few runs to tell, or no run exercised a changed setting\n",
     .flags = flags,
     .least = 2,
     .most = FILES_MAX,
@@ -113,19 +113,6 @@ static int refused(const struct job *job, int status)
     return status;
 }
 
-/* "light", and the lists "harms" and "missed", as `compare` has them. */
-static void add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
-{
-    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
-    cJSON *list = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
-        cJSON_AddItemToArray(list,
-                             tree_of_harm_change(harms, harms_take(&left, harms->outweighed)));
-    list = cJSON_AddArrayToObject(object, "missed");
-    if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
-        cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
-}
-
 /* ---- save ---- */
 
 static void print_saved(const struct job *job, const struct runs *runs, const char *path,
@@ -141,7 +128,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         cJSON_AddStringToObject(object, "baseline", path);
         cJSON_AddStringToObject(object, "seeds", text_of(&seeds));
         cJSON_AddStringToObject(object, "metric", metric);
-        add_harms(object, &harms, true);
+        baseline_add_harms(object, &harms, true);
         notes_add_json(object, &job->scenario);
         cJSON_AddItemToArray(saved, object);
     } else {
@@ -203,78 +190,42 @@ static int save(struct job *job, cJSON *saved)
 
 static void print_check(const struct job *job, const struct baseline_check *check)
 {
-    const struct judgement *judgement = &check->judgement;
     const char *name = job->scenario.name;
-    const char *ok = check->veto.count || harms_remain(&judgement->harms) ? "ok, but" : "ok     ";
+    const struct change_verdict *change = &check->change;
+    const char *ok = change_has_caveat(change) ? "ok, but" : "ok     ";
     if (check->verdict == VERDICT_UNDECIDED)
         printf("undecided  %s  %s\n", name, check->why);
     else if (is_broken(check->verdict))
         printf("not ok  %s  %s\n", name, broken_words(check->verdict));
-    else if (judgement->worse_count > 0)
+    else if (check->verdict == VERDICT_EXPECTATION)
         printf("not ok  %s  WORSE than the baseline\n", name);
-    else if (judgement->same_runs)
+    else if (check->same_runs)
         printf("%s %s  the same runs, %s\n", ok, name,
                short_counted(check->runs->done, "seed").text);
+    else if (change->worth == WORTH_BETTER)
+        printf("%s %s  better than the baseline, %s\n", ok, name,
+               short_counted(check->pairs, "pair").text);
+    else if (change->worth == WORTH_UNSAFE)
+        printf("%s %s  safety breaks no more often, and times are not judged\n", ok, name);
     else
         printf("%s %s  nothing is significantly worse by over %s %%, %s\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
-               short_counted(judgement->pairs, "pair").text);
+               short_counted(check->pairs, "pair").text);
     struct doc doc = doc_terminal();
     notes_print(&job->scenario, NULL, &doc);
     baseline_veto_text(check, doc_paragraph(&doc, "", 4));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);
     doc_write(&doc, stdout);
-    if (check->verdict == VERDICT_UNDECIDED ||
-        (judgement->alarm_count > 0 && !is_broken(check->verdict))) {
+    if (!is_broken(check->verdict) &&
+        (check->verdict != VERDICT_PASS || change->worth == WORTH_BETTER)) {
         struct text command = {0};
         settings_add_command(&job->given->settings.settings, job->program, "baseline save",
                              job->file, &command);
-        printf("    %s  %s\n", check->model_changed ? "save again" : "intended?",
+        printf("    %s  %s\n", check->model_changed && check->why ? "save again" : "intended?",
                text_of(&command));
         text_close(&command);
     }
-}
-
-static cJSON *tree_of_check(const struct baseline_check *check)
-{
-    const struct judgement *judgement = &check->judgement;
-    cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "scenario", check->now->given_name);
-    cJSON_AddStringToObject(object, "verdict", verdict_name(check->verdict));
-    cJSON_AddStringToObject(object, "baseline", check->path);
-    cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
-    tree_add_count(object, "pairs", judgement->pairs);
-    cJSON_AddBoolToObject(object, "same_runs", judgement->same_runs);
-    cJSON_AddBoolToObject(object, "held", check->verdict == VERDICT_PASS);
-    tree_add_text(object, "undecided", check->why);
-    add_harms(object, &judgement->harms, check->verdict == VERDICT_PASS);
-    notes_add_json(object, check->now);
-    tree_add_text(object, "veto", check->veto.count ? text_of(&check->veto) : NULL);
-    if (check->veto.count && check->verdict == VERDICT_PASS)
-        cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
-                                               cJSON_CreateString(light_name(LIGHT_AMBER)));
-    unexercised_add_json(object, &judgement->unexercised, NULL);
-    cJSON *lacks = cJSON_AddArrayToObject(object, "lacks");
-    for (uint32_t row = 0; row < HARM_ROWS; row++)
-        if (check->runs->sides[0].lacks >> row & 1)
-            cJSON_AddItemToArray(lacks, cJSON_CreateString(harm_row_name(row)));
-    cJSON *list = cJSON_AddArrayToObject(object, "changes");
-    for (uint32_t i = 0; i < judgement->alarm_count; i++) {
-        const struct alarm *alarm = &judgement->alarms[i];
-        cJSON *one = cJSON_CreateObject();
-        cJSON_AddStringToObject(one, "metric", alarm->metric);
-        if (alarm->statistic)
-            cJSON_AddStringToObject(one, "statistic", alarm->statistic);
-        cJSON_AddBoolToObject(one, "worse", alarm->worse);
-        tree_add_value(one, "saved", (struct value){true, alarm->a});
-        tree_add_value(one, "now", (struct value){true, alarm->b});
-        tree_add_value(one, "share", (struct value){true, alarm->share});
-        tree_add_value(one, "low", (struct value){alarm->statistic != NULL, alarm->bounds.low});
-        tree_add_value(one, "high", (struct value){alarm->statistic != NULL, alarm->bounds.high});
-        cJSON_AddItemToArray(list, one);
-    }
-    return object;
 }
 
 static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
@@ -287,7 +238,7 @@ static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
         return check->runs->lost ? refused(job, status) : status;
     baseline_check_judge(check, job->given->tolerance);
     if (job->given->json)
-        cJSON_AddItemToArray(checks, tree_of_check(check));
+        cJSON_AddItemToArray(checks, baseline_check_tree(check));
     else
         print_check(job, check);
     status = verdict_status(check->verdict);
@@ -328,13 +279,12 @@ static int obey(struct job *job, bool saves, cJSON *results)
 /* The order of `raftsim test`; and a signal ends all. */
 static int graver(int one, int other)
 {
-    static const int order[] = {STATUS_USAGE, STATUS_OWN_FAULT, 3, 4, 1, 6, STATUS_OUTPUT};
     if (one >= STATUS_SIGNAL || other >= STATUS_SIGNAL)
         return one > other ? one : other;
-    for (size_t i = 0; i < countof(order); i++)
-        if (one == order[i] || other == order[i])
-            return order[i];
-    return STATUS_HELD;
+    for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)
+        if (one == suite_kind_status(kind) || other == suite_kind_status(kind))
+            return suite_kind_status(kind);
+    return one != STATUS_HELD ? one : other;
 }
 
 static void print_results(cJSON *results, bool saves, const struct baseline_flags *given)

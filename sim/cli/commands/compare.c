@@ -30,6 +30,7 @@ struct compare_flags {
     void (*format)(const struct compare_report *report, FILE *out);
     double tolerance;
     uint64_t jobs;
+    bool strict;
 };
 
 /* --metric NAME, as often as wanted. */
@@ -87,8 +88,10 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, matrix)},
     {"settings", "FILE",
      "B takes its Raft settings from this file, with which the system is deployed; given twice, A "
-     "from the first; exit status 1 if B is worse, 6 if the runs cannot tell",
+     "from the first; implies --strict",
      take_deployed, offsetof(struct compare_flags, deployed)},
+    {"strict", NULL, "exit with 1 if B is worse, and with 6 if the result is mixed or undecided",
+     take_switch, offsetof(struct compare_flags, strict)},
     {"both", "PATH=VALUE", "change a key of A and of B alike", take_setting,
      offsetof(struct compare_flags, both)},
     FLAG_UNTIL_FAILOVER(struct compare_flags, both),
@@ -98,10 +101,10 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, seeds)},
     FLAG_RUNS(struct compare_flags, seeds),
     {"metric", "NAME",
-     "compare this metric; up to 6 (default: total_ms of the usual failover; with topics, that of "
-     "partitions and their outages first)",
+     "compare only this metric; up to 6 (default: client wait, failover, term churn, convergence "
+     "and catch-up)",
      take_metric, offsetof(struct compare_flags, metrics)},
-    {"tolerance", "SHARE", "changes of times up to this share, such as 5%, are no verdict (0%)",
+    {"tolerance", "SHARE", "changes of times up to this share, such as 5%, are no verdict (1%)",
      take_tolerance, offsetof(struct compare_flags, tolerance)},
     {"jobs", "N", "workers (one for each processor)", take_count,
      offsetof(struct compare_flags, jobs)},
@@ -272,89 +275,29 @@ static bool read_request(struct request *request, struct error *error)
 
 /* ---- runs ---- */
 
-/* The metrics that are compared: their positions in the runs. */
-struct chosen {
-    uint32_t metrics[ASKED_MAX], count;
-    bool cold_start; /* nothing was asked for, and A loses no leader */
-};
-
-/* Waits that have ended are no harm, but they may grow. Each is compared if any run has one that is
- * longer than usual. */
-static const struct {
-    const char *metric;
-    double usual_ms;
-    bool of_topics;
-} waits[] = {{"partition.unavailable_ms", 0, true},
-             {"produce.stall_ms", 1000, true},
-             {"snapshots.catch_up_ms", 0, false}};
-
-/* Before the runs: all metrics that may be compared. */
-static struct chosen ask(struct runs *runs, const struct request *request)
+/* Named metrics replace the table of criteria. */
+static void request_criteria(struct criteria *criteria, struct runs *runs,
+                             const struct settings_flag *names)
 {
-    const struct settings_flag *names = &request->given->metrics;
-    struct chosen chosen = {.count = 0};
-    struct text name = {0};
-    bool topics = true;
     for (uint32_t i = 0; i < names->settings.count; i++)
-        chosen.metrics[chosen.count++] = compare_ask(runs, names->items[i]);
-    if (chosen.count)
-        return chosen;
-    if (compare_partition_failover(runs->sides[0].plan, runs->first, &name))
-        chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        topics = topics && runs->sides[side].plan->layout.partition_count > 0;
-    for (size_t i = 0; i < countof(waits); i++)
-        if (topics || !waits[i].of_topics)
-            chosen.metrics[chosen.count++] = compare_ask(runs, waits[i].metric);
-    text_clear(&name);
-    chosen.cold_start = !compare_default_metric(runs->sides[0].plan, runs->first, &name);
-    chosen.metrics[chosen.count++] = compare_ask(runs, text_of(&name));
-    text_close(&name);
-    return chosen;
+        criteria_add_named(criteria, runs, names->items[i]);
+    if (!criteria->count)
+        criteria_add_usual(criteria, runs);
 }
 
-/* After the runs: drops the waits that no run had, and the first election if anything else is left.
- */
-static void drop_idle(struct runs *runs, struct chosen *chosen)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < chosen->count; i++) {
-        const char *name = runs->metrics[chosen->metrics[i]].name;
-        bool idle = false;
-        for (size_t wait = 0; wait < countof(waits); wait++)
-            if (strcmp(waits[wait].metric, name) == 0)
-                idle = runs_largest(runs, name) <= waits[wait].usual_ms;
-        if (!idle)
-            chosen->metrics[kept++] = chosen->metrics[i];
-    }
-    chosen->count = chosen->cold_start && kept > 1 ? kept - 1 : kept;
-    chosen->cold_start = chosen->cold_start && kept == 1;
-}
-
-/* Without --settings a comparison is no gate. Broken safety has its own exit status, unless the
- * scenario expects it. */
-static enum verdict gate_verdict(const struct request *request, const struct compare_report *report)
-{
-    enum verdict verdict = VERDICT_PASS;
-    for (uint32_t side = 1; request->given->deployed.count && side < report->runs->side_count;
-         side++) {
-        enum worth worth = side_verdict(report, side);
-        if (worth == WORTH_WORSE)
-            return VERDICT_EXPECTATION;
-        if (worth == WORTH_MIXED || worth == WORTH_UNSURE)
-            verdict = VERDICT_UNDECIDED;
-    }
-    return verdict;
-}
-
+/* Broken safety has its own exit status, unless the scenario expects it. */
 static int status_of(const struct request *request, const struct compare_report *report)
 {
     const struct runs *runs = report->runs;
-    enum verdict worst = gate_verdict(request, report);
+    bool is_gate = request->given->strict || request->given->deployed.count;
+    enum verdict worst = VERDICT_PASS;
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     if (runs->lost)
         return STATUS_OWN_FAULT;
+    for (uint32_t side = 1; is_gate && side < runs->side_count; side++)
+        if (change_gate(&report->variants[side].change) < worst)
+            worst = change_gate(&report->variants[side].change);
     for (uint32_t side = 0; side < runs->side_count; side++)
         if (runs_verdict(runs, side) < worst)
             worst = runs_verdict(runs, side);
@@ -387,30 +330,15 @@ static bool draw_into(const struct compare_report *report, const struct compare_
 }
 
 /* Returns the exit status. */
-static int print_result(const struct request *request, struct compare_report *report,
-                        const struct chosen *chosen)
+static int print_result(const struct request *request, struct compare_report *report)
 {
-    uint32_t count = (report->runs->side_count - 1) * chosen->count;
-    struct tolerance tolerance = {.share = request->given->tolerance};
-    if (chosen->cold_start)
-        tolerance.cold_start_ms = compare_cold_start_ms(report->runs->sides[0].plan);
-    report->metric_count = chosen->count;
-    report->comparisons = allocate(count, sizeof *report->comparisons);
-    for (uint32_t i = 0; i < count; i++)
-        compare_sides(&report->comparisons[i], report->runs, chosen->metrics[i % chosen->count],
-                      1 + i / chosen->count, tolerance);
-    compare_judge(report, tolerance.share);
+    compare_judge(report, request->given->tolerance);
     request->given->format(report, stdout);
     bool written = !request->given->summary || write_summary(report, request->given->summary);
     written = (!request->given->folder || draw_into(report, request->given)) && written;
     int status = status_with_files(status_of(request, report), written);
-    for (uint32_t i = 0; i < count; i++)
-        compare_close(&report->comparisons[i]);
-    free(report->comparisons);
-    for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        differences_close(&report->variants[side].unexercised);
-        text_close(&report->variants[side].veto);
-    }
+    for (uint32_t side = 1; side < report->runs->side_count; side++)
+        change_close(&report->variants[side].change);
     return status;
 }
 
@@ -432,15 +360,12 @@ static int compare(const char *program, const struct request *request, struct va
     for (uint32_t side = 0; side < request->sides; side++)
         runs_add_side(runs, &variants[side].scenario);
     runs->with_results = true;
-    struct chosen chosen = ask(runs, request);
+    request_criteria(&report.criteria, runs, &given->metrics);
     if (given->format == compare_csv)
         compare_csv_ask(runs);
     runs_execute(runs, (uint32_t)given->jobs, "seeds");
-    if (!given->metrics.settings.count)
-        drop_idle(runs, &chosen);
-    for (uint32_t i = 0; i < chosen.count; i++)
-        runs_note_compared(runs, chosen.metrics[i]);
-    int status = print_result(request, &report, &chosen);
+    criteria_settle(&report.criteria, runs);
+    int status = print_result(request, &report);
     runs_close(runs);
     free(runs);
     return status;

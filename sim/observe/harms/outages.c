@@ -143,7 +143,7 @@ uint32_t flow_subject(struct flow_id id)
 
 struct flow_id flow_of_subject(uint32_t subject)
 {
-    return (struct flow_id){subject / FLOW_KINDS, (uint8_t)(subject % FLOW_KINDS)};
+    return (struct flow_id){subject / FLOW_KINDS, subject % FLOW_KINDS};
 }
 
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text)

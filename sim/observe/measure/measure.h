@@ -270,7 +270,7 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
 struct value measure_whole_run(struct measures *measures, const struct metric_ref *ref);
 struct samples measure_samples(struct measures *measures, const struct metric_ref *ref,
                                uint32_t window);
-/* "min", "max", "mean", "p1" .. "p999", "count", "first", "last" of samples; NULL: max. A quantile
+/* "min", "max", "mean", a percentile, "count", "first", "last" of samples; NULL: max. A quantile
  * q is the order statistic ceil(q * n). */
 struct value sample_statistic(const struct samples *samples, const char *statistic);
 bool statistic_known(const char *statistic);

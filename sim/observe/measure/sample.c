@@ -3,26 +3,15 @@
 #include "sim/base/statistics.h"
 #include "sim/observe/measure/measure.h"
 
-/* Quantiles as fractions, so that which sample is meant never depends on rounding. */
-static const struct quantile {
-    const char *name;
-    uint64_t share, of;
-} quantiles[] = {
-    {"p1", 1, 100},   {"p5", 5, 100},   {"p10", 10, 100}, {"p25", 25, 100}, {"p50", 50, 100},
-    {"p75", 75, 100}, {"p90", 90, 100}, {"p95", 95, 100}, {"p99", 99, 100}, {"p999", 999, 1000},
-};
-
 static const char *const others[] = {"min", "max", "mean", "count", "first", "last"};
 
 bool statistic_known(const char *statistic)
 {
-    for (size_t i = 0; i < countof(quantiles); i++)
-        if (strcmp(statistic, quantiles[i].name) == 0)
-            return true;
+    uint64_t share, of;
     for (size_t i = 0; i < countof(others); i++)
         if (strcmp(statistic, others[i]) == 0)
             return true;
-    return false;
+    return percentile_parse(statistic, &share, &of);
 }
 
 static struct value at_rank(const struct samples *samples, uint64_t rank)
@@ -57,10 +46,8 @@ struct value sample_statistic(const struct samples *samples, const char *statist
         return samples->first;
     if (strcmp(statistic, "last") == 0)
         return samples->last;
-    for (size_t i = 0; i < countof(quantiles); i++) {
-        const struct quantile *quantile = &quantiles[i];
-        if (strcmp(statistic, quantile->name) == 0)
-            return at_rank(samples, quantile_rank(all, quantile->share, quantile->of));
-    }
+    uint64_t share, of;
+    if (percentile_parse(statistic, &share, &of))
+        return at_rank(samples, quantile_rank(all, share, of));
     return (struct value){0};
 }

@@ -130,7 +130,7 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,
                          "no statistic is called \"%s\": expected min, max, mean, count, first, "
-                         "last, p1, p5, p10, p25, p50, p75, p90, p95, p99 or p999",
+                         "last, or a percentile such as p50, p99 or p999",
                          statistic);
     if (!metric_is_measured(ref.metric, scenario) ||
         (scenario->until_failover && expectation->window > 0))

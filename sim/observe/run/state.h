@@ -32,6 +32,7 @@ struct finding {
     bool unchecked; /* neither held nor missed: the driver cannot see it, or no more time would tell
                      */
     bool in_doubt;  /* the latter */
+    bool too_few;   /* in doubt, because a sweep has too few samples for its percentile */
     bool unended;   /* an episode that it is about has not ended */
     bool at_least;  /* `got` is of a time that has not ended */
     char got_text[48]; /* "326.4 ms", "holds", "no failover happened" */

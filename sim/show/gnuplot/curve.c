@@ -1,7 +1,7 @@
 /* Distributions as curves of some hundreds of points, however many samples they have. */
 #include <math.h>
 
-#include "sim/base/statistics.h"
+#include "sim/base/sampling.h"
 #include "sim/show/gnuplot/diagram.h"
 
 /* What one sees of a height or a width. */
@@ -92,16 +92,17 @@ struct place {
 static size_t find_places(const struct drawn_samples *samples, struct place *places)
 {
     size_t count = 0;
-    for (uint64_t share = 1, low, high; share < WHOLE; share = next_share(share)) {
-        if (!quantile_interval(samples->all, share, WHOLE, &low, &high))
+    for (uint64_t share = 1; share < WHOLE; share = next_share(share)) {
+        struct ranks ranks;
+        if (!quantile_by_run(samples->all, samples->independent, share, WHOLE, &ranks))
             continue;
-        if (high > samples->count)
+        if (ranks.high > samples->count)
             break;
         must(count < PLACES_MAX);
         uint64_t rank = quantile_rank(samples->all, share, WHOLE);
         places[count++] =
             (struct place){tail_place((double)share / WHOLE), samples->items[rank - 1],
-                           samples->items[low - 1], samples->items[high - 1]};
+                           samples->items[ranks.low - 1], samples->items[ranks.high - 1]};
     }
     return count;
 }

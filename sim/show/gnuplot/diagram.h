@@ -82,6 +82,7 @@ void diagram_close(struct diagram *diagram);
 struct drawn_samples {
     double *items;
     size_t count, all;
+    size_t independent; /* what they are worth (base/sampling.h); only a band needs it */
 };
 
 /* Widens the axis to where most samples lie: from the least to a little beyond `share` of them. */

@@ -54,7 +54,7 @@ static void add_rate(cJSON *parent, const char *name, struct change_rate rate)
     cJSON *object = cJSON_AddObjectToObject(parent, name);
     struct confidence interval = rate_bounds(rate);
     bool known = rate.over_ms > 0;
-    tree_add_count(object, "count", rate.count);
+    tree_add_count(object, "count", rate.changes.hits);
     tree_add_value(object, "over_ms", (struct value){known, (double)rate.over_ms});
     tree_add_value(object, "per_day", (struct value){known, rate_per_day(rate)});
     tree_add_value(object, "low", (struct value){known, interval.low});

@@ -68,7 +68,8 @@ def main() -> None:
         advised += bool(advice)
         for one in advice:
             assert not shortens(preset, one["set"]), (preset, seed, timeline, one)
-            assert one["without_ms"] <= one["without_before_ms"], (preset, seed, timeline, one)
+            unit = "count" if one["without_ms"] is None else "ms"
+            assert one[f"without_{unit}"] <= one[f"without_before_{unit}"], (preset, seed, timeline, one)
     assert advised * 4 >= SCENARIOS * 3, f"only {advised} scenarios got any advice"
 
 

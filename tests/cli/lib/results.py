@@ -246,7 +246,8 @@ with open(file, encoding="utf-8") as text:
     scenario = json.load(text)
 topics = "topics" in scenario
 measured = [measure(seed) for seed in range(1, seeds + 1)]
-for command, some in ((["run", file, "--seed", "1"], measured[:1]), (["sweep", file, "--runs", str(seeds)], measured)):
+sweep = ["sweep", file, "--runs", str(seeds), "--set", "sweep={}"]
+for command, some in ((["run", file, "--seed", "1"], measured[:1]), (sweep, measured)):
     calculated = results(some)
     claim(f"the results in the JSON of {command[0]} are those of the traces",
           differences(calculated, json.loads(raftsim(*command, "--format", "json"))["results"]))

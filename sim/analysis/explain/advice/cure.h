@@ -79,7 +79,8 @@ struct cure {
     bool softens; /* at best: it wishes an accident away, or is a timer that hides or shortens it */
     bool shortens; /* a timeout after which a leader counts as lost */
     bool lengthens;
-    bool helps; /* it is advised */
+    bool helps;           /* it is advised */
+    char loss[CURE_TEXT]; /* why the judge of a change calls it worse; "": it does not */
     struct judgement judgement;
 };
 

@@ -1,6 +1,8 @@
-/* Whether a cure works: it must lower the most serious harm, and add none. */
+/* Screens a cure: it must lower the most serious harm, and add none. The judge of a change has the
+ * last word on those that pass. */
 #include <stdlib.h>
 
+#include "sim/analysis/change/harms.h"
 #include "sim/analysis/explain/advice/advice.h"
 
 /* The trials in which the same faults fired with and without the cure. */
@@ -29,16 +31,6 @@ static void add_trial(struct sums *sums, const struct score *const scores[2], bo
     sums->failover_ns += scores[0]->failover_ns;
     sums->better += counts && scores[1]->amount < scores[0]->amount;
     sums->worse += counts && scores[1]->amount > scores[0]->amount;
-}
-
-/* A harm that comes by chance may come a little more often by chance. */
-static bool is_added(const struct sums *sums, enum harm_id id)
-{
-    enum { MANY_RUNS = 10 };
-    uint32_t before = sums->harmed[0][id];
-    uint32_t chance =
-        before > 0 ? 1 + before / 4 : harm_at(id)->kind == HARM_EXCESS && sums->runs >= MANY_RUNS;
-    return sums->harmed[1][id] > before + (id == HARM_safety ? 0 : chance);
 }
 
 /* Whatever the aim is, neither time may grow, except by the failover that is the cure. */
@@ -129,7 +121,9 @@ struct judgement judge(const struct trials *trials, const struct variant *before
     judgement.median_before = median(sums.amounts[0], judgement.seeds);
     judgement.median = median(sums.amounts[1], judgement.seeds);
     for (enum harm_id id = HARM_COUNT; id-- > 0;) {
-        judgement.added = is_added(&sums, id) ? id : judgement.added;
+        uint32_t with = sums.harmed[1][id], without = sums.harmed[0][id];
+        const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
+        judgement.added = harm_is_added(&change, id, sums.runs) ? id : judgement.added;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
     judgement.level = level_of(&sums, aim, &judgement);

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/shorter.h"
+#include "sim/analysis/change/change.h"
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/base/quantity.h"
 
@@ -339,6 +340,25 @@ static bool helps(struct advice *advice, const struct cure *cure)
     return deposals.more == 0 && !is_vetoed(advice, cure, false);
 }
 
+/* Trials arrange the first leader and add a client, so the scenario as it is gets judged too. */
+static bool is_worse(const struct advice *advice, struct cure *cure)
+{
+    const struct trials *trials = &advice->trials;
+    struct scenario changed;
+    struct text loss = {0};
+    bool valid = variant_scenario(&cure->variant, &advice->scenario, &changed);
+    must(valid);
+    struct change_trial *trial =
+        change_try(&advice->scenario, &changed, trials->seed, trials->count, trials->jobs);
+    if (trial->verdict.worth == WORTH_WORSE)
+        change_loss_text(&trial->verdict, "without it", &loss);
+    cure_say(cure, loss, "%s", text_of(&loss));
+    text_close(&loss);
+    change_trial_free(trial);
+    scenario_close(&changed);
+    return *cure->loss;
+}
+
 /* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the
  * page shows the trade-off. */
 static void confirm(struct search *search)
@@ -358,7 +378,7 @@ static void confirm(struct search *search)
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &cure->variant, trials->count);
         cure->judgement = judge(trials, &advice->before, cure);
-        cure->helps = helps(advice, cure);
+        cure->helps = helps(advice, cure) && !is_worse(advice, cure);
         confirmed++;
         advised += cure->helps;
     }

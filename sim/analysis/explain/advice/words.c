@@ -53,17 +53,9 @@ void necessary_text(const struct advice *advice, struct text *text)
 
 /* ---- the advice ---- */
 
-/* A time, or else a number of records, followers or terms. */
-static bool is_time(const struct aim *aim)
-{
-    return aim->gauge != GAUGE_TERMS &&
-           (aim->gauge != GAUGE_COUNT ||
-            (harm_at(aim->harm)->kind == HARM_STATE && aim->harm != HARM_followers_behind));
-}
-
 static struct short_text amount_text(const struct aim *aim, uint64_t amount)
 {
-    return is_time(aim) ? length_text(amount) : short_count(amount);
+    return amount_is_time(aim) ? length_text(amount) : short_count(amount);
 }
 
 static void score_text(const struct aim *aim, const struct score *score, struct text *text)
@@ -181,13 +173,15 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
         bool steadies = cure->lengthens && before->changes >= 2 && !cure->variant.scores->changes;
         if (cure->helps && cure->lengthens)
             return NULL;
-        if (cure->helps || !((gains && (trades || judgement->single_voter)) ||
+        if (cure->helps || !(*cure->loss || (gains && (trades || judgement->single_voter)) ||
                              (steadies && judgement->level == LEVEL_SAME)))
             continue;
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, "Not advised: ");
         cure_text(advice, cure, text);
-        if (judgement->single_voter)
+        if (*cure->loss)
+            text_add(text, " But it is worse over all seeds: %s.", cure->loss);
+        else if (judgement->single_voter)
             text_add(text, " But the cluster then has a single voter, and survives no failure.");
         else if (gains && trades)
             text_add(text, " But it trades this harm for a lesser one: %s.",

@@ -121,6 +121,19 @@ static void add_harm(cJSON *tree, const char *name, enum harm_id id)
     tree_add_text(tree, name, id == HARM_COUNT ? NULL : harm_at(id)->name);
 }
 
+/* NAME_ms and NAME_count, of which one is null. */
+static void add_amount(cJSON *tree, const char *name, const struct aim *aim, uint64_t amount)
+{
+    struct text key = {0};
+    text_add(&key, "%s_ms", name);
+    tree_add_value(tree, text_of(&key),
+                   (struct value){amount_is_time(aim), value_ms(amount).number});
+    text_clear(&key);
+    text_add(&key, "%s_count", name);
+    tree_add_value(tree, text_of(&key), (struct value){!amount_is_time(aim), (double)amount});
+    text_close(&key);
+}
+
 static cJSON *tree_of_cure(const struct advice *advice, const struct cure *cure)
 {
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
@@ -135,16 +148,17 @@ static cJSON *tree_of_cure(const struct advice *advice, const struct cure *cure)
     tree_add_text(tree, "price", cure->kind->price);
     add_harm(tree, "leaves", judgement->left);
     add_harm(tree, "adds", judgement->added);
-    tree_add_ms(tree, "without_ms", shown_amount(aim, after));
-    tree_add_ms(tree, "without_before_ms", shown_amount(aim, before));
+    tree_add_text(tree, "worse", *cure->loss ? cure->loss : NULL);
+    add_amount(tree, "without", aim, shown_amount(aim, after));
+    add_amount(tree, "without_before", aim, shown_amount(aim, before));
     tree_add_count(tree, "terms", after->terms);
     tree_add_count(tree, "terms_before", before->terms);
     if (!cure->helps)
         return tree;
     tree_add_count(tree, "seeds", judgement->seeds);
     tree_add_count(tree, "seeds_better", judgement->better);
-    tree_add_ms(tree, "median_ms", judgement->median);
-    tree_add_ms(tree, "median_before_ms", judgement->median_before);
+    add_amount(tree, "median", aim, judgement->median);
+    add_amount(tree, "median_before", aim, judgement->median_before);
     return tree;
 }
 

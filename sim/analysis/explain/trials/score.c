@@ -177,6 +177,13 @@ struct aim aim_of(const struct run *run)
     return aim;
 }
 
+bool amount_is_time(const struct aim *aim)
+{
+    return aim->gauge != GAUGE_TERMS &&
+           (aim->gauge != GAUGE_COUNT ||
+            (harm_at(aim->harm)->kind == HARM_STATE && aim->harm != HARM_followers_behind));
+}
+
 uint64_t shown_amount(const struct aim *aim, const struct score *score)
 {
     if (aim->harm == HARM_no_leader)

@@ -54,6 +54,8 @@ struct aim aim_of(const struct run *run);
 struct score score_of(const struct run *run, const struct aim *aim);
 /* The amount for people: a state at the end counts 1, so it is shown by its time. */
 uint64_t shown_amount(const struct aim *aim, const struct score *score);
+/* Is that in ns? Otherwise it counts records, followers or terms. */
+bool amount_is_time(const struct aim *aim);
 
 /* ---- variants of a scenario (trial.c) ---- */
 

@@ -1,4 +1,4 @@
-#include "sim/analysis/baseline/swap.h"
+#include "sim/analysis/change/swap.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -47,12 +47,6 @@ static int way_of(struct lean lean, const struct rarity *rarity)
 {
     return coin_leans(lean.fell, lean.rose, rarity->tail) -
            coin_leans(lean.rose, lean.fell, rarity->tail);
-}
-
-int swap_above(const struct sample samples[2], uint32_t clusters, double bound,
-               const struct rarity *rarity)
-{
-    return way_of(lean_beyond(samples, clusters, bound, false), rarity);
 }
 
 /* Where many values are the same, the quantile may be the last of the lower or the first of the

@@ -1,12 +1,10 @@
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/change/comparison.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* ---- what is asked ---- */
-
-enum { TRIES = 8 }; /* runs that choose the default metrics */
 
 /* "failover[crash].detect_ms" of "failover[crash].total_ms" */
 static void name_beside(struct text *name, const char *metric, const char *other)
@@ -50,54 +48,6 @@ static uint32_t find_beside(const struct runs *runs, uint32_t metric, const char
             strcmp(runs->metrics[i].ref.metric->name, other) == 0)
             return i;
     return UINT32_MAX;
-}
-
-bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct text *name)
-{
-    uint32_t counts[CAUSE_COUNT] = {0};
-    enum cause most = CAUSE_START;
-    struct run *run = run_new();
-    for (uint64_t i = 0; i < TRIES; i++) {
-        const struct episode *episodes;
-        run_execute(run, plan, seed + i, &(struct run_options){.stops_at_duration = true});
-        uint32_t count = measures_episodes(run->measures, &episodes);
-        for (uint32_t at = 1; at < count; at++)
-            counts[episodes[at].cause]++;
-    }
-    run_free(run);
-    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
-        if (cause != CAUSE_START && counts[cause] > counts[most])
-            most = cause;
-    if (counts[most] == 0)
-        text_add(name, "startup.total_ms");
-    else
-        text_add(name, "failover[%s].total_ms", cause_name(most));
-    return counts[most] > 0;
-}
-
-double compare_cold_start_ms(const struct scenario *plan)
-{
-    return (double)shortest_election_ns(plan) / (double)NS_PER_MS / 10;
-}
-
-bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name)
-{
-    uint64_t counts[PARTITION_CAUSE_COUNT] = {0};
-    if (!plan->layout.partition_count)
-        return false;
-    struct run *run = run_new();
-    for (uint64_t i = 0; i < TRIES; i++) {
-        const struct partition_episode *episodes;
-        run_execute(run, plan, seed + i, &(struct run_options){.stops_at_duration = true});
-        uint32_t count = measures_partitions(run->measures, &episodes);
-        for (uint32_t at = 0; at < count; at++)
-            counts[episodes[at].cause] += episodes[at].outcome != PARTITION_KEPT;
-    }
-    run_free(run);
-    enum partition_cause usual = partition_usual_cause(counts);
-    if (usual != PARTITION_LOST_START)
-        text_add(name, "partition[%s].total_ms", partition_cause_name(usual));
-    return usual != PARTITION_LOST_START;
 }
 
 /* ---- pairs ---- */
@@ -159,11 +109,6 @@ static void note_pair(struct comparison *c, uint64_t seed, uint32_t row, double 
     move(&c->all, c, seed, row);
     if (gap != 0)
         move((gap > 0) == (c->worse == WORSE_LOWER) ? &c->gained : &c->lost, c, seed, row);
-    if (!c->has_terms)
-        return;
-    bool a = value_at(c, 0, c->terms, seed, row) > 1, b = value_at(c, 1, c->terms, seed, row) > 1;
-    c->rates[RATE_TERMS].only[0] += a && !b;
-    c->rates[RATE_TERMS].only[1] += b && !a;
 }
 
 /* Episodes are pairs by their order within the seed. The mean change of these; NaN: no pair. */
@@ -188,14 +133,17 @@ static double pair_up(struct comparison *c, uint64_t seed)
     return pairs ? sum / pairs : (double)NAN;
 }
 
-static void count_rate(struct rate *rate, bool a, bool b)
+static void count_rate(struct rate *rate, const uint64_t hits[2], const uint64_t count[2])
 {
-    bool so[2] = {a, b};
     for (int which = 0; which < 2; which++) {
-        rate->count[which]++;
-        rate->hits[which] += so[which];
-        rate->only[which] += so[which] && !so[!which];
+        run_hits_add(&rate->sides[which], hits[which], count[which]);
+        rate->only[which] += hits[which] * count[!which] > hits[!which] * count[which];
     }
+}
+
+static void count_run(struct rate *rate, bool a, bool b)
+{
+    count_rate(rate, (const uint64_t[]){a, b}, (const uint64_t[]){1, 1});
 }
 
 static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_ns[2])
@@ -203,22 +151,24 @@ static void count_rates(struct comparison *c, uint64_t seed, uint64_t simulated_
     const struct run_facts *a = &c->runs->sides[c->sides[0]].facts[seed - c->runs->first];
     const struct run_facts *b = &c->runs->sides[c->sides[1]].facts[seed - c->runs->first];
     for (int which = 0; which < 2; which++) {
-        c->unplanned[which] += (which ? b : a)->unplanned;
+        run_hits_add(&c->unplanned[which], (which ? b : a)->unplanned, 1);
         simulated_ns[which] += (which ? b : a)->simulated_ns;
     }
     if (!c->until_failover)
-        count_rate(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
-                   value_at(c, 1, c->disrupted, seed, 0) > 0);
-    count_rate(&c->rates[RATE_BROKEN], a->broken, b->broken);
-    count_rate(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
-    count_rate(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
-               b->failed_terms >= RISING_TERMS);
+        count_run(&c->rates[RATE_DISRUPTED], value_at(c, 0, c->disrupted, seed, 0) > 0,
+                  value_at(c, 1, c->disrupted, seed, 0) > 0);
+    count_run(&c->rates[RATE_BROKEN], a->broken, b->broken);
+    count_run(&c->rates[RATE_UNENDED], a->leaderless, b->leaderless);
+    count_run(&c->rates[RATE_RISING], a->failed_terms >= RISING_TERMS,
+              b->failed_terms >= RISING_TERMS);
+    uint64_t several[2] = {0}, elected[2] = {0};
     for (int which = 0; c->has_terms && which < 2; which++)
         for (uint32_t row = 0; row < runs_rows(c->runs, c->sides[which], c->terms, seed); row++) {
             double terms = value_at(c, which, c->terms, seed, row);
-            c->rates[RATE_TERMS].count[which] += isfinite(terms) != 0;
-            c->rates[RATE_TERMS].hits[which] += isfinite(terms) && terms > 1;
+            elected[which] += isfinite(terms) != 0;
+            several[which] += isfinite(terms) && terms > 1;
         }
+    count_rate(&c->rates[RATE_TERMS], several, elected);
 }
 
 /* ---- all of it ---- */
@@ -275,25 +225,34 @@ void compare_pairs(struct comparison *c, const struct runs *runs, uint32_t metri
     compare_rates(c);
 }
 
-void compare_sides(struct comparison *c, const struct runs *runs, uint32_t metric, uint32_t b,
-                   struct tolerance tolerance)
+void compare_sides(struct comparison *c, const struct runs *runs, uint32_t metric,
+                   const uint32_t sides[2], struct tolerance tolerance)
 {
-    compare_pairs(c, runs, metric, 0, b);
+    compare_pairs(c, runs, metric, sides[0], sides[1]);
     c->tolerance = tolerance;
     compare_changes(c);
 }
 
 bool compare_outages(struct comparison *outages, const struct comparison *comparison)
 {
-    if (comparison->outages == UINT32_MAX || comparison->outages == comparison->metric)
+    const struct scenario *first = comparison->runs->sides[comparison->sides[0]].plan;
+    const struct scenario *second = comparison->runs->sides[comparison->sides[1]].plan;
+    if (comparison->outages == UINT32_MAX || comparison->outages == comparison->metric ||
+        (first && second && first->duration_ns != second->duration_ns))
         return false;
     compare_pairs(outages, comparison->runs, comparison->outages, comparison->sides[0],
                   comparison->sides[1]);
-    outages->tolerance.share = comparison->tolerance.share;
+    outages->tolerance = (struct tolerance){.share = comparison->tolerance.share,
+                                            .least_share = comparison->tolerance.least_share};
     if (outages->pairs > 0)
         return true;
     compare_close(outages);
     return false;
+}
+
+bool compare_has_changed(const struct comparison *c)
+{
+    return c->unpaired || c->fell.seed != UINT64_MAX || c->rose.seed != UINT64_MAX;
 }
 
 void compare_close(struct comparison *c)

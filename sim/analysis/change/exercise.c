@@ -1,4 +1,4 @@
-#include "sim/analysis/compare/exercise.h"
+#include "sim/analysis/change/exercise.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -110,7 +110,7 @@ static const char *fault_of(const struct difference *difference)
 {
     const struct field *field = difference->field;
     return field && field->exercise ? field->exercise->fault
-                                    : "other faults, such as a crash of the leader";
+                                    : "other faults than this scenario has";
 }
 
 void unexercised_text(const struct differences *unexercised, struct text *text)

@@ -1,4 +1,4 @@
-#include "sim/analysis/compare/bootstrap.h"
+#include "sim/analysis/change/bootstrap.h"
 
 #include <math.h>
 #include <stdlib.h>

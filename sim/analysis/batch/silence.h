@@ -1,8 +1,8 @@
 /* How often followers hear nothing of a healthy leader for longer than their timeout, calculated
  * from the latency and loss of links. Runs show what happens daily; this shows what happens once in
  * years. It knows nothing of disks, hosts and load. */
-#ifndef SIM_ANALYSIS_TUNE_SILENCE_H
-#define SIM_ANALYSIS_TUNE_SILENCE_H
+#ifndef SIM_ANALYSIS_BATCH_SILENCE_H
+#define SIM_ANALYSIS_BATCH_SILENCE_H
 
 #include "sim/scenario/scenario.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/change/change.h"
 #include "sim/base/paths.h"
 #include "sim/show/gnuplot/diagram.h"
 
@@ -93,15 +93,25 @@ const char *plain_name(const struct comparison *c)
     return failover && ends_with(name, ".total_ms") ? "time without a working leader" : name;
 }
 
-/* "p99 falls by 806 ms" */
-static void add_move(struct text *text, const struct comparison *c, const struct change *change)
+static const char *title_of(const struct comparison *c)
 {
-    text_add(text, "%s %s by ",
-             strcmp(change->name, "p50") == 0    ? "the median"
-             : strcmp(change->name, "mean") == 0 ? "the mean"
-                                                 : change->name,
-             change->gap.number < 0 ? "falls" : "rises");
-    add_amount(text, metric_of(c), fabs(change->gap.number));
+    return c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name;
+}
+
+static const char *statistic_name(const struct change *change)
+{
+    return strcmp(change->name, "p50") == 0 ? "median" : change->name;
+}
+
+/* "failover p99 falls from 2.48 s to 1.67 s"; a later one has no title. */
+static void add_move(struct text *text, const struct comparison *c, const struct change *change,
+                     bool first)
+{
+    text_add(text, "%s%s %s %s from ", first ? "" : ",", first ? title_of(c) : "",
+             statistic_name(change), change->gap.number < 0 ? "falls" : "rises");
+    add_amount(text, metric_of(c), change->a.number);
+    text_add(text, " to ");
+    add_amount(text, metric_of(c), change->b.number);
 }
 
 /* The rows that a sentence names: the slow, the usual, and the mean when these are silent. */
@@ -122,11 +132,26 @@ static uint32_t add_moves(struct text *text, const struct comparison *c, enum wo
     static const int rows[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
     uint32_t named = 0;
     for (size_t i = 0; i < countof(rows); i++)
-        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == worth) {
-            text_add(text, "%s", named++ ? ", " : "");
-            add_move(text, c, &c->changes[rows[i]]);
-        }
+        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == worth)
+            add_move(text, c, &c->changes[rows[i]], named++ == 0);
     return named;
+}
+
+/* "failover median goes from 1.22 s to 1.23 s" */
+static void add_values(struct text *text, const struct comparison *c, const char *title,
+                       const struct change *change)
+{
+    if (!change->gap.known) {
+        text_add(text, "%s has no finite %s under %s", title, statistic_name(change),
+                 change->a.known   ? "B"
+                 : change->b.known ? "A"
+                                   : "A or B");
+        return;
+    }
+    text_add(text, "%s %s goes from ", title, statistic_name(change));
+    add_amount(text, metric_of(c), change->a.number);
+    text_add(text, " to ");
+    add_amount(text, metric_of(c), change->b.number);
 }
 
 /* Of the seeds themselves, where it says something that the quantiles do not. */
@@ -136,14 +161,17 @@ static void add_seeds(struct text *text, const struct comparison *c, bool alone)
     if (change->judged == WORTH_SAME || change->gap.number == 0 ||
         (!alone && change->judged == c->verdict))
         return;
-    text_add(text, "%sthe median paired difference is %s", alone ? "" : ", though ",
+    if (alone)
+        add_values(text, c, title_of(c), &c->changes[CHANGE_P50]);
+    text_add(text, ", %s the median paired difference is %s", alone ? "and" : "though",
              change->gap.number < 0 ? "-" : "+");
     add_amount(text, metric_of(c), fabs(change->gap.number));
 }
 
 static struct short_text hits_of(const struct rate *rate, int which)
 {
-    return rate->hits[which] ? short_count(rate->hits[which]) : (struct short_text){"none"};
+    return rate->sides[which].hits ? short_count(rate->sides[which].hits)
+                                   : (struct short_text){"none"};
 }
 
 /* "no leader is elected in 12 of 10,000 runs, under A in none" */
@@ -155,36 +183,13 @@ static void add_rate(struct text *text, const struct comparison *c, int row)
                                              [RATE_BROKEN] = "under B",
                                              [RATE_UNENDED] = "no leader is elected"};
     const struct rate *rate = &c->rates[row];
-    if (row == RATE_UNENDED && rate->hits[1] == 0) {
+    if (row == RATE_UNENDED && rate->sides[1].hits == 0) {
         text_add(text, "all %s runs end with a leader, under A %s without one",
-                 short_count(rate->count[1]).text, hits_of(rate, 0).text);
+                 short_count(rate->sides[1].count).text, hits_of(rate, 0).text);
         return;
     }
     text_add(text, "%s in %s of %s %s, under A in %s", words[row], hits_of(rate, 1).text,
-             short_count(rate->count[1]).text, rate->of, hits_of(rate, 0).text);
-}
-
-static bool is_tolerated(const struct comparison *c)
-{
-    bool any = c->outage.sure != c->outage.judged;
-    for (int row = 0; row < CHANGES; row++)
-        any = any || c->changes[row].sure != c->changes[row].judged;
-    for (int row = 0; row < RATES; row++)
-        any = any || c->rates[row].sure != c->rates[row].judged;
-    return any;
-}
-
-static void add_tolerance(struct text *text, const struct comparison *c)
-{
-    const struct tolerance *tolerance = &c->tolerance;
-    text_add(text, "no significant change is above ");
-    if (tolerance->share > 0)
-        text_add(text, "the tolerance of %s %%%s", short_number(100 * tolerance->share, 2).text,
-                 tolerance->cold_start_ms > 0 ? " and above " : "");
-    if (tolerance->cold_start_ms > 0) {
-        add_amount(text, metric_of(c), tolerance->cold_start_ms);
-        text_add(text, ", a tenth of the election timeout");
-    }
+             short_count(rate->sides[1].count).text, rate->of, hits_of(rate, 0).text);
 }
 
 static bool is_identical(const struct comparison *c)
@@ -194,35 +199,39 @@ static bool is_identical(const struct comparison *c)
            runs_are_identical(c->runs, c->sides[0], c->sides[1]);
 }
 
-/* How large a change could be that was not seen. */
+/* Both values, and what the runs rule out. */
 static void add_same(struct text *text, const struct comparison *c)
 {
-    static const int rows[] = {CHANGE_P50, CHANGE_P99};
-    uint32_t named = 0;
-    if (is_tolerated(c)) {
-        add_tolerance(text, c);
-        return;
-    }
-    if (is_identical(c)) {
+    const struct change *shown = c->seeds_needed ? &c->unsettled : &c->changes[CHANGE_P50];
+    if (c->verdict == WORTH_SAME && is_identical(c)) {
         text_add(text, "A and B give identical runs");
         return;
     }
-    if (c->pairs && !c->unpaired && c->fell.seed == UINT64_MAX && c->rose.seed == UINT64_MAX) {
-        text_add(text, "every seed gives the same value under A and B");
+    if (c->verdict == WORTH_SAME && c->pairs && !compare_has_changed(c)) {
+        text_add(text, "every seed gives the same %s under A and B", title_of(c));
         return;
     }
-    text_add(text, "the difference is not significant");
-    for (size_t i = 0; i < countof(rows); i++) {
-        const struct change *change = &c->changes[rows[i]];
-        if (!change->bounded)
-            continue;
-        double most = fmax(fabs(change->paired.low), fabs(change->paired.high));
-        text_add(text, "%s%s differs by at most ", named++ ? ", " : "; ",
-                 rows[i] == CHANGE_P50 ? "the median" : change->name);
-        add_amount(text, metric_of(c), most);
-    }
-    if (!named)
-        text_add(text, "; too few seeds to bound it");
+    add_values(text, c, c->unsettled_outages ? "time without a leader" : title_of(c), shown);
+    if (c->seeds_needed)
+        text_add(text, "; about %s seeds are needed to show or rule out a change above",
+                 short_count(c->seeds_needed).text);
+    else if (c->verdict == WORTH_SAME && shown->bounded && isfinite(c->tolerance.least_ms))
+        text_add(text, "; typical values change by at most");
+    else
+        return;
+    double share = compare_margin(c);
+    if (!c->unsettled_outages && shown->a.known && c->tolerance.least_ms > share * shown->a.number)
+        text_add(text, " %s", short_ms(c->tolerance.least_ms).text);
+    else
+        text_add(text, " %s %%", short_number(100 * share, 2).text);
+}
+
+void compare_unjudged_tail(const struct comparison *c, struct text *text)
+{
+    int row = c->changes[CHANGE_P90].bounded ? CHANGE_P99 : CHANGE_P90;
+    if (compare_has_changed(c) && !c->changes[row].bounded)
+        text_add(text, "%sThere are too few runs to judge %s and above.", text->count ? " " : "",
+                 c->changes[row].name);
 }
 
 static void add_outages(struct text *text, const struct comparison *c)
@@ -245,7 +254,7 @@ static uint32_t add_changes(struct text *text, const struct comparison *c, enum 
     return named;
 }
 
-static void add_what(struct text *text, const struct comparison *c)
+void compare_text(const struct comparison *c, struct text *text)
 {
     if (c->by_outages) {
         add_outages(text, c);
@@ -255,7 +264,7 @@ static void add_what(struct text *text, const struct comparison *c)
         add_rate(text, c, RATE_UNENDED);
         return;
     }
-    if (c->verdict == WORTH_SAME) {
+    if (c->verdict == WORTH_SAME || c->verdict == WORTH_UNSURE) {
         add_same(text, c);
         return;
     }
@@ -290,9 +299,9 @@ static uint64_t count_unended(const struct comparison *c, int which)
 static void add_notes(struct text *text, const struct comparison *c)
 {
     const struct rate *unended = &c->rates[RATE_UNENDED];
-    if (unended->hits[1] > 0 && (c->by_outages || unended->sure == WORTH_SAME))
+    if (unended->sides[1].hits > 0 && (c->by_outages || unended->sure == WORTH_SAME))
         text_add(text, " Under B, %s of %s runs end without a leader, under A %s.",
-                 hits_of(unended, 1).text, short_count(unended->count[1]).text,
+                 hits_of(unended, 1).text, short_count(unended->sides[1].count).text,
                  hits_of(unended, 0).text);
     uint64_t open[2] = {count_unended(c, 0), count_unended(c, 1)};
     if (open[0] + open[1])
@@ -300,7 +309,7 @@ static void add_notes(struct text *text, const struct comparison *c)
             text,
             " The time had not ended in %s under B and %s under A: those values are lower bounds.",
             short_counted(open[1], "run").text, short_count(open[0]).text);
-    if (c->tolerance.cold_start_ms > 0 && c->outage.name && c->outage.a.number == 0 &&
+    if (c->tolerance.of_cold_start && c->outage.name && c->outage.a.number == 0 &&
         c->outage.b.number == 0)
         text_add(text, " No leader is lost under A or B: the times are of the first election.");
 }
@@ -315,26 +324,81 @@ void compare_worse_rates(const struct comparison *c, struct text *text)
         }
 }
 
-void compare_sentence(const struct comparison *c, struct text *text)
+static const char *headline_of(const struct change_verdict *verdict)
 {
-    static const char *const words[] = {"THE SAME", "B IS BETTER",          "B IS WORSE",
-                                        "MIXED",    "Times are not judged", "CANNOT TELL",
-                                        "B DIFFERS"};
-    if (c->rates[RATE_BROKEN].hits[0] + c->rates[RATE_BROKEN].hits[1] > 0) {
+    static const char *const words[] = {
+        [WORTH_SAME] = "WITHIN TOLERANCE", [WORTH_BETTER] = "B IS BETTER",
+        [WORTH_WORSE] = "B IS WORSE",      [WORTH_MIXED] = "MIXED",
+        [WORTH_UNSAFE] = "NOT JUDGED",     [WORTH_UNSURE] = "TOO FEW RUNS",
+        [WORTH_DIFFERS] = "B DIFFERS"};
+    if (verdict->of_criteria == WORTH_BETTER && verdict->veto.count &&
+        (verdict->worth == WORTH_BETTER || verdict->too_short.count))
+        return VETOED_HEADLINE;
+    if (verdict->worth == WORTH_UNSURE && !verdict->decider->seeds_needed)
+        return "CANNOT TELL";
+    return verdict->worth == WORTH_SAME && is_identical(verdict->decider) ? "THE SAME"
+                                                                          : words[verdict->worth];
+}
+
+static void add_against(const struct change_verdict *verdict, struct text *text)
+{
+    if (verdict->of_criteria == WORTH_MIXED)
+        text_add(text, "; but ");
+    else
+        text_add(text, verdict->of_criteria == WORTH_BETTER ? ". The price: " : ". The gain: ");
+    compare_text(verdict->against, text);
+}
+
+void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text)
+{
+    if (verdict->harms.verdict == WORTH_WORSE)
+        harm_change_text(&verdict->harms, harms_leading_row(&verdict->harms), before, text);
+    else
+        compare_text(verdict->decider, text);
+}
+
+void change_offset_text(const struct change_verdict *verdict, const char *before, struct text *text)
+{
+    if (verdict->avoided)
+        harm_change_text(&verdict->harms, harms_gravest(verdict->avoided), before, text);
+    else if (verdict->too_short.count)
+        text_add(text, "the shorter timeout is too short. %.*s", (int)verdict->too_short.count - 1,
+                 text_of(&verdict->too_short));
+}
+
+void change_sentence(const struct change_verdict *verdict, const struct comparison *c,
+                     struct text *text)
+{
+    static const char *const lesser[] = {
+        [WORTH_SAME] = "No change",   [WORTH_BETTER] = "Better",     [WORTH_WORSE] = "Worse",
+        [WORTH_MIXED] = "Mixed",      [WORTH_UNSAFE] = "Not judged", [WORTH_UNSURE] = "Undecided",
+        [WORTH_DIFFERS] = "Different"};
+    const struct rate *broken = &c->rates[RATE_BROKEN];
+    if (broken->sides[1].hits ||
+        (broken->sides[0].hits && c->verdict == WORTH_BETTER && !c->tolerance.without_churn)) {
         text_add(text, "SAFETY BROKEN: ");
         add_rate(text, c, RATE_BROKEN);
-        text_add(text, ". %s.", words[c->verdict]);
+        text_add(text, ". %s.",
+                 c->verdict == WORTH_UNSAFE  ? "Times are not judged"
+                 : c->verdict == WORTH_WORSE ? "B IS WORSE"
+                                             : "B IS BETTER");
         return;
     }
-    if (compare_lacks_seeds(c))
-        text_add(text, "TOO FEW RUNS: ");
-    else if (c->verdict == WORTH_SAME && c->beside_bad_news)
-        text_add(text, "No change in %s: ", c->runs->metrics[c->metric].name);
-    else if (c->verdict == WORTH_BETTER && c->vetoed)
-        text_add(text, VETOED_HEADLINE ": ");
-    else
-        text_add(text, "%s: ", words[c->verdict]);
-    add_what(text, c);
+    bool decides = c == verdict->decider;
+    bool offset = verdict->avoided || verdict->too_short.count;
+    bool leads = decides && (verdict->of_criteria == verdict->worth || offset) &&
+                 !(verdict->worth == WORTH_SAME && change_has_caveat(verdict));
+    text_add(text, "%s: ",
+             leads ? headline_of(verdict) : lesser[decides ? verdict->of_criteria : c->verdict]);
+    compare_text(c, text);
+    if (decides && offset && !verdict->veto.count) {
+        text_add(text, "; but ");
+        change_offset_text(verdict, "under A", text);
+    } else if (decides && verdict->against) {
+        add_against(verdict, text);
+    }
     text_add(text, ".");
+    if (decides && c->verdict == WORTH_SAME)
+        compare_unjudged_tail(c, text);
     add_notes(text, c);
 }

@@ -1,10 +1,11 @@
 /* One plan against another, seed by seed: what a metric's quantiles and mean were under A and under
  * B, by how much they differ and how sure that is, and what it comes to in a word. */
-#ifndef SIM_ANALYSIS_COMPARE_COMPARE_H
-#define SIM_ANALYSIS_COMPARE_COMPARE_H
+#ifndef SIM_ANALYSIS_CHANGE_COMPARISON_H
+#define SIM_ANALYSIS_CHANGE_COMPARISON_H
 
 #include "sim/analysis/batch/runs.h"
-#include "sim/analysis/compare/bootstrap.h"
+#include "sim/analysis/change/bootstrap.h"
+#include "sim/base/sampling.h"
 #include "sim/show/document.h"
 
 /* What a change is worth. UNSAFE: B breaks safety, though no more often than A. UNSURE: the runs
@@ -21,10 +22,12 @@ enum worth {
 
 /* Changes that are too small for a verdict, however sure they are. {0}: none is. */
 struct tolerance {
-    double share; /* of A's value */
-    /* Above 0: the metric is the time of the first election, compared only because A lost no
-     * leader. Changes of it up to so many ms are too small. */
-    double cold_start_ms;
+    double share; /* of the smaller value, as the user gave it; also points of a rate of terms */
+    double least_share; /* applies if it is larger */
+    double least_ms;
+    const char *title;  /* of the criterion; NULL: the user named the metric */
+    bool of_cold_start; /* it is compared only because A lost no leader */
+    bool without_churn; /* another comparison judges deposed leaders and rising terms */
 };
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
@@ -53,9 +56,8 @@ struct movers {
 /* How often something was so, under each. */
 struct rate {
     const char *name, *of; /* "took more than one term", "episodes" */
-    uint64_t hits[2], count[2];
-    struct confidence bounds[2];
-    uint64_t only[2];  /* pairs, or seeds, in which it was so under one alone */
+    struct run_hits sides[2];
+    uint64_t only[2];  /* seeds in which it was so more often under that side */
     enum worth sure;   /* by the sign test of these, at 99 % */
     enum worth judged; /* `sure`, unless the change is tolerated */
 };
@@ -86,30 +88,34 @@ struct comparison {
     struct change changes[CHANGES];
     struct movers all, gained, lost; /* gained: the metric became better */
     struct rate rates[RATES];
-    uint64_t unplanned[2]; /* elections that nothing in the plan asked for, in so many days */
+    struct run_hits
+        unplanned[2]; /* elections that nothing in the plan asked for, in so many days */
     double simulated_days[2];
     struct extreme fell, rose; /* the most changed episodes; seed UINT64_MAX: none */
     uint32_t outages;          /* position of outage.total_ms, or UINT32_MAX */
     struct change outage;      /* mean time in outages a run; its name is NULL: not compared */
     bool by_outages;           /* they decided the verdict */
     enum worth verdict;
-    bool beside_bad_news; /* B has a harm, or is not as good elsewhere: it is not "the same" */
-    bool vetoed;          /* B has a shorter timeout that is not advised: it is not "better" */
+    double gain, loss; /* see struct move */
+    /* If the verdict is UNSURE: about how many seeds would settle it, or 0 if none would; and the
+     * statistic that needs them, of the metric or of the outages. */
+    uint64_t seeds_needed;
+    struct change unsettled;
+    bool unsettled_outages;
 };
 
 /* Asks the runs, before they are made, for all that a comparison of this metric looks at. Returns
  * the metric's position. */
 uint32_t compare_ask(struct runs *runs, const char *metric);
-/* Compares side b with side 0 in a metric that was asked for. compare_close when it is no longer
- * needed. */
+/* Compares two sides in a metric that was asked for. compare_close when it is no longer needed. */
 void compare_sides(struct comparison *comparison, const struct runs *runs, uint32_t metric,
-                   uint32_t b, struct tolerance tolerance);
+                   const uint32_t sides[2], struct tolerance tolerance);
 /* The quick half of that: samples, pairs and rates. compare_changes adds what takes long, changes
  * with their intervals, and the verdict. */
 void compare_pairs(struct comparison *comparison, const struct runs *runs, uint32_t metric,
                    uint32_t a, uint32_t b);
-/* Seeds changed, but they are too few for the verdict "the same" to rule anything out. */
-bool compare_lacks_seeds(const struct comparison *comparison);
+/* Does any seed have another value under B? */
+bool compare_has_changed(const struct comparison *comparison);
 void compare_close(struct comparison *comparison);
 
 /* "same", "better", "worse", "mixed", "unsafe", "unsure", "differs" */
@@ -120,15 +126,14 @@ enum worth worth_worst(enum worth one, enum worth other);
 /* What it is worth that the compared metric rises, or falls. */
 enum worth worth_of_move(const struct comparison *comparison, bool rises);
 
-/* ---- changes.c: from pairs to rates, changes and a verdict ---- */
+/* ---- comparison.c: from pairs to rates, changes and a verdict ---- */
 
-/* Is a change of this rate accepted up to a tolerance? One that costs a leader or safety never is.
- */
-bool rate_is_tolerated(const struct comparison *comparison, int row, double tolerance);
+/* The share by which typical values may change in a comparison whose verdict is SAME. */
+double compare_margin(const struct comparison *comparison);
 void compare_rates(struct comparison *comparison);
 void compare_changes(struct comparison *comparison);
 /* Compares the time in outages, which has a value in every run, on the same two sides. False: the
- * metric is that, or one side lacks it. compare_close after true. */
+ * metric is that, one side lacks it, or their durations differ. compare_close after true. */
 bool compare_outages(struct comparison *outages, const struct comparison *comparison);
 
 /* ---- words.c ---- */
@@ -141,21 +146,12 @@ struct short_text metric_bounds(const struct metric *metric, struct confidence b
 void metric_interval(const struct metric *metric, struct confidence bounds, struct doc *doc);
 /* What its metric is called where a reader may not know raftsim: a comment, an axis. */
 const char *plain_name(const struct comparison *comparison);
-/* What stands for "B IS BETTER" if B's shorter timeout is vetoed. */
-#define VETOED_HEADLINE "NOT ADVISED"
-/* "B IS BETTER: p99 falls by 806 ms ...": the verdict and what moved. */
-void compare_sentence(const struct comparison *comparison, struct text *text);
+/* "failover p99 falls from 2.48 s to 1.67 s": what changed, without a full stop. */
+void compare_text(const struct comparison *comparison, struct text *text);
+/* Adds a sentence that names the first quantile with too few values to judge, if there is one. */
+void compare_unjudged_tail(const struct comparison *comparison, struct text *text);
 /* Adds a sentence for each rate that is significantly worse under B. */
 void compare_worse_rates(const struct comparison *comparison, struct text *text);
-
-/* The metric of a plan whose user named none: of the cause that most episodes in the first runs
- * have, its total; startup when there are none, and false then. */
-bool compare_default_metric(const struct scenario *plan, uint64_t seed, struct text *name);
-/* A tenth of the shortest election timeout: a round of pre-votes more in the first election is not
- * what a plan without a failover is about, and a longer timeout still shows. */
-double compare_cold_start_ms(const struct scenario *plan);
-/* The default metric of partitions: "partition[crash].total_ms". False: none changed its leader. */
-bool compare_partition_failover(const struct scenario *plan, uint64_t seed, struct text *name);
 
 /* What pages call the rate that has this name in JSON. */
 const char *rate_title(const char *name);

@@ -1,4 +1,4 @@
-#include "sim/analysis/tune/silence.h"
+#include "sim/analysis/batch/silence.h"
 
 #include <math.h>
 #include <stdlib.h>

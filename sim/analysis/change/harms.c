@@ -1,4 +1,4 @@
-#include "sim/analysis/compare/harms.h"
+#include "sim/analysis/change/harms.h"
 
 #include <math.h>
 #include <string.h>
@@ -28,8 +28,7 @@ struct pair {
     bool same_timeouts;
     /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
     uint64_t partners[MISSED_BITS];
-    uint64_t
-        pin_failure; /* those of B that a better cluster may miss, such as "availability <= 0.1" */
+    uint64_t pin_failure; /* those of B that a better cluster may miss, such as a range */
 };
 
 static bool exceeds(float amount, float other, double tolerance)
@@ -70,8 +69,8 @@ static int worse_of_both(const struct pair *pair, enum harm_id id)
     return exceeds(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* Only expectations that both sides have are compared. One that describes a failure does not count
- * against a side that has cured it. */
+/* Only expectations that both sides have are compared. One that may describe a failure does not
+ * count against a side that has fixed a harm. */
 static int worse_in_expectations(const struct pair *pair, const bool cured[2])
 {
     const uint64_t missed[2] = {pair->accounts[0]->missed, pair->accounts[1]->missed};
@@ -148,34 +147,36 @@ static bool same_expectation(const struct expectation *one, const struct expecta
     return same;
 }
 
-/* Is it met by anything that is good enough? */
-static bool asks_for_good(const struct expectation *expectation)
+/* Is it met by the best value of its metric, or by the worst? */
+static bool is_met_by(const struct expectation *expectation, bool best)
 {
     struct metric_ref ref;
     const char *statistic = NULL;
     if (expectation->word)
-        return strcmp(expectation->word, "holds") == 0;
+        return best && strcmp(expectation->word, "holds") == 0;
     bool known = expectation_resolve(expectation, &ref, &statistic);
     must(known);
-    bool good = ref.metric->worse != WORSE_NEITHER;
+    struct value end = value_of((ref.metric->worse == WORSE_HIGHER) == best ? 0 : (double)INFINITY);
+    bool met = ref.metric->worse != WORSE_NEITHER;
     for (uint32_t i = 0; i < expectation->bound_count; i++)
-        good =
-            good && bound_holds(&expectation->bounds[i],
-                                value_of(ref.metric->worse == WORSE_HIGHER ? 0 : (double)INFINITY));
-    return good;
+        met = met && bound_holds(&expectation->bounds[i], end);
+    return met;
 }
 
+/* A check such as "terms.begun >= 3" has no partner: only a better cluster can miss it. */
 static void find_partners(struct pair *pair)
 {
     const struct expectations *first = &pair->scenarios[0]->expect;
     const struct expectations *second = &pair->scenarios[1]->expect;
-    for (uint32_t i = 0; i < second->count; i++)
-        if (!asks_for_good(&second->items[i]))
+    for (uint32_t i = 0; i < second->count; i++) {
+        const struct expectation *check = &second->items[i];
+        bool asks_for_good = is_met_by(check, true);
+        if (!asks_for_good)
             pair->pin_failure |= UINT64_C(1) << missed_bit(i);
-    for (uint32_t i = 0; i < second->count; i++)
-        for (uint32_t j = 0; j < first->count; j++)
-            if (same_expectation(&second->items[i], &first->items[j]))
+        for (uint32_t j = 0; (asks_for_good || !is_met_by(check, false)) && j < first->count; j++)
+            if (same_expectation(check, &first->items[j]))
                 pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
+    }
 }
 
 /* If nothing had changed, a seed would count against either side as often as against the other. An
@@ -247,6 +248,25 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
                    first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))
         comparison.undecided.worth = WORTH_UNSURE;
     return comparison;
+}
+
+bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds)
+{
+    enum { MANY_RUNS = 10 };
+    uint64_t before = change->runs[0];
+    uint64_t chance =
+        before ? 1 + before / 4 : harm_at(id)->kind == HARM_EXCESS && seeds >= MANY_RUNS;
+    if (change->worth == WORTH_WORSE || change->worth == WORTH_UNSURE)
+        return change->runs[1] > (change->worth == WORTH_WORSE ? 0 : before);
+    return change->against[1] > change->against[0] + (id == HARM_safety ? 0 : chance);
+}
+
+uint32_t harms_added(const struct harm_comparison *comparison)
+{
+    uint32_t added = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        added |= (uint32_t)harm_is_added(&comparison->rows[id], id, comparison->seeds) << id;
+    return added;
 }
 
 /* ---- in words ---- */

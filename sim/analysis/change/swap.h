@@ -4,10 +4,10 @@
  *
  * This is exact, whatever the distribution and however few the seeds; and it needs no resampling.
  */
-#ifndef SIM_ANALYSIS_BASELINE_SWAP_H
-#define SIM_ANALYSIS_BASELINE_SWAP_H
+#ifndef SIM_ANALYSIS_CHANGE_SWAP_H
+#define SIM_ANALYSIS_CHANGE_SWAP_H
 
-#include "sim/analysis/compare/bootstrap.h"
+#include "sim/analysis/change/bootstrap.h"
 
 /* How rarely coins may be taken for a change: in a share `tail` of all cases on either side. A sum
  * that coins give signs is more than `errors` standard errors above 0 no more often: 3.18 times as
@@ -20,9 +20,6 @@ struct rarity {
  * The samples are ascending, their clusters numbered from 0. */
 int swap_quantile(const struct sample samples[2], uint32_t clusters,
                   const struct quantile *quantile, const struct rarity *rarity);
-/* The same of how often values are above the bound. */
-int swap_above(const struct sample samples[2], uint32_t clusters, double bound,
-               const struct rarity *rarity);
 /* The same of the mean. All values are finite. */
 int swap_mean(const struct sample samples[2], uint32_t clusters, const struct rarity *rarity);
 

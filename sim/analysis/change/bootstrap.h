@@ -4,8 +4,8 @@
  * Both samples of a pair are drawn together, so what they have in common cancels; drawn apart they
  * show what samples without pairs would have shown. Chance is keyed, so every machine draws alike.
  */
-#ifndef SIM_ANALYSIS_COMPARE_BOOTSTRAP_H
-#define SIM_ANALYSIS_COMPARE_BOOTSTRAP_H
+#ifndef SIM_ANALYSIS_CHANGE_BOOTSTRAP_H
+#define SIM_ANALYSIS_CHANGE_BOOTSTRAP_H
 
 #include "sim/base/statistics.h"
 

@@ -1,9 +1,9 @@
 /* Two sides, compared seed by seed in every row of the table of harms, and in the expectations that
- * they miss. `compare`, `baseline check` and `tune` all judge harm by this. */
-#ifndef SIM_ANALYSIS_COMPARE_HARMS_H
-#define SIM_ANALYSIS_COMPARE_HARMS_H
+ * they miss. All commands judge harm by this. */
+#ifndef SIM_ANALYSIS_CHANGE_HARMS_H
+#define SIM_ANALYSIS_CHANGE_HARMS_H
 
-#include "sim/analysis/compare/compare.h"
+#include "sim/analysis/change/comparison.h"
 
 /* The rows: those of enum harm_id, then missed expectations. */
 enum { ROW_MISSED = HARM_COUNT, HARM_ROWS };
@@ -36,6 +36,12 @@ struct harm_comparison {
  * tolerated, except for a harm that is only too much of a normal thing. */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance);
+
+/* Should advice be withheld for this harm? Its runs may be too few for significance, so one run
+ * with a new harm is enough. One that comes by chance may come a little more often by chance. */
+bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds);
+/* The harms of which that is so. */
+uint32_t harms_added(const struct harm_comparison *comparison);
 
 /* "data-lost", or "expectations" */
 const char *harm_row_name(uint32_t row);

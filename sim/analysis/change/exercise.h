@@ -1,7 +1,7 @@
 /* Changed settings that no run exercised. A comparison says nothing about them, so they must not
  * pass as harmless. */
-#ifndef SIM_ANALYSIS_COMPARE_EXERCISE_H
-#define SIM_ANALYSIS_COMPARE_EXERCISE_H
+#ifndef SIM_ANALYSIS_CHANGE_EXERCISE_H
+#define SIM_ANALYSIS_CHANGE_EXERCISE_H
 
 #include "sim/analysis/batch/runs.h"
 #include "sim/scenario/differences.h"

@@ -1,0 +1,117 @@
+/* A check in JSON, with every significant change, also of the phases. */
+#include <math.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/light.h"
+#include "sim/show/notes.h"
+
+void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
+{
+    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
+    cJSON *list = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
+        cJSON_AddItemToArray(list,
+                             tree_of_harm_change(harms, harms_take(&left, harms->outweighed)));
+    list = cJSON_AddArrayToObject(object, "missed");
+    if (harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1])
+        cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
+}
+
+/* Changes are written as shares of the saved value. A change without a name is that of a rate. */
+static void add_change(cJSON *list, const char *metric, const struct change *change)
+{
+    if (change->judged == WORTH_SAME || change->judged == WORTH_UNSURE)
+        return;
+    double saved = fabs(change->a.number);
+    cJSON *one = cJSON_CreateObject();
+    cJSON_AddStringToObject(one, "metric", metric);
+    if (change->name)
+        cJSON_AddStringToObject(one, "statistic", change->name);
+    cJSON_AddBoolToObject(one, "worse", change->judged == WORTH_WORSE);
+    tree_add_value(one, "saved", change->a);
+    tree_add_value(one, "now", change->b);
+    tree_add_value(one, "share",
+                   (struct value){true, (change->b.number - change->a.number) / saved});
+    tree_add_value(one, "low",
+                   (struct value){change->bounded, fmax(change->paired.low / saved, -1)});
+    tree_add_value(one, "high", (struct value){change->bounded, change->paired.high / saved});
+    cJSON_AddItemToArray(list, one);
+}
+
+static struct change rate_change(const struct run_hits sides[2], enum worth worth)
+{
+    return (struct change){.a = {true, (double)sides[0].hits / (double)sides[0].count},
+                           .b = {true, (double)sides[1].hits / (double)sides[1].count},
+                           .judged = worth};
+}
+
+static void add_statistics(cJSON *list, const struct comparison *c)
+{
+    for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
+        add_change(list, c->runs->metrics[c->metric].name, &c->changes[row]);
+}
+
+/* A metric that explains a criterion, and does not count by itself. */
+static void add_detail(cJSON *list, const struct comparison *whole, uint32_t metric)
+{
+    struct comparison c;
+    struct tolerance tolerance = {.share = whole->tolerance.share, .least_ms = .1};
+    compare_sides(&c, whole->runs, metric, whole->sides, tolerance);
+    add_statistics(list, &c);
+    compare_close(&c);
+}
+
+static void add_changes(cJSON *list, const struct change_verdict *verdict)
+{
+    const struct harm_comparison *harms = &verdict->harms;
+    for (uint32_t row = 0; row < HARM_ROWS; row++) {
+        const struct run_hits sides[2] = {
+            {.hits = harms->rows[row].runs[0], .count = harms->seeds},
+            {.hits = harms->rows[row].runs[1], .count = harms->seeds}};
+        struct change change = rate_change(sides, harms->rows[row].worth);
+        add_change(list, harm_row_name(row), &change);
+    }
+    for (uint32_t i = 0; i < verdict->count; i++) {
+        const struct comparison *c = &verdict->comparisons[i];
+        add_statistics(list, c);
+        if (!c->tolerance.title || c->tolerance.without_churn) /* all but the Raft failover */
+            continue;
+        for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {
+            struct change change = rate_change(rate->sides, rate->judged);
+            add_change(list, rate->name, &change);
+        }
+        for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)
+            add_detail(list, c, c->phases[phase]);
+        add_detail(list, c, c->outages);
+    }
+}
+
+cJSON *baseline_check_tree(const struct baseline_check *check)
+{
+    const struct change_verdict *change = &check->change;
+    bool passed = check->verdict == VERDICT_PASS;
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "scenario", check->now->given_name);
+    cJSON_AddStringToObject(object, "verdict", verdict_name(check->verdict));
+    cJSON_AddStringToObject(object, "change", worth_name(change->worth));
+    cJSON_AddStringToObject(object, "baseline", check->path);
+    cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
+    tree_add_count(object, "pairs", check->pairs);
+    cJSON_AddBoolToObject(object, "same_runs", check->same_runs);
+    cJSON_AddBoolToObject(object, "held", passed);
+    tree_add_text(object, "undecided", check->why);
+    baseline_add_harms(object, &change->harms, passed);
+    notes_add_json(object, check->now);
+    tree_add_text(object, "veto", change->veto.count ? text_of(&change->veto) : NULL);
+    if (passed && change_has_caveat(change))
+        cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
+                                               cJSON_CreateString(light_name(LIGHT_AMBER)));
+    unexercised_add_json(object, &change->unexercised, NULL);
+    cJSON *lacks = cJSON_AddArrayToObject(object, "lacks");
+    for (uint32_t row = 0; row < HARM_ROWS; row++)
+        if (check->runs->sides[SAVED_VALUES].lacks >> row & 1)
+            cJSON_AddItemToArray(lacks, cJSON_CreateString(harm_row_name(row)));
+    add_changes(cJSON_AddArrayToObject(object, "changes"), change);
+    return object;
+}

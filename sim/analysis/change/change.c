@@ -1,0 +1,206 @@
+#include "sim/analysis/change/change.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/analysis/batch/shorter.h"
+#include "sim/analysis/change/ranking.h"
+
+static uint32_t first_listed(const struct criteria *criteria)
+{
+    for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
+        for (uint32_t i = 0; i < criteria->count; i++)
+            if (criteria->items[i].listed == place)
+                return i;
+    return 0;
+}
+
+static void judge_criteria(struct change_verdict *verdict, const struct criteria *criteria,
+                           double tolerance)
+{
+    const struct runs *runs = verdict->harms.runs;
+    const uint32_t *sides = verdict->harms.sides;
+    struct move moves[CRITERIA_MAX];
+    verdict->count = criteria->count;
+    verdict->comparisons = allocate(criteria->count, sizeof *verdict->comparisons);
+    for (uint32_t i = 0; i < criteria->count; i++) {
+        const struct chosen_criterion *chosen = &criteria->items[i];
+        struct comparison *c = &verdict->comparisons[i];
+        compare_sides(c, runs, chosen->metric, sides,
+                      criteria_tolerance(criteria, chosen, runs, tolerance));
+        moves[i] = (struct move){c->verdict, c->gain, c->loss, .named = !chosen->row};
+    }
+    struct ranked ranked = ranking_decide(moves, (int)criteria->count);
+    verdict->of_criteria = ranked.worth;
+    verdict->decider = ranked.decider == NO_MOVE ? &verdict->comparisons[first_listed(criteria)]
+                                                 : &verdict->comparisons[ranked.decider];
+    verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
+}
+
+/* The harms that B has significantly less of. Passing more checks, or firing more faults, is no
+ * gain that could make up for a loss. */
+static uint32_t lessened_harms(const struct harm_comparison *harms)
+{
+    uint32_t lessened = 0;
+    for (enum harm_id id = 0; harms->verdict == WORTH_BETTER && id < HARM_COUNT; id++)
+        if (harms->rows[id].worth == WORTH_BETTER && id != HARM_fault_not_fired)
+            lessened |= 1U << id;
+    return lessened;
+}
+
+/* Does B have one of these in at most half as many runs as A? */
+static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
+{
+    for (; lessened; lessened &= lessened - 1) {
+        const struct harm_change *row = &harms->rows[harms_gravest(lessened)];
+        if (2 * row->runs[1] <= row->runs[0])
+            return true;
+    }
+    return false;
+}
+
+/* The harms that only A has, in however few runs. They may be cured, just as a harm that only
+ * B has may be new. An excess happens now and then in any cluster. */
+static uint32_t vanished_harms(const struct harm_comparison *harms)
+{
+    uint32_t vanished = 0;
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms->rows[id].against[0] && !harms->rows[id].runs[1] &&
+            harm_at(id)->kind != HARM_EXCESS && id != HARM_fault_not_fired)
+            vanished |= 1U << id;
+    return vanished;
+}
+
+/* A fixed harm outweighs longer times; less of one makes them MIXED. Nothing outweighs broken
+ * safety, more runs that end without a leader, or a metric that the user named. */
+static void weigh_harms(struct change_verdict *verdict)
+{
+    const struct comparison *decider = verdict->decider;
+    const struct harm_comparison *harms = &verdict->harms;
+    uint32_t lessened = lessened_harms(harms);
+    verdict->worth = worth_worst(harms->verdict, verdict->of_criteria);
+    if (harms->verdict == WORTH_WORSE || !decider->tolerance.title ||
+        decider->rates[RATE_BROKEN].sides[1].hits > 0 ||
+        decider->rates[RATE_UNENDED].sure == WORTH_WORSE)
+        return;
+    if (any_is_fixed(harms, lessened)) {
+        verdict->worth = WORTH_BETTER;
+    } else if (verdict->worth == WORTH_WORSE) {
+        verdict->avoided = lessened ? lessened : vanished_harms(harms);
+        verdict->worth = verdict->avoided ? WORTH_MIXED : WORTH_WORSE;
+    }
+}
+
+/* A timeout that is too short for the scenario's own delays makes failovers faster, and costs
+ * elections that are too rare for these runs. */
+static void weigh_timeouts(struct change_verdict *verdict, const struct scenario *const plans[2])
+{
+    bool faster = verdict->worth == WORTH_BETTER; /* the side */
+    if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
+        verdict->harms.verdict == verdict->worth || !verdict->decider->tolerance.title ||
+        isinf(faster ? verdict->decider->gain : verdict->decider->loss))
+        return;
+    if (shortens_timeouts(plans[!faster], plans[faster]) &&
+        timeouts_are_too_short(plans[faster], &verdict->too_short))
+        verdict->worth = WORTH_MIXED;
+}
+
+static struct change_verdict weigh(const struct runs *runs, const struct criteria *criteria,
+                                   uint32_t before, uint32_t after, double tolerance)
+{
+    const struct scenario *const plans[2] = {runs->sides[before].plan, runs->sides[after].plan};
+    struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
+    judge_criteria(&verdict, criteria, tolerance);
+    weigh_harms(&verdict);
+    if (plans[0] && before != after)
+        weigh_timeouts(&verdict, plans);
+    return verdict;
+}
+
+struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
+                                   uint32_t before, uint32_t after, double tolerance)
+{
+    const struct scenario *first = runs->sides[before].plan;
+    struct change_verdict verdict = weigh(runs, criteria, before, after, tolerance);
+    if (first && before != after) {
+        const struct harm_change *undecided = &verdict.harms.undecided;
+        verdict.undecided = undecided->worth == WORTH_UNSURE || undecided->runs[1] == runs->done;
+        verdict.unexercised = unexercised_find(runs, before, after);
+        if (!shorter_is_vetoed(first, runs->sides[after].plan, &verdict.veto) &&
+            verdict.of_criteria == WORTH_BETTER)
+            text_add(&verdict.veto, "%s", text_of(&verdict.too_short));
+    }
+    if (verdict.undecided || verdict.unexercised.count)
+        verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
+    return verdict;
+}
+
+struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
+                                uint64_t first_seed, uint64_t seeds, uint32_t jobs)
+{
+    struct change_trial *trial = allocate(1, sizeof *trial);
+    struct runs *runs = &trial->runs;
+    struct criteria criteria = {0};
+    runs_open(runs, first_seed, first_seed + seeds - 1);
+    runs_add_side(runs, before);
+    if (after != before)
+        runs_add_side(runs, after);
+    criteria_add_usual(&criteria, runs);
+    runs_execute(runs, jobs, "seeds with and without a change");
+    criteria_settle(&criteria, runs);
+    runs->sides[0].lacks = 1U << ROW_MISSED;
+    trial->verdict = weigh(runs, &criteria, 0, runs->side_count - 1, 0);
+    return trial;
+}
+
+void change_trial_free(struct change_trial *trial)
+{
+    change_close(&trial->verdict);
+    runs_close(&trial->runs);
+    free(trial);
+}
+
+static enum verdict gate_of(enum worth worth)
+{
+    if (worth == WORTH_WORSE)
+        return VERDICT_EXPECTATION;
+    return worth == WORTH_MIXED || worth == WORTH_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
+}
+
+static bool is_only_vetoed(const struct change_verdict *verdict)
+{
+    return verdict->too_short.count && verdict->of_criteria == WORTH_BETTER &&
+           !verdict->undecided && !verdict->unexercised.count;
+}
+
+bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
+{
+    for (uint32_t i = 0; verdict->worth == WORTH_UNSAFE && i < verdict->count; i++)
+        if (verdict->comparisons[i].loss > 0)
+            return true;
+    return false;
+}
+
+enum verdict change_gate(const struct change_verdict *verdict)
+{
+    if (change_is_unsafe_and_slower(verdict))
+        return VERDICT_UNDECIDED;
+    return is_only_vetoed(verdict) ? VERDICT_PASS : gate_of(verdict->worth);
+}
+
+bool change_has_caveat(const struct change_verdict *verdict)
+{
+    return verdict->veto.count || harms_remain(&verdict->harms) || verdict->against ||
+           (verdict->worth == WORTH_BETTER && gate_of(verdict->of_criteria) != VERDICT_PASS);
+}
+
+void change_close(struct change_verdict *verdict)
+{
+    for (uint32_t i = 0; i < verdict->count; i++)
+        compare_close(&verdict->comparisons[i]);
+    free(verdict->comparisons);
+    differences_close(&verdict->unexercised);
+    text_close(&verdict->veto);
+    text_close(&verdict->too_short);
+    *verdict = (struct change_verdict){0};
+}

@@ -1,0 +1,63 @@
+/* Is B better than A? Every command takes its answer from here. */
+#ifndef SIM_ANALYSIS_CHANGE_CHANGE_H
+#define SIM_ANALYSIS_CHANGE_CHANGE_H
+
+#include "sim/analysis/change/criteria.h"
+#include "sim/analysis/change/exercise.h"
+#include "sim/analysis/change/harms.h"
+
+struct change_verdict {
+    enum worth worth;
+    struct harm_comparison harms;
+    enum worth of_criteria;         /* the answer without harms */
+    struct comparison *comparisons; /* one for each criterion */
+    uint32_t count;
+    /* The criterion that `of_criteria` rests on; for SAME, the first that is listed. */
+    const struct comparison *decider;
+    const struct comparison *against; /* changed the other way, or NULL */
+    /* What makes slower times MIXED: the harms that the slower side avoids, or the reason why the
+     * faster side's timeouts are too short. */
+    uint32_t avoided;
+    struct text too_short;
+    bool undecided; /* all runs of B are, or significantly more than of A */
+    struct differences unexercised;
+    struct text veto; /* the objection to B's shorter timeout (batch/shorter.h), or empty */
+};
+
+/* Compares two sides of finished runs. `before` may be saved values. `tolerance` is a share. */
+struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
+                                   uint32_t before, uint32_t after, double tolerance);
+/* PASS, EXPECTATION for a change for the worse, or UNDECIDED. A veto alone does not fail it. */
+enum verdict change_gate(const struct change_verdict *verdict);
+/* Runs that break safety end early, so their times prove nothing; but longer ones do not pass. */
+bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
+/* Does it pass, but with a harm, a veto, or a loss that a gain outweighs? */
+bool change_has_caveat(const struct change_verdict *verdict);
+void change_close(struct change_verdict *verdict);
+
+/* For advice: a changed scenario against its original, as `compare` judges them on these seeds.
+ * Left out are the veto, settings that no run exercised, and the scenario's checks, which may
+ * describe the very failure that is cured. The scenarios must outlive it. */
+struct change_trial {
+    struct runs runs;
+    struct change_verdict verdict;
+};
+struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
+                                uint64_t first_seed, uint64_t seeds, uint32_t jobs);
+void change_trial_free(struct change_trial *trial);
+
+/* ---- words.c ---- */
+
+/* What stands for "B IS BETTER" if B's shorter timeout is vetoed. */
+#define VETOED_HEADLINE "NOT ADVISED"
+/* Adds why a change is WORSE, without a full stop. `before` is "under A". */
+void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text);
+/* Adds what makes slower times MIXED, if anything does, without a full stop. */
+void change_offset_text(const struct change_verdict *verdict, const char *before,
+                        struct text *text);
+/* The sentence about one of its comparisons. Only that of the decider can begin with a verdict in
+ * capitals: "B IS BETTER: failover p99 falls from 2.48 s to 1.67 s." */
+void change_sentence(const struct change_verdict *verdict, const struct comparison *c,
+                     struct text *text);
+
+#endif

@@ -1,0 +1,185 @@
+#include "sim/analysis/change/criteria.h"
+
+#include <math.h>
+#include <string.h>
+
+static const struct criterion table[] = {
+#define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
+#include "sim/analysis/change/criteria.def"
+#undef CRITERION
+};
+_Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit");
+
+#define COLD_START "startup.total_ms"
+/* Changes by a smaller share do not matter, whatever the tolerance. */
+#define LEAST_SHARE .01
+
+/* ---- the usual episodes ---- */
+
+struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed)
+{
+    enum { TRIES = 8 };
+    uint64_t losses[CAUSE_COUNT] = {0};
+    uint64_t moves[PARTITION_CAUSE_COUNT] = {0};
+    struct run *run = run_new();
+    for (uint64_t i = 0; i < TRIES; i++) {
+        const struct episode *episodes = NULL;
+        const struct partition_episode *partitions = NULL;
+        run_execute(run, scenario, seed + i, &(struct run_options){.stops_at_duration = true});
+        uint32_t count = measures_episodes(run->measures, &episodes);
+        for (uint32_t at = 1; at < count; at++)
+            losses[episodes[at].cause]++;
+        count =
+            scenario->layout.partition_count ? measures_partitions(run->measures, &partitions) : 0;
+        for (uint32_t at = 0; at < count; at++)
+            moves[partitions[at].cause] += partitions[at].outcome != PARTITION_KEPT;
+    }
+    run_free(run);
+
+    struct usual_episodes usual = {0};
+    enum cause most = CAUSE_START;
+    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
+        if (cause != CAUSE_START && losses[cause] > losses[most])
+            most = cause;
+    if (losses[most] == 0)
+        text_add(&usual.raft, COLD_START);
+    else
+        text_add(&usual.raft, "failover[%s].total_ms", cause_name(most));
+    enum partition_cause cause = partition_usual_cause(moves);
+    if (cause != PARTITION_LOST_START)
+        text_add(&usual.partitions, "partition[%s].total_ms", partition_cause_name(cause));
+    return usual;
+}
+
+void usual_episodes_close(struct usual_episodes *usual)
+{
+    text_close(&usual->raft);
+    text_close(&usual->partitions);
+}
+
+/* ---- before the runs ---- */
+
+static void add(struct criteria *criteria, const struct criterion *row, uint32_t metric)
+{
+    must(criteria->count < CRITERIA_MAX);
+    criteria->items[criteria->count++] = (struct chosen_criterion){.row = row, .metric = metric};
+}
+
+void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
+{
+    add(criteria, NULL, compare_ask(runs, metric));
+}
+
+static bool is_cold_start(const struct usual_episodes *usual)
+{
+    return strcmp(text_of(&usual->raft), COLD_START) == 0;
+}
+
+static bool all_have_topics(const struct runs *runs)
+{
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (runs->sides[side].plan && runs->sides[side].plan->layout.partition_count == 0)
+            return false;
+    return true;
+}
+
+/* "partition[crash].convergence_ms" from "partition.convergence_ms". Empty: it does not apply. */
+static void add_metric_name(const struct criterion *row, const struct usual_episodes *usual,
+                            struct text *name)
+{
+    if (row->episodes == EPISODES_NONE) {
+        text_add(name, "%s", row->metric);
+        return;
+    }
+    bool of_partitions = row->episodes == EPISODES_OF_PARTITIONS;
+    if (of_partitions ? !usual->partitions.count
+                      : is_cold_start(usual) != (row->episodes == EPISODES_OF_START))
+        return;
+    const char *total = text_of(of_partitions ? &usual->partitions : &usual->raft);
+    text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
+}
+
+/* False: the row does not apply. */
+static bool request(const struct criterion *row, struct runs *runs,
+                    const struct usual_episodes *usual, uint32_t *metric)
+{
+    struct text name = {0};
+    add_metric_name(row, usual, &name);
+    bool applies = name.count && (!row->of_topics || all_have_topics(runs));
+    if (applies)
+        *metric = compare_ask(runs, text_of(&name));
+    text_close(&name);
+    return applies;
+}
+
+void criteria_add_table(struct criteria *criteria, struct runs *runs,
+                        const struct usual_episodes *usual)
+{
+    const struct criterion *end = table + countof(table);
+    uint32_t metric = 0;
+    /* The order of requests is that of the columns in CSV. */
+    for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
+        for (const struct criterion *row = table; row < end; row++)
+            if (row->listed == place)
+                request(row, runs, usual, &metric);
+    for (const struct criterion *row = table; row < end; row++)
+        if (request(row, runs, usual, &metric))
+            add(criteria, row, metric);
+}
+
+void criteria_add_usual(struct criteria *criteria, struct runs *runs)
+{
+    struct usual_episodes usual = usual_episodes_find(runs->sides[0].plan, runs->first);
+    criteria_add_table(criteria, runs, &usual);
+    usual_episodes_close(&usual);
+}
+
+/* ---- after the runs ---- */
+
+void criteria_settle(struct criteria *criteria, struct runs *runs)
+{
+    bool any = false;
+    for (uint32_t i = 0; i < criteria->count; i++) {
+        struct chosen_criterion *chosen = &criteria->items[i];
+        const struct criterion *row = chosen->row;
+        if (!row)
+            chosen->listed = 1;
+        else if (row->episodes == EPISODES_OF_START)
+            chosen->listed = any ? 0 : row->listed;
+        else if (row->episodes != EPISODES_NONE || runs_largest(runs, row->metric) > row->usual_ms)
+            chosen->listed = row->listed;
+        any = any || (row && chosen->listed);
+        if (chosen->listed)
+            runs_note_compared(runs, chosen->metric);
+    }
+}
+
+/* A scenario that has anything else to list is not about its first election. In the others, a tenth
+ * of the election timeout lets a round of pre-votes pass, while a longer timeout still shows. */
+static double least_of_cold_start(const struct criteria *criteria, const struct runs *runs)
+{
+    const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
+    uint64_t shortest_ns = NS_MAX;
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (runs->sides[side].plan)
+            shortest_ns = min_u64(shortest_ns, shortest_election_ns(runs->sides[side].plan));
+    must(start->row->episodes == EPISODES_OF_START);
+    return start->listed ? value_ms(shortest_ns).number / 10 : (double)INFINITY;
+}
+
+struct tolerance criteria_tolerance(const struct criteria *criteria,
+                                    const struct chosen_criterion *chosen, const struct runs *runs,
+                                    double share)
+{
+    const struct criterion *row = chosen->row;
+    struct tolerance tolerance = {.share = share, .least_share = LEAST_SHARE};
+    if (!row)
+        return tolerance;
+    tolerance.title = row->title;
+    tolerance.least_ms = row->least_ms;
+    tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
+    tolerance.without_churn = !row->with_churn;
+    if (tolerance.of_cold_start)
+        tolerance.least_ms = fmax(row->least_ms, least_of_cold_start(criteria, runs));
+    return tolerance;
+}

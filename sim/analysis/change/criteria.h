@@ -1,0 +1,55 @@
+/* The metrics by which a change is judged: the rows of criteria.def that apply to a scenario, and
+ * those that the user names. */
+#ifndef SIM_ANALYSIS_CHANGE_CRITERIA_H
+#define SIM_ANALYSIS_CHANGE_CRITERIA_H
+
+#include "sim/analysis/change/comparison.h"
+
+enum { CRITERIA_MAX = 12, CRITERIA_LISTED_MAX = 5 };
+
+enum episodes { EPISODES_NONE, EPISODES_OF_PARTITIONS, EPISODES_OF_FAILOVER, EPISODES_OF_START };
+
+struct criterion {
+    const char *metric, *title;
+    const char *results[2]; /* the printed results that it judges, by their paths in JSON */
+    double least_ms;        /* smaller changes do not matter */
+    bool of_topics;
+    enum episodes episodes; /* the metric is narrowed to their usual cause */
+    bool with_churn;        /* its comparison also judges term churn */
+    /* Its place among the tables of `compare`, from 1, if any run has more than usual_ms.
+     * 0: it is printed only if it affects the verdict. */
+    uint32_t listed;
+    double usual_ms;
+};
+
+struct criteria {
+    struct chosen_criterion {
+        const struct criterion *row; /* NULL: the user named the metric */
+        uint32_t metric;             /* position in the runs */
+        uint32_t listed;             /* after criteria_settle; as in the row, or 0 */
+    } items[CRITERIA_MAX];
+    uint32_t count;
+};
+
+/* The total time of the commonest cause of episodes in a scenario's first runs. */
+struct usual_episodes {
+    struct text raft;       /* "failover[crash].total_ms", or "startup.total_ms" */
+    struct text partitions; /* "partition[crash].total_ms"; empty: none changed its leader */
+};
+struct usual_episodes usual_episodes_find(const struct scenario *scenario, uint64_t seed);
+void usual_episodes_close(struct usual_episodes *usual);
+
+/* Before the runs, whose sides are all added: requests a metric, or all rows that apply. */
+void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric);
+void criteria_add_table(struct criteria *criteria, struct runs *runs,
+                        const struct usual_episodes *usual);
+/* The same, by the usual episodes of the first side. */
+void criteria_add_usual(struct criteria *criteria, struct runs *runs);
+/* After the runs: finds the criteria that are listed, and notes them as compared. */
+void criteria_settle(struct criteria *criteria, struct runs *runs);
+/* The rule for one of them, with the user's tolerance as a share. */
+struct tolerance criteria_tolerance(const struct criteria *criteria,
+                                    const struct chosen_criterion *chosen, const struct runs *runs,
+                                    double share);
+
+#endif

@@ -1,0 +1,130 @@
+#include "sim/base/sampling.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#ifdef __clang__
+#pragma STDC FP_CONTRACT OFF
+#endif
+
+void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
+{
+    if (count == 0)
+        return;
+    sums->runs++;
+    sums->hits += hits;
+    sums->count += count;
+    sums->hit_squares += hits * hits;
+    sums->products += hits * count;
+    sums->count_squares += count * count;
+}
+
+/* The variance of the sum of hits, from how the runs differ. It is enlarged as Student's t asks,
+ * since few runs show it only roughly. */
+static double variance_of_hits(const struct run_hits *sums)
+{
+    double share = (double)sums->hits / (double)sums->count, runs = (double)sums->runs;
+    double squares = (double)sums->hit_squares - 2 * share * (double)sums->products +
+                     share * share * (double)sums->count_squares;
+    double wider = student_t(sums->runs - 1) / Z_95;
+    return fmax(squares, 0) * runs / (runs - 1) * wider * wider;
+}
+
+/* What the cases are worth if those of a run always agree (Kish 1965). */
+static double worth_at_least(const struct run_hits *sums)
+{
+    return (double)sums->count * ((double)sums->count / (double)sums->count_squares);
+}
+
+static bool shows_spread(const struct run_hits *sums)
+{
+    return sums->runs > 1 && sums->hits > 0 && sums->hits < sums->count;
+}
+
+/* How many independent cases would give a share with the same variance. */
+static double worth_of(const struct run_hits *sums)
+{
+    if (!shows_spread(sums))
+        return worth_at_least(sums);
+    double count = (double)sums->count, hits = (double)sums->hits;
+    double worth = hits * (count - hits) / variance_of_hits(sums);
+    return fmin(fmax(worth, worth_at_least(sums)), count);
+}
+
+struct confidence share_by_run(const struct run_hits *sums)
+{
+    if (sums->count == 0)
+        return rate_interval(0, 0);
+    double worth = worth_of(sums), scale = worth / (double)sums->count;
+    return rate_interval(sums->hits == sums->count ? worth : (double)sums->hits * scale, worth);
+}
+
+/* The hits count as fewer events, of several hits each. */
+struct confidence hits_by_run(const struct run_hits *sums)
+{
+    must(sums->count == sums->runs);
+    if (sums->runs < 2 || sums->hits == 0)
+        return count_interval(sums->hits);
+    double hits = (double)sums->hits;
+    double variance = fmin(variance_of_hits(sums), (double)sums->hit_squares);
+    double events = fmin(floor(hits * hits / variance), hits);
+    struct confidence bounds = count_interval((uint64_t)events);
+    return (struct confidence){bounds.low * (hits / events), bounds.high * (hits / events)};
+}
+
+/* ---- quantiles ---- */
+
+enum { LIMITS = countof((struct dependence){0}.limits) };
+
+struct run_values {
+    uint32_t count, above[LIMITS];
+};
+
+struct dependence dependence_open(struct sorted_values values, size_t run_count)
+{
+    static const uint64_t percents[LIMITS] = {50, 90, 99};
+    struct dependence dependence = {.runs = allocate(run_count, sizeof *dependence.runs),
+                                    .run_count = run_count};
+    for (size_t i = 0; i < LIMITS && values.count > 0; i++) {
+        uint64_t rank = quantile_rank(values.all, percents[i], 100);
+        dependence.limits[i] = values.items[min_u64(rank, values.count) - 1];
+    }
+    return dependence;
+}
+
+void dependence_add(struct dependence *dependence, size_t run, double value)
+{
+    must(run < dependence->run_count);
+    struct run_values *values = &dependence->runs[run];
+    values->count++;
+    for (size_t i = 0; i < LIMITS; i++)
+        values->above[i] += value > dependence->limits[i];
+}
+
+/* The least worth at any limit: a few values in the tail can hide what the median shows. */
+uint64_t dependence_finish(struct dependence *dependence)
+{
+    struct run_hits sums[LIMITS] = {{0}};
+    for (size_t run = 0; run < dependence->run_count; run++)
+        for (size_t i = 0; i < LIMITS; i++)
+            run_hits_add(&sums[i], dependence->runs[run].above[i], dependence->runs[run].count);
+    free(dependence->runs);
+    if (sums[0].count == 0)
+        return 0;
+    double worth = worth_of(&sums[0]);
+    for (size_t i = 1; i < LIMITS; i++)
+        if (shows_spread(&sums[i]))
+            worth = fmin(worth, worth_of(&sums[i]));
+    return max_u64((uint64_t)worth, 1);
+}
+
+bool quantile_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
+                     struct ranks *ranks)
+{
+    must(independent <= all);
+    if (!quantile_ranks(independent, share, of, TAIL_95, ranks))
+        return false;
+    ranks->low = (ranks->low - 1) * all / independent + 1;
+    ranks->high = (ranks->high * all + independent - 1) / independent;
+    return true;
+}
