@@ -87,7 +87,9 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
     for (uint32_t i = 0; i < tune->count; i++)
         if (tune->candidates[i].present && i != tune->chosen)
             add_mark(&diagram, &tune->candidates[i], BLACK, "p99 now");
-    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, "p99 of the best setting");
+    char label[64];
+    snprintf(label, sizeof label, "p99 %s", chosen_label(tune));
+    add_mark(&diagram, &tune->candidates[tune->chosen], GREEN, label);
     enum drawn drawn = DRAWN_FAILED;
     if (diagram.count) {
         drawn = diagram_draw(&diagram, folder, name, error);
@@ -121,18 +123,17 @@ static void add_seen(struct diagram *diagram, const struct tune *tune)
     }
 }
 
-/* Zero elections were measured, so the point stands on the axis's zero. The upper bound is not
- * drawn: it says how long the setting was simulated, and not how steady it is. */
-static void add_unseen(struct diagram *diagram, const struct tune *tune, double zero)
+/* Runs without a needless election give only an upper bound of the rate. */
+static void add_unseen(struct diagram *diagram, const struct tune *tune)
 {
-    const char *name = "none seen";
+    struct series *series = NULL;
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         if (one->unplanned.hits || is_calculated(one, &tune->demands))
             continue;
-        series_row(diagram_add(diagram, SERIES_POINTS, SKY, name),
-                   (double[]){timeout_ms(one), zero, zero, zero}, 4);
-        name = NULL;
+        if (!series)
+            series = diagram_add(diagram, SERIES_RINGS, BLUE, "none seen: upper bound");
+        series_row(series, (double[]){timeout_ms(one), unplanned_bound(one)}, 2);
     }
 }
 
@@ -151,9 +152,8 @@ static void add_calculated(struct diagram *diagram, const struct tune *tune)
     }
 }
 
-/* A logarithmic axis has no zero: the tick below its lowest power of ten stands for it, and is
- * returned. */
-static double open_rates(struct axis *axis, const struct tune *tune)
+/* Whole powers of ten around the limit and all points. */
+static void open_rates(struct axis *axis, const struct tune *tune)
 {
     enum { TICKS_MAX = 7 };
     double least = tune->demands.a_day, most = least;
@@ -163,18 +163,19 @@ static double open_rates(struct axis *axis, const struct tune *tune)
         if (one->unplanned.hits) {
             least = fmin(least, bounds.low / one->days);
             most = fmax(most, bounds.high / one->days);
+        } else {
+            least = fmin(least, unplanned_bound(one));
+            most = fmax(most, unplanned_bound(one));
         }
         most = fmax(most, one->calculated);
     }
     int low = (int)floor(log10(least)), high = (int)ceil(log10(most));
     int step = 1 + (high - low) / TICKS_MAX;
-    double zero = pow(10, low - step);
-    axis->from = zero / pow(2, step);
-    axis->to = pow(10, high);
-    text_add(&axis->ticks, "'0' %g", zero);
+    axis->from = pow(10, low) / 2;
+    axis->to = pow(10, high) * 2;
     for (int power = low; power <= high; power += step)
-        text_add(&axis->ticks, ", '%g' %g", pow(10, power), pow(10, power));
-    return zero;
+        text_add(&axis->ticks, "%s'%g' %g", power > low ? ", " : "", pow(10, power),
+                 pow(10, power));
 }
 
 static enum drawn draw_unplanned(const struct tune *tune, const char *folder, const char *name,
@@ -183,12 +184,12 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
     struct diagram diagram;
     open_diagram(&diagram, tune, "healthy leaders replaced", "needless elections per day");
     text_add(&diagram.note, "runs without a crash; whiskers: 95 %% confidence");
-    double zero = open_rates(&diagram.y, tune);
+    open_rates(&diagram.y, tune);
     struct series *limit = diagram_add(&diagram, SERIES_LINE, GREEN, "limit (--spurious)");
     series_row(limit, (double[]){diagram.x.from, tune->demands.a_day}, 2);
     series_row(limit, (double[]){diagram.x.to, tune->demands.a_day}, 2);
     add_seen(&diagram, tune);
-    add_unseen(&diagram, tune, zero);
+    add_unseen(&diagram, tune);
     add_calculated(&diagram, tune);
     enum drawn drawn = diagram_draw(&diagram, folder, name, error);
     diagram_close(&diagram);

@@ -139,19 +139,51 @@ static void add_unplanned(struct text *text, const struct candidate *candidate,
     text_close(&interval);
 }
 
-static void add_marks(struct text *text, const struct tune *tune, uint32_t which)
+/* A letter in the terminal, and words in HTML. */
+static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
 {
-    static const char *const marks[] = {
+    static const char *const letters[] = {
 #define X(id, name, mark) mark,
         FLAWS(X)
 #undef X
     };
+    static const char *const words[] = {[FLAW_VETOED] = "too short",
+                                        [FLAW_HARM] = "harmful",
+                                        [FLAW_REFUSED] = "invalid",
+                                        [FLAW_UNENDED] = "no leader",
+                                        [FLAW_UNPLANNED] = "unstable",
+                                        [FLAW_FLOOR] = "below minimum",
+                                        [FLAW_STALL] = "sensitive to pauses",
+                                        [FLAW_WORSE] = "worse",
+                                        [FLAW_NONE] = ""};
+    return (doc->format == DOC_TEXT ? letters : words)[flaw];
+}
+
+static const char *dominated_mark(const struct doc *doc)
+{
+    return doc->format == DOC_TEXT ? "d" : "no faster";
+}
+
+/* The terminal has them in a column before the timeout, and HTML after it in the same cell. */
+static void add_marks(struct text *text, const struct tune *tune, uint32_t which,
+                      const struct doc *doc)
+{
     const struct candidate *one = &tune->candidates[which];
-    text_add(text, "%s%s%s",
-             which == tune->chosen ? ">"
-             : one->present        ? "*"
-                                   : " ",
-             marks[one->flaw], one->dominated ? "d" : "");
+    const char *marks[] = {which == tune->chosen ? chosen_label(tune)
+                           : one->present        ? "now"
+                                                 : "",
+                           flaw_mark(doc, one->flaw), one->dominated ? dominated_mark(doc) : ""};
+    if (doc->format == DOC_TEXT) {
+        text_add(text, "%s%s%s",
+                 which == tune->chosen ? ">"
+                 : one->present        ? "*"
+                                       : " ",
+                 marks[1], marks[2]);
+        return;
+    }
+    for (size_t i = 0, count = 0; i < countof(marks); i++)
+        if (*marks[i])
+            text_add(text, "%s%s", count++ ? ", " : ": ", marks[i]);
 }
 
 static double ms_of(const struct raft_options *timers, uint64_t units)
@@ -223,15 +255,16 @@ static void print_table(const struct tune *tune, struct doc *doc)
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;
         struct text *range = doc_row(doc, "");
-        add_marks(range, tune, i);
         doc_paint(doc, i == tune->chosen ? PAINT_TITLE : PAINT_NONE);
-        if (doc->format == DOC_TEXT)
+        if (doc->format == DOC_TEXT) {
+            add_marks(range, tune, i, doc);
             range = doc_cell(doc, "");
-        else
-            text_add(range, " ");
+        }
         text_add(range, "%s", sweep_number(ms_of(timers, timers->election_min)).text);
         if (timers->election_max > timers->election_min)
             text_add(range, "-%s", sweep_number(ms_of(timers, timers->election_max)).text);
+        if (doc->format != DOC_TEXT)
+            add_marks(range, tune, i, doc);
         doc_cell(doc, short_number(ms_of(timers, timers->heartbeat), 2).text);
         estimate_cell(&one->p50, doc);
         estimate_cell(&one->p99, doc);
@@ -256,31 +289,37 @@ static void print_legend(const struct tune *tune, struct doc *doc)
         dominated += tune->candidates[i].dominated;
         calculated += is_calculated(&tune->candidates[i], &tune->demands);
     }
-    text_add(legend_line(doc, ">"), "%s",
-             tune->candidates[tune->chosen].present ? "best, and in use now"
-                                                    : "best, * in use now");
+    if (doc->format == DOC_TEXT)
+        text_add(legend_line(doc, ">"), "%s",
+                 tune->candidates[tune->chosen].present ? "best, and in use now"
+                                                        : "best, * in use now");
     if (flaws[FLAW_VETOED])
-        text_add(legend_line(doc, "v"),
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_VETOED)),
                  "too short for the scenario's disks, links, hosts or faults");
     if (flaws[FLAW_HARM])
-        text_add(legend_line(doc, "h"),
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_HARM)),
                  "adds a harm to the whole scenario, or leaves it undecided");
     if (flaws[FLAW_REFUSED])
-        text_add(legend_line(doc, "r"), "%s would not start", tune->scenario->preset);
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_REFUSED)), "%s would not start",
+                 tune->scenario->preset);
     if (flaws[FLAW_UNENDED])
-        text_add(legend_line(doc, "n"), "often no leader within %d timeouts", CRASH_TIMEOUTS);
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNENDED)),
+                 "often no leader within %d timeouts", CRASH_TIMEOUTS);
     if (flaws[FLAW_UNPLANNED])
-        text_add(legend_line(doc, "u"), "more needless elections than --spurious allows");
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNPLANNED)),
+                 "more needless elections than --spurious allows");
     if (flaws[FLAW_FLOOR])
-        text_add(legend_line(doc, "f"), "fewer round trips than %s asks for",
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_FLOOR)), "fewer round trips than %s asks for",
                  tune->scenario->preset);
     if (flaws[FLAW_STALL])
-        text_add(legend_line(doc, "s"), "replaces a leader that pauses for %s",
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_STALL)),
+                 "replaces a leader that pauses for %s",
                  short_duration(tune->demands.stall_ns).text);
     if (flaws[FLAW_WORSE])
-        text_add(legend_line(doc, "w"), "`compare` calls it worse than the current setting");
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_WORSE)),
+                 "`compare` calls it worse than the current setting");
     if (dominated)
-        text_add(legend_line(doc, "d"), "a longer timeout is no slower");
+        text_add(legend_line(doc, dominated_mark(doc)), "a longer timeout is no slower");
     if (calculated)
         text_add(legend_line(doc, "~"),
                  "calculated from latency, loss and disk times, with a safety margin");

@@ -53,6 +53,8 @@ struct short_text timeout_words(const struct raft_options *timers);
 struct short_text split_percent(const struct candidate *candidate);
 /* "KEEP", "CHANGE", or what is missed. */
 const char *advice_word(const struct tune *tune);
+/* "recommended"; "nearest" if it misses a demand; "now" if it is the current setting. */
+const char *chosen_label(const struct tune *tune);
 /* Adds a sentence: why this one is not recommended; nothing if it has no flaw. */
 void add_flaw(const struct tune *tune, const struct candidate *one, struct text *text);
 /* Adds the most serious harm of the scenario under its present timers, if it has any. */

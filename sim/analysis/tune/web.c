@@ -32,17 +32,17 @@ static const struct {
     {"Needless elections a day", "As measured in runs without a crash.", unplanned_figure},
 };
 
-/* The best setting beside the one in use. */
+/* The chosen setting beside the one in use. */
 static void add_tiles(const struct tune *tune, struct doc *doc)
 {
-    const struct candidate *best = &tune->candidates[tune->chosen], *now = present_of(tune);
+    const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     doc_print(doc, "<div class=\"tiles\">\n");
     for (size_t i = 0; i < countof(tiles); i++) {
-        struct short_text figures[2] = {tiles[i].figure(best), tiles[i].figure(now ? now : best)};
+        struct short_text figures[2] = {tiles[i].figure(chosen),
+                                        tiles[i].figure(now ? now : chosen)};
         struct web_tile tile = {.title = tiles[i].title, .note = tiles[i].note};
-        tile.numbers[0] =
-            (struct web_number){figures[0].text, now == best ? "now, and best" : "best"};
-        if (now && now != best)
+        tile.numbers[0] = (struct web_number){figures[0].text, chosen_label(tune)};
+        if (now && now != chosen)
             tile.numbers[1] = (struct web_number){figures[1].text, "now"};
         web_tile(doc, &tile);
     }
@@ -57,8 +57,10 @@ static void add_figures(const char *folder, const char *prefix, struct doc *doc)
          .caption = "Failover grows with the timeout. Very short timeouts split votes instead."},
         {.name = "unplanned",
          .alt = "Needless elections a day over the election timeout",
-         .caption = "A point at 0 means that the runs had none. The table says how long each "
-                    "setting was simulated."}};
+         .caption =
+             "A ring is the 95 % upper bound for a setting that had none: longer runs lower it. "
+             "Whether such a setting meets the limit is calculated from latency, loss and disk "
+             "times."}};
     doc_print(doc, "<div class=\"figures\">\n");
     for (size_t i = 0; i < countof(figures); i++) {
         struct text name = {0};

@@ -39,6 +39,12 @@ const char *advice_word(const struct tune *tune)
                                      : "RECOMMENDED";
 }
 
+const char *chosen_label(const struct tune *tune)
+{
+    const struct candidate *chosen = chosen_of(tune);
+    return chosen->present ? "now" : chosen->flaw == FLAW_NONE ? "recommended" : "nearest";
+}
+
 struct short_text split_percent(const struct candidate *candidate)
 {
     if (!candidate->crashes)
@@ -286,7 +292,7 @@ void add_basis(const struct tune *tune, struct text *text)
     const struct candidate *chosen = chosen_of(tune);
     double below = chosen->unplanned.hits ? 0 : unplanned_bound(chosen);
     text_add(text,
-             "The scenario's network and disks: for the best setting, %s leader crashes and %s "
+             "The scenario's network and disks: for the chosen setting, %s leader crashes and %s "
              "simulated hours without a crash.",
              short_count(chosen->crashes ? chosen->crashes : tune->last - tune->first + 1).text,
              short_number(chosen->days * 24, chosen->days < 1 ? 2 : 0).text);

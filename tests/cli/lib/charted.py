@@ -33,11 +33,12 @@ def failover(page, series):
         return [[x, e["at"], e["low"] or e["at"], e["high"] or e["at"]] for x, e in estimates if e["at"]]
 
     tried = [c for c in page["candidates"] if not c["present"]]
-    now = [c for c in page["candidates"] if c["present"] and not c["recommended"]]
+    now = [c for c in page["candidates"] if c["present"]]
     assert_rows(series.pop("p50"), rows(tried, "p50"))
     assert_rows(series.pop("p99"), rows(tried, "p99"))
-    assert_rows(series.pop("p99 now", []), rows(now, "p99"))
-    assert_rows(series.pop("p99 of the best setting"), rows([c for c in page["candidates"] if c["recommended"]], "p99"))
+    assert_rows(series.pop("p99 now"), rows(now, "p99"))
+    chosen = [c for c in tried if c["recommended"]]
+    assert_rows(series.pop("p99 recommended", []), rows(chosen, "p99"))
     assert not series, series
 
 
@@ -47,10 +48,8 @@ def unplanned(page, series):
     assert_rows([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
     measured = series.pop("measured", [])
     assert_rows(measured, [[x, u["a_day"], u["low"], u["high"]] for x, u in rates if u["count"]])
-    unseen = series.pop("none seen")
-    zero = unseen[0][1]
-    assert zero < min([limit] + [row[2] for row in measured])
-    assert_rows(unseen, [[x, zero, zero, zero] for x, u in rates if not u["count"] and u["calculated_a_day"] <= limit])
+    unseen = [[x, u["below_a_day"]] for x, u in rates if not u["count"] and u["calculated_a_day"] <= limit]
+    assert_rows(series.pop("none seen: upper bound"), unseen)
     assert_rows(
         series.pop("calculated, with a safety margin", []),
         [[x, u["calculated_a_day"]] for x, u in rates if u["a_day"] <= limit < u["calculated_a_day"]],
