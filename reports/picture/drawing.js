@@ -19,7 +19,15 @@ const timeAt = (scene, x) => {
   const {view, size, scale} = scene;
   return scale.time(view.from + (x - size.left) / size.span * (view.to - view.from));
 };
-const laneOf = (scene, node) => scene.size.top + (node - .5) * scene.size.lane;
+const laneOf = (scene, node) => scene.size.top + (scene.lanes[node] + .5) * scene.size.lane;
+
+/* The lane of each node, counted from the top. Brokers that do not vote come last, so that the
+ * controllers' election is in the first screen. */
+function placeLanes({nodes}) {
+  const last = ({broker, voter}) => Number(Boolean(broker && !voter)), lanes = [];
+  [...nodes.keys()].sort((a, b) => last(nodes[a]) - last(nodes[b])).forEach((i, lane) => { lanes[i + 1] = lane; });
+  return lanes;
+}
 
 const nameFont = narrow => `700 ${narrow ? 12 : 14}px ${FONT}`;
 
@@ -28,7 +36,8 @@ function measure(scene, width) {
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
     ...narrow ? [] : partitionRows(scene).map(({name}) => .75 * widthOf(g, name)));
-  const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(430 / count)));
+  const room = 430 - partitionRows(scene).length * PARTITION;
+  const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   const rows = Math.min(3, scene.faultRows);
   const rowsTop = BARS + 2 * ROW + 4 + rows * ROW + 8, top = rowsTop + partitionRows(scene).length * PARTITION;
@@ -367,11 +376,12 @@ function drawCommands(scene) {
 /* From the sender's band to the receiver's; what is lost ends before it. */
 function arrowEnds(scene, i) {
   const {records, kinds} = scene.run, sent = records.cause[i], lost = records.kind[i] === kinds.lost;
-  const from = records.node[sent], to = records.peer[sent], way = to > from ? 1 : -1;
+  const from = records.node[sent], to = records.peer[sent];
+  const down = scene.lanes[to] - scene.lanes[from], way = down > 0 ? 1 : -1;
   const y1 = laneOf(scene, from) + way * 11, y2 = laneOf(scene, to) - way * 11;
   const x1 = xOf(scene, records.at[sent]), x2 = xOf(scene, records.at[i]);
   if (!lost) return [x1, y1, x2, y2];
-  const part = Math.abs(to - from) > 1 ? .88 : .7;
+  const part = Math.abs(down) > 1 ? .88 : .7;
   return [x1, y1, Math.max(x2, x1) + 10, y1 + (y2 - y1) * part];
 }
 
@@ -466,7 +476,7 @@ function drawLost(scene, seen) {
   g.beginPath();
   for (const i of seen) {
     const node = records.node[i], peer = records.peer[i], x = xOf(scene, records.at[records.cause[i]]);
-    const link = node * 65536 + peer, y = laneOf(scene, node) + (peer > node ? 17 : -17);
+    const link = node * 65536 + peer, y = laneOf(scene, node) + (scene.lanes[peer] > scene.lanes[node] ? 17 : -17);
     if (x < scene.size.left || x < (past.get(link) ?? -9) + 7) continue;
     past.set(link, x);
     addCross(g, x + 2, y, 2.5);

@@ -151,7 +151,7 @@ function wholeRun(scene) {
     if (!colour) return;
     const a = x(from), b = x(next ? next[0] : facts.end);
     g.fillStyle = ink[colour];
-    g.fillRect(a, 9 + n * height, Math.max(.6, b - a), Math.max(1, height - 1));
+    g.fillRect(a, 9 + scene.lanes[n + 1] * height, Math.max(.6, b - a), Math.max(1, height - 1));
   }));
   g.fillStyle = ink.bad;
   for (const {at, end} of facts.outages)

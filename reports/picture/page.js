@@ -32,12 +32,12 @@ function choose(scene, chosen) {
   scene.chosen = chosen;
   scene.story = chosen < 0 ? new Set() : causesOf(run, chosen);
   $('why').replaceChildren(element('h2',
-    chosen < 0 ? 'Why?' : 'Why? From the first cause to what you chose'));
+    chosen < 0 ? 'Why?' : 'Why? Earliest cause first'));
   if (chosen < 0)
-    $('why').append(element('p', 'Click an arrow, a band or a mark: what led to it is listed here and '
-      + 'lit in the picture.', {className: 'lead'}));
+    $('why').append(element('p', 'Click an arrow, a band or a mark to see its causes.', {className: 'lead'}));
   else
     $('why').append(listOf(scene, scene.story));
+  $('why').scrollTop = $('why').scrollHeight; // the chosen record is the last
   if (chosen >= 0) setCursor(scene, records.at[chosen]);
   if (chosen >= 0 && (x < scene.size.left || x > scene.size.width - 10))
     centre(scene, records.at[chosen]);
@@ -76,14 +76,17 @@ function showBroken(scene) {
   for (let i = 0; i < records.count; i++) if (records.flags[i] & EVIDENCE) story.add(i);
   scene.chosen = -1;
   scene.story = story;
-  $('why').replaceChildren(element('h2', `Broken: ${broken.rule}`), element('p', facts.gist));
+  $('why').replaceChildren(element('h2', `Broken: ${broken.rule}`));
   if (story.size) {
     const told = element('ol', undefined, {className: 'told'});
     tell(told, broken.told);
     const words = story.size > 1 ? 'These contradict each other:' : 'The rule was broken here:';
     $('why').append(element('p', words), listOf(scene, story),
       element('h2', 'What led to it'), told);
+  } else {
+    $('why').append(element('p', facts.gist));
   }
+  $('why').scrollTop = 0;
   const back = units => scale.time(scale.place(broken.at) - units * scale.usual);
   const first = [...story].map(i => records.at[i]).find(at => at >= back(40)) ?? broken.at;
   showTimes(scene, Math.max(0, Math.min(first, back(15))), broken.at + 2 * scale.usual, false);
@@ -345,7 +348,7 @@ async function main() {
   }
   const canvas = $('picture'), scene = {
     run, marks, commands, canvas, g: canvas.getContext('2d'), overview: $('overview'),
-    scale: makeScale(run, marks), events: findEvents(run), cursor: 0,
+    scale: makeScale(run, marks), events: findEvents(run), lanes: placeLanes(facts), cursor: 0,
     story: new Set(), chosen: -1, routine: false, view: {from: 0, to: 1},
   };
   placeFaults(scene);

@@ -67,6 +67,35 @@ test('a Kafka run opens on the stall of its producers, with the partitions in vi
   assert.ok(rows.length >= 3 && rows.every(row => y + row.y < 700));
 });
 
+const laptops = [{width: 1366, height: 768}, {width: 1200, height: 800}];
+
+test("on a laptop the first screen has Kafka's controllers and their election", async () => {
+  const url = draw('scenarios/kraft-zone-lost.json', '--set', 'topics[0].partitions=8', '--set', 'expect={}');
+  for (const viewport of laptops) {
+    const page = await open(url, {viewport}), {y} = await page.locator('#picture').boundingBox();
+    await page.evaluate(() => { location.hash = 'outage=0'; });
+    await page.locator('#which', {hasText: 'start-up'}).waitFor();
+    const words = await drawn(page), names = words.filter(item => item.x === 2 && /^[bc]\d$/.test(item.words));
+    assert.deepEqual(names.sort((a, b) => a.y - b.y).slice(0, 4).map(item => item.words), ['c1', 'c2', 'c3', 'b1']);
+    const votes = words.filter(item => /^(votes for|\u2713) c/.test(item.words));
+    assert.ok(votes.length > 0);
+    for (const item of [...names.slice(0, 3), ...votes]) assert.ok(y + item.y + 10 <= viewport.height, item.words);
+  }
+});
+
+test('on a laptop "Why?" and its answer are in the first screen', async () => {
+  for (const viewport of laptops) {
+    const page = await open(draw('scenarios/split-vote.json'), {viewport});
+    const isSeen = selector => page.locator(selector).evaluate(item => {
+      const {left, bottom} = item.getBoundingClientRect();
+      return scrollY === 0 && item.contains(document.elementFromPoint(left + 5, bottom - 3));
+    });
+    assert.ok(await isSeen('#why h2') && await isSeen('#why p'));
+    await clickWords(page, 'no: I voted already');
+    assert.ok(await isSeen('#why h2') && await isSeen('#why .chosen'));
+  }
+});
+
 test('a run that broke a rule opens there, with the records that contradict it', async () => {
   const page = await open(draw('scenarios/incidents/acks-1.json'));
   assert.ok((await saying(page, 'broken: read-never-lost')).length);

@@ -95,6 +95,7 @@ static void add_nodes(const struct facts *facts, cJSON *tree)
             cJSON_AddStringToObject(item, "zone", scenario->zones[plan->zone - 1].name);
         cJSON_AddBoolToObject(item, "broker",
                               scenario->elector && raft_set_has(&scenario->brokers, node));
+        cJSON_AddBoolToObject(item, "voter", members_vote(&scenario->members, node));
         cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
         cJSON_AddItemToObject(item, "lane", tree_of_lane(facts, node));
         cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->film, node));
