@@ -12,6 +12,17 @@ static void add_setting(void *doc, const char *path, const char *value)
     doc_cell(doc, value);
 }
 
+/* In small print, to leave room for the first chart. */
+void part_cluster(const struct leaf *leaf, struct doc *doc)
+{
+    struct text words = {0};
+    settings_words(&leaf->study->own.scenario, &words);
+    doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">");
+    html_words(doc_text(doc), text_of(&words));
+    doc_print(doc, "</p>\n");
+    text_close(&words);
+}
+
 void part_plan(const struct leaf *leaf, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};

@@ -45,6 +45,7 @@ void run_pages_close(struct run_pages *pages);
 void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
 
 /* Parts of the page; report.c has their order. */
+void part_cluster(const struct leaf *leaf, struct doc *doc);
 void part_verdict(const struct leaf *leaf, struct doc *doc);
 void part_lead(const struct leaf *leaf, struct doc *doc);
 void part_harms(const struct leaf *leaf, struct doc *doc);

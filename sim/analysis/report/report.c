@@ -6,6 +6,7 @@ static const struct part {
     void (*add)(const struct leaf *leaf, struct doc *doc);
     const char *id, *title; /* of the section that it begins; NULL: it begins none */
 } parts[] = {
+    {.add = part_cluster},
     {.add = part_verdict},
     {.add = part_tiles},
     {.add = part_lead},

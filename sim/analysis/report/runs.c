@@ -103,7 +103,7 @@ void part_runs(const struct leaf *leaf, struct doc *doc)
                 add_worst(&study->sweep.worst[k], doc);
         doc_print(doc, "</li>\n");
     }
-    doc_print(doc, "</ul>\n<p>This command explains the worst run:</p>\n");
+    doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);
     sweep_seed_command(&study->report, "explain", study->worst->seed, doc_command(doc, "", 0));
     doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
     add_pictures(leaf, PLACE_WORST, doc);

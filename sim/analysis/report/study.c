@@ -167,7 +167,7 @@ static uint64_t slowest_start(const struct study *study)
     return seed;
 }
 
-static uint64_t worst_seed(const struct study *study)
+static uint64_t worst_seed(const struct study *study, const char **name)
 {
     const struct sweep *sweep = &study->sweep;
     const struct failure_group *gravest = NULL;
@@ -176,6 +176,7 @@ static uint64_t worst_seed(const struct study *study)
         if (group->verdict != VERDICT_DIED && (!gravest || group->verdict < gravest->verdict))
             gravest = group;
     }
+    *name = gravest ? "failed run" : sweep->worst_count ? "longest outage" : "slowest start";
     if (gravest)
         return gravest->seed;
     return sweep->worst_count ? sweep->worst[0].seed : slowest_start(study);
@@ -200,7 +201,7 @@ void study_choose_runs(struct study *study)
     const struct sweep *sweep = &study->sweep;
     study->worst = run_new();
     study->strip = strip_new();
-    run_execute(study->worst, &study->own.scenario, worst_seed(study),
+    run_execute(study->worst, &study->own.scenario, worst_seed(study, &study->worst_name),
                 &(struct run_options){.subscribe = strip_open, .context = study->strip});
     keep(study, study->worst->seed);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)

@@ -64,6 +64,7 @@ struct study {
     struct text ended[2];       /* words of the groups "crash", [group.partitions] */
     const char *compared_words; /* "after a crash" */
     struct run *worst;          /* the least seed of the gravest failure, else the longest outage */
+    const char *worst_name;     /* why it is the worst: "longest outage" */
     struct strip *strip;        /* of that run */
     uint64_t kept[KEPT_MAX];    /* the seeds that get a picture */
     uint32_t kept_count;

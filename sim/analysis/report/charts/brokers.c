@@ -36,7 +36,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     struct led led = led_read(study->worst, study->strip, LANES_MAX);
     if (led.count) {
         text_add(&diagram->title, "Which broker leads how many partitions");
-        text_add(&diagram->note, "the worst run, seed %" PRIu64, study->worst->seed);
+        text_add(&diagram->note, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
         if (led.omitted)
             text_add(&diagram->note, "; without %u steadier brokers", led.omitted);
         diagram->x = (struct axis){.label = "simulated time",

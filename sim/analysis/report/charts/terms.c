@@ -61,7 +61,7 @@ static void fill(const struct study *study, struct diagram *diagram)
                                .whole = true,
                                .to = 2.1};
     uint32_t count = add_first_runs(study, diagram);
-    text_add(&name, "worst run, seed %" PRIu64, study->worst->seed);
+    text_add(&name, "%s, seed %" PRIu64, study->worst_name, study->worst->seed);
     add_run(diagram, diagram_add(diagram, SERIES_STEPS, VERMILION, text_of(&name)), study->worst,
             study->strip);
     chart_faults(study, diagram);
@@ -76,7 +76,7 @@ const struct chart chart_terms = {
     .name = "terms",
     .caption =
         "Each step is an election. A flat line is a stable cluster and a staircase is churn; "
-        "darker lines are several runs. The worst run's faults are shaded.",
+        "darker lines are several runs. The faults of the highlighted run are shaded.",
     .place = PLACE_TERMS,
     .fill = fill,
 };

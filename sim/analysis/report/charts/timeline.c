@@ -12,14 +12,14 @@ static enum drawn draw_worst(const struct study *study, struct text *words, stru
                             .program = about->program,
                             .settings = about->settings ? about->settings : &none,
                             .flags = ""};
-    text_add(words, "The worst run, seed %" PRIu64 ": the roles of its nodes over time",
+    text_add(words, "The %s, seed %" PRIu64 ": the roles of the nodes over time", study->worst_name,
              study->worst->seed);
     return plot_draw(&report, study->folder, chart_timeline.name, error);
 }
 
 const struct chart chart_timeline = {
     .name = "timeline",
-    .caption = "The worst run: the role of each node, the faults and the highest term.",
+    .caption = "The same run over time: the role of each node, the faults and the highest term.",
     .place = PLACE_WORST,
     .draw = draw_worst,
 };
