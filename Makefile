@@ -68,8 +68,8 @@ sim: $(BUILD)/raftsim ## run SCENARIO=split-vote.json [SEED=7]
 	    { status=$$?; echo "raftsim: exit status $$status" >&2; exit $$status; }
 plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into reports/out/
 	@$(call to_open,$< plot $(scenario) $(SEED:%=--seed %))
-report: $(BUILD)/raftsim ## a sweep as a page: SCENARIO=split-vote.json [SEEDS=1..10000]
-	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %))
+report: $(BUILD)/raftsim ## a page of SCENARIO [SEEDS=1..10000] [MATRIX=network.loss=0..30%]
+	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %) $(foreach one,$(MATRIX),--matrix '$(one)'))
 figures: $(BUILD)/raftsim ## how far off are published elections? [ONLY=kafka]
 	@scripts/figures $< reports/out/figures $(ONLY)
 servers: ## get etcd, Nomad, Vault and Kafka, into build/servers
@@ -139,8 +139,8 @@ mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
 	@scripts/mutants
 gate: $(BUILD)/raftsim ## instructions by callgrind, against tests/gate/accepted.txt
 	@scripts/gate $< compare $(call quoted,$(built_by))
-regress: $(BUILD)/raftsim ## all of scenarios/ with their sweeps, into build/junit.xml
-	@$< test scenarios/ --strict --junit build/junit.xml
+regress: $(BUILD)/raftsim ## test scenarios/, into build/junit.xml and reports/out/regress/
+	@$< test scenarios/ --strict --junit build/junit.xml --out reports/out/regress
 bless: $(BUILD)/raftsim ## accept goldens, docs and instruction count as they are now
 	@scripts/golden $< accept
 	@scripts/readme $< accept

@@ -6,7 +6,7 @@ inputs:
     description: Files and folders, separated by spaces
     default: scenarios/
   junit:
-    description: Where the results go as JUnit XML
+    description: Where the results go as JUnit XML. For NAME.xml, a page goes into the folder NAME-page
     default: junit/raftsim.xml
   strict:
     description: >-

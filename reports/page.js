@@ -1,6 +1,8 @@
+/* What the pages with gnuplot's charts do in a browser. Each can also be read without it. */
+'use strict';
+
 /* The scatter of a report's runs: the pointer or the arrow keys choose a run, and a click or Enter
  * opens its picture or copies the command that draws it. gnuplot has drawn the dots. */
-'use strict';
 for (const box of document.querySelectorAll('.scatter')) {
   const figure = box.querySelector('figure'), cursor = box.querySelector('.cursor');
   const status = box.querySelector('[role=status]'), command = box.querySelector('code');
@@ -74,5 +76,76 @@ for (const box of document.querySelectorAll('.scatter')) {
     else if (event.key === 'Enter' || event.key === ' ') act();
     else return;
     event.preventDefault();
+  });
+}
+
+/* Curves: the point nearest the pointer is marked and named. Each layout's <metadata> says where
+ * its panel is, and the first also has the points (sim/show/gnuplot/values.c). */
+for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
+  const lines = svg => svg.querySelector('metadata')?.textContent.split('\n') ?? [];
+  const points = lines(figure.querySelector('svg')).slice(1).map(line => /^(\S+) (\S+) (.*)/.exec(line).slice(1));
+  if (!points.length) continue;
+  const [cursor, tip] = ['cursor', 'tip'].map(className =>
+    figure.appendChild(Object.assign(document.createElement('div'), {className, hidden: true})));
+  tip.setAttribute('role', 'tooltip');
+
+  function show({currentTarget: svg, clientX, clientY}) {
+    const {left, bottom, width} = svg.getBoundingClientRect(), origin = figure.getBoundingClientRect();
+    const [margin, across, foot, up] = lines(svg)[0].split(' ').map(size => size * width / svg.viewBox.baseVal.width);
+    const distance = ([x, y]) => Math.hypot(x - clientX, y - clientY);
+    const [x, y, words] = points.map(([x, y, words]) => [left + margin + x * across, bottom - foot - y * up, words])
+      .reduce((best, point) => distance(point) < distance(best) ? point : best);
+    cursor.hidden = tip.hidden = false;
+    tip.textContent = words;
+    tip.style.left = '0';
+    cursor.style.left = `${x - origin.left}px`;
+    cursor.style.top = `${y - origin.top}px`;
+    tip.style.left = `${Math.max(0, Math.min(x - origin.left - tip.offsetWidth / 2, origin.width - tip.offsetWidth))}px`;
+    tip.style.top = `${y - origin.top - tip.offsetHeight - 12}px`;
+  }
+
+  for (const svg of figure.querySelectorAll('svg')) {
+    svg.addEventListener('pointermove', show);
+    svg.addEventListener('pointerdown', show);
+    svg.addEventListener('pointerleave', ({pointerType}) => { cursor.hidden = tip.hidden = pointerType !== 'touch'; });
+  }
+}
+
+/* Tables of results: a click on a column sorts by it, and a long table gets a filter. */
+for (const box of document.querySelectorAll('.results')) {
+  const body = box.querySelector('tbody'), rows = [...body.rows], heads = [...box.querySelectorAll('thead th')];
+  const words = new Intl.Collator('en', {numeric: true}), UNITS = {s: 1000, ms: 1, us: 0.001, '%': 0.01};
+
+  /* A number, words, or null for an empty cell. Verdicts sort by their colour first. */
+  function key(cell) {
+    const text = cell.firstChild?.textContent ?? '', light = ['missed', 'warned', 'held'].indexOf(cell.className);
+    const [, number, unit] = /^(?:>=)?([\d.,]+) ?(s|ms|us|%)?$/.exec(text) ?? [];
+    if (light >= 0) return `${light} ${text}`;
+    return number ? number.replaceAll(',', '') * (UNITS[unit] ?? 1) : text === '-' ? null : text || null;
+  }
+
+  heads.forEach((head, column) => {
+    const button = Object.assign(document.createElement('button'), {textContent: head.textContent});
+    for (const row of rows) row.cells[column].dataset.title = head.textContent;
+    head.replaceChildren(button);
+    button.addEventListener('click', () => {
+      const way = head.getAttribute('aria-sort') === 'ascending' ? -1 : 1;
+      for (const other of heads) other.removeAttribute('aria-sort');
+      head.setAttribute('aria-sort', way > 0 ? 'ascending' : 'descending');
+      body.append(...rows.map(row => [key(row.cells[column]), row]).sort(([a], [b]) =>
+        (a === null) - (b === null) || way * (typeof a === 'number' && typeof b === 'number' ? a - b : words.compare(a, b)))
+        .map(([, row]) => row));
+    });
+  });
+
+  if (rows.length < 10) continue;
+  const filter = Object.assign(document.createElement('input'), {type: 'search', placeholder: 'Filter by name, verdict or harm'});
+  const count = document.createElement('output');
+  filter.setAttribute('aria-label', filter.placeholder);
+  box.prepend(filter, count);
+  filter.addEventListener('input', () => {
+    const wanted = filter.value.toLowerCase().split(/\s+/);
+    for (const row of rows) row.hidden = !wanted.every(word => row.textContent.toLowerCase().includes(word));
+    count.value = filter.value && `${rows.filter(row => !row.hidden).length} of ${rows.length} rows`;
   });
 }

@@ -1,5 +1,6 @@
 # GitHub Actions: copy to .github/workflows/raftsim.yml of the repository that has your scenarios.
-# Failures stand in the log and on the run's summary page; the XML is kept for other tools.
+# Failures stand in the log and on the run's summary page; the artifact has the XML, and
+# raftsim-page/index.html with all results and a picture of each failure.
 name: elections
 on:
   push: {branches: [main]}
@@ -17,5 +18,5 @@ jobs:
       - uses: actions/upload-artifact@v7
         if: always()
         with:
-          name: raftsim-junit
-          path: junit/raftsim.xml
+          name: raftsim-results
+          path: junit/

@@ -1,5 +1,6 @@
 # GitLab CI: include it in, or copy it to, the .gitlab-ci.yml of the repository that has your
-# scenarios. Failures stand in the log and in the merge request's list of tests.
+# scenarios. Failures stand in the log and in the merge request's list of tests. The artifact
+# junit/raftsim-page/index.html has all results and a picture of each failure.
 raftsim:
   image: debian:12
   timeout: 30m

@@ -31,3 +31,16 @@ void html_element(struct text *html, const char *tag, const char *words)
     html_words(html, words);
     text_add(html, "</%.*s>", (int)strcspn(tag, " "), tag);
 }
+
+void html_lines(struct text *html, const char *lines)
+{
+    struct text line = {0};
+    while (*lines) {
+        text_clear(&line);
+        text_bytes(&line, lines, strcspn(lines, "\n"));
+        html_words(html, text_of(&line));
+        text_add(html, "\n");
+        lines += line.count + (lines[line.count] == '\n');
+    }
+    text_close(&line);
+}

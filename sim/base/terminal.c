@@ -41,29 +41,53 @@ bool terminal_rewrites(void)
 
 struct progress progress_begin(const char *what)
 {
-    return (struct progress){.what = what, .since_s = wall_s(), .shows = terminal_rewrites()};
+    return (struct progress){.what = what, .since_s = wall_s(), .rewrites = terminal_rewrites()};
+}
+
+static bool is_due(const struct progress *progress)
+{
+    enum { LOG_EVERY_S = 15 };
+    if (progress->rewrites)
+        return wall_s() >= progress->shown_s + 0.25;
+    return wall_s() >=
+           (progress->shown_s > 0 ? progress->shown_s : progress->since_s) + LOG_EVERY_S;
+}
+
+void progress_line(struct progress *progress, const char *format, ...)
+{
+    if (!is_due(progress))
+        return;
+    va_list arguments;
+    progress->shown_s = wall_s();
+    fputs(progress->rewrites ? "\r" : "raftsim: ", stderr);
+    va_start(arguments, format);
+    vfprintf(stderr, format, arguments);
+    va_end(arguments);
+    fputs(progress->rewrites ? " \033[K" : "\n", stderr);
 }
 
 void progress_show(struct progress *progress, uint64_t done, uint64_t all)
 {
-    double now_s = progress->shows ? wall_s() : 0, passed_s = now_s - progress->since_s;
-    if (!progress->shows || now_s - progress->shown_s < 0.25)
+    if (!is_due(progress))
         return;
-    progress->shown_s = now_s;
-    fprintf(stderr, "\r%s of %s %s", short_count(done).text, short_count(all).text, progress->what);
+    double passed_s = wall_s() - progress->since_s;
+    struct text rest = {0};
     if (passed_s > 0 && (double)done >= 100 * passed_s)
-        fprintf(stderr, ", %s a second", short_count((uint64_t)((double)done / passed_s)).text);
+        text_add(&rest, ", %s a second", short_count((uint64_t)((double)done / passed_s)).text);
     if (done > 0)
-        fprintf(stderr, ", %s left",
-                short_duration((uint64_t)(passed_s * (double)(all - done) / (double)done + 1) *
-                               NS_PER_S)
-                    .text);
-    fputs(" \033[K", stderr);
+        text_add(&rest, ", %s left",
+                 short_duration((uint64_t)(passed_s * (double)(all - done) / (double)done + 1) *
+                                NS_PER_S)
+                     .text);
+    progress_line(progress, "%s of %s %s%s", short_count(done).text, short_count(all).text,
+                  progress->what, text_of(&rest));
+    text_close(&rest);
 }
 
 void progress_end(struct progress *progress)
 {
-    if (progress->shown_s > 0)
-        fputs("\r\033[K", stderr);
+    if (!progress->rewrites || progress->shown_s <= 0)
+        return;
+    fputs("\r\033[K", stderr);
     progress->shown_s = 0;
 }

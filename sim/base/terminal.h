@@ -13,16 +13,20 @@ bool terminal_has_colours(void);
 /* Can a line on stderr be written again, as progress is: a terminal that is not dumb? */
 bool terminal_rewrites(void);
 
-/* How far a long command is, in one line on stderr that is written again and again. */
+/* How far a long command is, on stderr. A terminal gets one line that is rewritten four times per
+ * second; a log gets a new line every 15 seconds. */
 struct progress {
     const char *what; /* "seeds" */
     double since_s, shown_s;
-    bool shows;
+    bool rewrites;
 };
 struct progress progress_begin(const char *what);
-/* Shows how many are done, and how long the rest may take; some four times a second. */
+/* Prints the line, if it is time for one. */
+void progress_line(struct progress *progress, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Such a line with how many are done, and how long the rest may take. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all);
-/* Removes the line. */
+/* Removes the line from a terminal. */
 void progress_end(struct progress *progress);
 
 #endif

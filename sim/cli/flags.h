@@ -76,6 +76,15 @@ struct settings_flag {
             take_max_events, offsetof(flags, member)                                               \
     }
 
+/* The row of the commands that make a parameter study; `member` is a struct settings_flag. */
+#define FLAG_MATRIX(flags, member)                                                                 \
+    {                                                                                              \
+        "matrix", "PATH=VALUES",                                                                   \
+            "a row for each value, such as 3,5,7 or 0..30% or 1s..4s:500ms or 1ms..64ms:x2; "      \
+            "given "                                                                               \
+            "several times, for all combinations",                                                 \
+            take_setting, offsetof(flags, member)                                                  \
+    }
 /* The row of every command that passes or fails runs: short for the change strict=true. */
 #define FLAG_STRICT(flags, member)                                                                 \
     {                                                                                              \

@@ -62,6 +62,7 @@ static void end_piece(struct doc *doc)
     text_close(&doc->piece.label);
     text_close(&doc->piece.words);
     text_close(&doc->piece.interval);
+    text_close(&doc->piece.link);
     doc->piece = (struct doc_piece){0};
 }
 
@@ -95,7 +96,8 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
     move_to(doc, begin < latest ? begin : latest);
     add_painted(doc, cell->paint, text_of(&cell->words));
     if (cell->interval.count && !doc_is_narrow(doc)) {
-        text_column(&doc->table.intervals, room_before(doc_cursor(doc), &cell->interval), 1);
+        text_column(&doc->table.intervals,
+                    column->right ? room_before(doc_cursor(doc), &cell->interval) : begin, 1);
         text_add(&doc->table.intervals, "%s", text_of(&cell->interval));
     }
 }
@@ -103,7 +105,7 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
 static void cell_as_markdown(struct doc *doc, const struct doc_column *column)
 {
     const char *words = text_of(&doc->piece.words);
-    bool code = column->code && doc->table.has_head;
+    bool code = column->code && doc->table.has_head && *words;
     text_add(&doc->text, "| %s", code ? "<code>" : "");
     if (words[strspn(words, "0123456789+-., []")])
         markdown_cell(&doc->text, words);
@@ -126,7 +128,13 @@ static void cell_as_html(struct doc *doc, const struct doc_column *column)
     if (first)
         text_add(&doc->text, "<tr%s>", cell->paint == PAINT_TITLE ? " class=\"total\"" : "");
     text_add(&doc->text, "<%s%s>", tag, among_numbers ? " class=\"words\"" : "");
+    if (cell->link.count) {
+        text_add(&doc->text, "<a href=\"");
+        html_words(&doc->text, text_of(&cell->link));
+        text_add(&doc->text, "\">");
+    }
     html_words(&doc->text, text_of(&cell->words));
+    text_add(&doc->text, "%s", cell->link.count ? "</a>" : "");
     if (cell->interval.count)
         html_element(&doc->text, "small", text_of(&cell->interval));
     text_add(&doc->text, "</%.2s>", tag);
@@ -221,6 +229,16 @@ struct text *doc_cell(struct doc *doc, const char *words)
 void doc_interval(struct doc *doc, const char *low, const char *high)
 {
     text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
+}
+
+void doc_below(struct doc *doc, const char *words)
+{
+    text_add(&doc->piece.interval, "%s", words);
+}
+
+void doc_link(struct doc *doc, const char *address)
+{
+    text_add(&doc->piece.link, "%s", address);
 }
 
 /* ---- paragraphs and commands ---- */

@@ -12,7 +12,7 @@
 
 enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
-enum { DOC_COLUMNS_MAX = 12, DOC_HIDDEN = -1 };
+enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
 
 /* Positions apply to text only. A cell moves right to stay clear of the one before it, and left to
  * stay on the page. */
@@ -35,7 +35,7 @@ struct doc {
     struct text text; /* laid out, not yet written */
     struct doc_piece {
         void (*lay_out)(struct doc *doc); /* NULL: no piece is open */
-        struct text label, words, interval;
+        struct text label, words, interval, link;
         size_t column;
         enum paint paint;
         bool command;
@@ -87,6 +87,11 @@ struct text *doc_row(struct doc *doc, const char *words);
 struct text *doc_cell(struct doc *doc, const char *words);
 /* An interval below the open cell. A narrow page has no room for it. */
 void doc_interval(struct doc *doc, const char *low, const char *high);
+
+/* Other words in that place. */
+void doc_below(struct doc *doc, const char *words);
+/* HTML only: the open cell links to this address. */
+void doc_link(struct doc *doc, const char *address);
 
 /* The label and a command, continued by backslashes where it is wider than `columns`. */
 void add_command(struct text *text, const char *label, const char *command, size_t columns);

@@ -336,15 +336,29 @@ const struct result_cause *results_main_failover(const struct results *results)
     return results->raft.cause_count ? results->raft.failover : NULL;
 }
 
-static const struct leader_results *main_convergence(const struct results *results)
+const struct leader_results *results_main_convergence(const struct results *results)
 {
     return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
+}
+
+/* Most runs have the least count, so what exceeds it is treated as events that may come in bursts.
+ */
+struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
+{
+    if (runs < 2)
+        return (struct result_bounds){.known = false};
+    uint64_t extra = count.total - runs * count.least;
+    uint64_t squares = count.squares - count.least * (count.total + extra);
+    struct confidence bounds =
+        hits_by_run(&(struct run_hits){runs, extra, runs, squares, extra, runs});
+    return (struct result_bounds){true, (double)count.least + bounds.low / (double)runs,
+                                  (double)count.least + bounds.high / (double)runs};
 }
 
 struct short_text results_figure(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
-    const struct result_times *converged = &main_convergence(results)->convergence;
+    const struct result_times *converged = &results_main_convergence(results)->convergence;
     if (!results->runs)
         return (struct short_text){"-"};
     if (kind == RESULT_CONVERGENCE)
@@ -364,7 +378,7 @@ struct short_text results_figure(const struct results *results, enum result_kind
 
 static void convergence_caption(const struct results *results, struct text *text)
 {
-    const struct leader_results *leaders = main_convergence(results);
+    const struct leader_results *leaders = results_main_convergence(results);
     const struct result_times *times = &leaders->convergence;
     text_add(text, "%s", subject(results, leaders));
     if (times->count)

@@ -18,13 +18,22 @@ struct result_time {
 /* With fewer samples, p99 would be the longest under another name. */
 enum { RESULT_P99_SAMPLES = 100 };
 
+/* A 95 % interval, with the run as the unit of sampling. `high` is INFINITY if it falls on a time
+ * that had not ended. */
+struct result_bounds {
+    bool known;
+    double low, high;
+};
+
 struct result_times {
     uint64_t count, unended; /* the count includes the unended */
     struct result_time p50, p99, longest;
+    struct result_bounds p50_bounds, p99_bounds;
 };
 
 struct result_cause {
     const char *name; /* "crash", as in failover[crash] and partition[crash] */
+    uint32_t id;      /* enum cause, or enum partition_cause */
     bool planned;     /* a healthy leader was moved on purpose */
     struct result_times times;
     struct short_text words; /* the name in text; of one run, "crash" says how processes ended */
@@ -37,7 +46,7 @@ enum {
 
 /* Counts of all runs together, and the most in one run. */
 struct result_count {
-    uint64_t total, most;
+    uint64_t total, squares, least, most;
     uint64_t seed; /* the least seed that has the most */
 };
 
@@ -86,6 +95,11 @@ const char *result_name(enum result_kind kind);
 struct short_text result_time_text(struct result_time time);
 /* The failovers that stand first: with topics, those of partitions if there are any. NULL: none. */
 const struct result_cause *results_main_failover(const struct results *results);
+
+/* Those whose convergence stands first. */
+const struct leader_results *results_main_convergence(const struct results *results);
+/* The interval of a count's mean per run. */
+struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
 /* All three, each under its name, then the measured rate if there is one; nothing without runs. */
 void results_lines(const struct results *results, struct doc *doc);

@@ -15,6 +15,8 @@
 /* Times in ms. Those that had not ended are kept with their length so far. */
 struct times {
     struct spool ended, unended;
+    struct spool sizes;      /* for each run that has any: how many it has of these two */
+    uint64_t run, in_run[2]; /* the last such run, which is not in `sizes` yet */
 };
 
 struct leaders {
@@ -27,8 +29,9 @@ struct results_tally {
     struct leaders raft, partitions;
     struct times cold_starts, waits, cold_waits;
     struct spool_file file;
-    struct tallied_run run; /* the open one */
-    bool whole_runs;        /* each lasted its whole duration, which is long enough for a rate */
+    struct result_curves *curves; /* or NULL */
+    struct tallied_run run;       /* the open one */
+    bool whole_runs; /* each lasted its whole duration, which is long enough for a rate */
     uint64_t outage_ms, outage_rest_ns;  /* sums of integers do not depend on the order */
     uint64_t elections;                  /* of Raft, in the open run */
     uint64_t simulated_ms;               /* of all runs */
@@ -72,6 +75,11 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     return tally;
 }
 
+void results_keep_curves(struct results_tally *tally, struct result_curves *curves)
+{
+    tally->curves = curves;
+}
+
 const char *tallied_metric(enum tallied_count count)
 {
     static const char *const names[TALLIED_COUNTS] = {
@@ -90,6 +98,8 @@ const char *tallied_metric(enum tallied_count count)
 static void add_count(struct results_tally *tally, struct result_count *count, uint64_t in_run)
 {
     count->total += in_run;
+    count->squares += in_run * in_run;
+    count->least = tally->results.runs == 1 ? in_run : min_u64(count->least, in_run);
     if (tally->results.runs == 1 || in_run > count->most ||
         (in_run == count->most && tally->run.seed < count->seed)) {
         count->most = in_run;
@@ -103,10 +113,23 @@ static uint64_t whole_of(double number)
     return number > 0 && number < 0x1p63 ? (uint64_t)(int64_t)(number + 0.5) : 0;
 }
 
+static void end_run_of(struct results_tally *tally, struct times *times)
+{
+    for (int i = 0; i < 2 && times->run; i++) {
+        spool_add(&times->sizes, &tally->file, (double)times->in_run[i]);
+        times->in_run[i] = 0;
+    }
+}
+
 static void add_time(struct results_tally *tally, struct times *times, double ms, bool unended)
 {
-    if (!isnan(ms))
-        spool_add(unended ? &times->unended : &times->ended, &tally->file, ms);
+    if (isnan(ms))
+        return;
+    if (times->run != tally->results.runs)
+        end_run_of(tally, times);
+    times->run = tally->results.runs;
+    times->in_run[unended]++;
+    spool_add(unended ? &times->unended : &times->ended, &tally->file, ms);
 }
 
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run)
@@ -276,34 +299,84 @@ struct results results_of_run(const struct run *run)
 /* ---- all runs ---- */
 
 /* As everywhere, a time that has not ended counts above all that have. A quantile that falls on one
- * is at least that of all lengths so far. `items` has the ended times first. */
+ * is at least that of all lengths so far. `items` has the ended times first, sorted. */
 static struct result_time quantile_of(double *items, const struct result_times *times,
                                       uint64_t percent)
 {
     uint64_t rank = quantile_rank(times->count, percent, 100);
     uint64_t ended = times->count - times->unended;
-    return (struct result_time){
-        true, rank > ended, statistics_select(items, rank > ended ? times->count : ended, rank)};
+    return (struct result_time){true, rank > ended,
+                                rank > ended ? statistics_select(items, times->count, rank)
+                                             : items[rank - 1]};
 }
 
-/* Closes the spools. */
-static struct result_times finish_times(const struct results_tally *tally, struct times *times)
+/* How many independent times they are worth. */
+static uint64_t count_independent(const struct results_tally *tally, const struct times *times,
+                                  struct sorted_values sorted)
+{
+    size_t runs = spool_count(&times->sizes) / 2;
+    if (runs == sorted.all)
+        return runs;
+    struct dependence dependence = dependence_open(sorted, runs);
+    double *sizes = allocate(2 * runs, sizeof *sizes);
+    double *ended = allocate(sorted.count, sizeof *ended);
+    spool_read(&times->sizes, &tally->file, sizes);
+    spool_read(&times->ended, &tally->file, ended);
+    for (size_t run = 0, at = 0; run < runs; run++) {
+        for (size_t left = (size_t)sizes[2 * run]; left; left--)
+            dependence_add(&dependence, run, ended[at++]);
+        for (size_t left = (size_t)sizes[2 * run + 1]; left; left--)
+            dependence_add(&dependence, run, INFINITY);
+    }
+    free(sizes);
+    free(ended);
+    return dependence_finish(&dependence);
+}
+
+static double at_rank(struct sorted_values sorted, uint64_t rank)
+{
+    return rank <= sorted.count ? sorted.items[rank - 1] : (double)INFINITY;
+}
+
+struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
+                                            uint64_t percent)
+{
+    struct ranks ranks;
+    if (!quantile_by_run(sorted.all, independent, percent, 100, &ranks) || ranks.low > sorted.count)
+        return (struct result_bounds){.known = false};
+    return (struct result_bounds){true, at_rank(sorted, ranks.low), at_rank(sorted, ranks.high)};
+}
+
+/* Closes the spools. `curve` may be NULL. */
+static struct result_times finish_times(struct results_tally *tally, struct times *times,
+                                        double *curve)
 {
     size_t ended = spool_count(&times->ended), unended = spool_count(&times->unended);
     struct result_times result = {.count = ended + unended, .unended = unended};
     if (result.count == 0)
         return result;
     double *items = allocate(result.count, sizeof *items);
+    const struct sorted_values sorted = {items, ended, result.count};
+    end_run_of(tally, times);
     spool_read(&times->ended, &tally->file, items);
     spool_read(&times->unended, &tally->file, items + ended);
+    statistics_sort(items, ended);
+    uint64_t independent = count_independent(tally, times, sorted);
+    result.p50_bounds = result_quantile_bounds(sorted, independent, 50);
+    result.p99_bounds = result_quantile_bounds(sorted, independent, 99);
+    for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
+        curve[percent] = at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
     /* In ascending order: only a quantile above all ended times mixes the two parts. */
     result.p50 = quantile_of(items, &result, 50);
     if (result.count >= RESULT_P99_SAMPLES)
         result.p99 = quantile_of(items, &result, 99);
     result.longest = quantile_of(items, &result, 100);
+    result.p50_bounds.known &= !result.p50.at_least;
+    result.p99_bounds.known &= !result.p99.at_least;
     free(items);
     spool_close(&times->ended);
     spool_close(&times->unended);
+    spool_close(&times->sizes);
     return result;
 }
 
@@ -322,12 +395,14 @@ static int by_importance(const void *a, const void *b)
 static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
                            struct leader_results *results)
 {
-    results->convergence = finish_times(tally, &leaders->convergence);
+    results->convergence = finish_times(tally, &leaders->convergence, NULL);
+    bool raft = leaders == &tally->raft;
     for (uint32_t id = 0; id < RESULT_CAUSES_MAX; id++) {
-        struct result_cause cause = {.times = finish_times(tally, &leaders->failover[id])};
+        double *curve = tally->curves ? tally->curves->failover[!raft][id] : NULL;
+        struct result_cause cause = {.id = id,
+                                     .times = finish_times(tally, &leaders->failover[id], curve)};
         if (!cause.times.count)
             continue;
-        bool raft = leaders == &tally->raft;
         cause.name =
             raft ? cause_name((enum cause)id) : partition_cause_name((enum partition_cause)id);
         snprintf(cause.words.text, sizeof cause.words.text, "%s", cause.name);
@@ -370,14 +445,15 @@ struct results results_finish(struct results_tally *tally)
     finish_leaders(tally, &tally->partitions, &results.partitions);
     name_crashes(&results.raft, endings_name(endings_planned(tally->scenario, false)));
     name_crashes(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
-    results.cold_starts = finish_times(tally, &tally->cold_starts);
+    results.cold_starts =
+        finish_times(tally, &tally->cold_starts, tally->curves ? tally->curves->cold_start : NULL);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
     if (!results.first_terms.elections)
         results.first_terms = results.cold_first_terms;
-    results.waits = finish_times(tally, &tally->waits);
-    results.cold_waits = finish_times(tally, &tally->cold_waits);
+    results.waits = finish_times(tally, &tally->waits, NULL);
+    results.cold_waits = finish_times(tally, &tally->cold_waits, NULL);
     doubt_waits(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;

@@ -3,6 +3,7 @@
 #ifndef SIM_SHOW_TALLY_H
 #define SIM_SHOW_TALLY_H
 
+#include "sim/base/sampling.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/results.h"
 
@@ -12,10 +13,22 @@ struct results_tally;
 struct results_tally *results_tally_new(const struct scenario *scenario);
 /* Adds a finished run; call run_complete first. */
 void results_add_run(struct results_tally *tally, const struct run *run);
+/* The percentiles 0 to 100 of times, in ms; INFINITY: it had not ended. */
+enum { CURVE_POINTS = 101 };
+struct result_curves {
+    double failover[2][RESULT_CAUSES_MAX][CURVE_POINTS]; /* of Raft and of partitions, by cause */
+    double cold_start[CURVE_POINTS];
+};
+/* results_finish will fill those for which there are times. */
+void results_keep_curves(struct results_tally *tally, struct result_curves *curves);
 /* Frees the tally. */
 struct results results_finish(struct results_tally *tally);
 /* The results of one finished run. */
 struct results results_of_run(const struct run *run);
+
+/* The interval of a percentile of values that are worth so many independent ones. */
+struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
+                                            uint64_t percent);
 
 /* ---- a run in parts: begin it, add its episodes in their order, end it ---- */
 

@@ -104,8 +104,8 @@ holds "has the verdict and the failures" \
     json "c['verdict'] == 'unsafe' and [(f['side'], f['runs']) for f in page['failures']] == [('A', 20), ('B', 20)]"
 compare "a matrix with an unsafe setting" 3 --runs 20 --both cluster.raft.persist_after_send=false \
     --matrix cluster.raft.persist_after_send=false,true
-holds "begins with it" begins "$folder/out" "^SAFETY BROKEN under 2 in 20 of 20 runs"
-holds "and marks its row" said "^  2  true .* unsafe$"
+holds "begins with it" begins "$folder/out" "^SAFETY BROKEN: at true in 20 of 20 runs"
+holds "and marks its row" said "^true  *unsafe "
 
 # ---- what the usual failover does not show ----
 
@@ -195,7 +195,7 @@ holds "  in the summary's headline too" grep -q '^\*\*NOT ADVISED: .*round trips
 holds "  and in that of the HTML page" grep -q 'verdict warned.*NOT ADVISED:.*round trips' "$folder/far/index.html"
 holds "  the summary tells of more split votes" grep -q '^Worse under B: an election takes more than one term' "$folder/far.md"
 expect "a matrix" 0 "$program" compare "$folder/far.json" --runs 30 --matrix election-timeout=500,2000
-holds "  calls no vetoed setting better" said '^  1  500 .* vetoed$'
+holds "  calls no vetoed setting better" says_like ' 500 ok .* vetoed .* 2000 '
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
 tells "  but the check objects" "ok, but" "A shorter timeout is not advised. The delays"

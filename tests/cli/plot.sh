@@ -21,7 +21,7 @@ sentences() { [ "$(wc -l <"$folder/err")" -eq "$1" ]; }
 
 plan=scenarios/split-vote.json
 holds "gnuplot draws it" drawn 0 $plan --out "$folder/all"
-holds "data, script and both pictures are left" left "$folder/all" html dat gp svg png
+holds "data, script and the pictures are left" left "$folder/all" html dat gp svg png pdf
 holds "gnuplot has nothing to say about it" sentences 0
 holds "the PNG is one" python3 -c "
 import struct, sys
@@ -42,7 +42,7 @@ holds "without gnuplot it is no failure" env PATH=/nowhere "$BASH" -c '
     "$0" plot "$1" --out "$2/bare" >"$2/out" 2>"$2/err"' "$program" $plan "$folder"
 holds "data and script are left" left "$folder/bare" html dat gp
 holds "and it says what to do" is_said "gnuplot is not installed" out
-holds "they are the same as with gnuplot" diff -r -x '*.svg' -x '*.png' "$folder/all" "$folder/bare"
+holds "they are the same as with gnuplot" diff -r -x '*.svg' -x '*.png' -x '*.pdf' "$folder/all" "$folder/bare"
 
 mkdir "$folder/bin"
 printf '#!/bin/sh\nexit 3\n' >"$folder/bin/gnuplot"
@@ -87,7 +87,7 @@ cat >"$folder/odd.json" <<'PLAN'
 PLAN
 holds "any name can be drawn" drawn 0 "$folder/odd.json" --out "$folder/odd" \
     --set 'description="it'"''"'s `one` \"two\""'
-holds "in files of the folder" left "$folder/odd" html dat gp svg png
+holds "in files of the folder" left "$folder/odd" html dat gp svg png pdf
 holds "quietly" sentences 0
 holds "as it is" python3 -c "
 import glob, sys, xml.etree.ElementTree as tree

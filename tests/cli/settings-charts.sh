@@ -22,7 +22,7 @@ holds "the page has the recommendation, both charts and the table" page_has tune
 holds "its tiles and its table name the settings and their flaws in words" page_has tune \
     '<dt>recommended</dt>' ': recommended</th>' ': now' 'unstable</th>' '<p>unstable: more needless elections'
 holds "no setting is called best, and no row has a letter code" \
-    sh -c "! grep -E '\bbest\b|<th[^>]*>(&gt;|[* a-z])+ [0-9]' '$folder/tune/index.html'"
+    sh -c "! sed '/<script>/,\$d' '$folder/tune/index.html' | grep -E '\bbest\b|<th[^>]*>(&gt;|[* a-z])+ [0-9]'"
 
 expect "two settings are compared" 0 "$program" compare $plan --runs 200 --set cluster.raft.election_ticks=20 \
     --format json --out "$folder/two"
@@ -30,9 +30,6 @@ holds "each curve passes through the quantiles of its side" charted curves two/l
 holds "and so does its tail" charted tails two/leader-crash-compared
 holds "the page has the verdict, three tiles, both charts and the tables" page_has two \
     '<strong>B IS WORSE:' '>Convergence</h2>' '>Term churn</h2>' '>Failover</h2>' 'A p99 ' 'log scale' 'failover[crash].total_ms'
-expect "a matrix is compared" 0 "$program" compare $plan --runs 20 --matrix cluster.raft.election_ticks=5,20 \
-    --format json --out "$folder/matrix"
-holds "its chart has the quantiles of each setting" charted matrix matrix/leader-crash-compared
 
 expect "a name with markup is compared" 0 "$program" compare $plan --runs 2 --both 'name="<i>x"' \
     --matrix 'description="<i>y","z"' --out "$folder/marked"

@@ -130,9 +130,9 @@ plan lost/for-ever "{\"duration\": \"9s\", \"cluster\": {\"nodes\": 3},
   \"timeline\": [{\"at\": \"3s\", \"do\": \"crash\", \"node\": \"all\"}]}"
 expect "what loses its leader may pass" 0 "$program" test lost --summary lost.md
 holds "but the summary tells the failovers of its sweep" \
-    grep -q '^| sweep | .* | crash[^|]* p50 [^|]*n = 40[^|]* |$' lost.md
-holds "or of its own seed" grep -q '^| own | .* | crash[^|]* [0-9.]* m\?s |$' lost.md
-holds "also one without an end" grep -q '^| for-ever | .*1 did not converge.* | crash[^|]* at least 6 s |$' lost.md
+    grep -q '^| sweep | passed | .* m\?s ([0-9.]*-[0-9.]*)|.* 40 seeds' lost.md
+holds "or of its own seed" grep -q '^| own | passed | .* [0-9.]* m\?s | seed 1' lost.md
+holds "also one without an end" grep -q '^| for-ever | .* | &#62;=6 s | .*1 did not converge' lost.md
 
 # ---- harms ----
 
@@ -217,7 +217,7 @@ holds "with what became worse" grep -qE '^    worse   failover (p[0-9]+|median|m
 expect "in a command that works as printed" 1 sh -c "$(printed again)"
 holds "in XML" grep -q '<failure message="worse than baseline: failover' gate.xml
 holds "which is valid" valid gate.xml
-holds "and in the summary" grep -q '^| held | worse than baseline | 1 |' gate.md
+holds "and in the summary" grep -q '^| held | worse than baseline | worse |' gate.md
 expect "--strict does not switch the baseline off" 1 "$program" test gate --strict --set "$slower"
 holds "which is still worse" said 'WORSE THAN BASELINE'
 expect "--tolerance lets the change pass" 0 "$program" test gate --set "$slower" --tolerance 1000%

@@ -28,7 +28,7 @@ after(async () => {
 /* The path that the command prints first. */
 function raftsim(...words) {
   const {stdout, stderr, status} = spawnSync(RAFTSIM, words, {cwd: top, encoding: 'utf8'});
-  assert.ok(status <= 1 && stdout.includes('.html\n'), stderr);
+  assert.ok([0, 1, 6].includes(status) && stdout.includes('.html\n'), stderr);
   return stdout.split('\n')[0];
 }
 
@@ -113,8 +113,6 @@ for (const name of Object.keys(scenarios)) {
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
   'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],
-  'compare of a matrix': ['compare', 'scenarios/leader-crash.json', '--matrix', 'cluster.raft.election_ticks=5,20',
-    '--runs', '100'],
   tune: ['tune', 'scenarios/leader-crash.json', '--set', 'network.transport=tcp', '--set', 'network.loss=0.02',
     '--runs', '100', '--budget', '100ms']};
 
@@ -134,6 +132,69 @@ for (const name of Object.keys(settings))
         assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
         await page.close();
       });
+
+const studies = {
+  '2 values': ['network.loss=1%,10%'],
+  '8 values': ['network.loss=0,0.01,0.02,0.05,0.1,0.15,0.2,0.3'],
+  '40 values': ['disk.fsync=5ms..200ms:5ms'],
+  'far values': ['disk.fsync=1us..100ms:x10'],
+  'names': ['cluster.raft.preset=etcd-3.6,hashicorp-1.6,nomad,kraft-4.3,raft-rs-0.7'],
+  'a grid of 40': ['election-timeout=1000..4500:500', 'network.rtt=2ms,20ms,50ms,100ms,200ms'],
+  'a grid of 49': ['network.loss=0..30%', 'disk.fsync=1ms..64ms:x2'],
+  'a grid of names': ['cluster.raft.preset=etcd-3.6,hashicorp-1.6,raft-rs-0.7', 'network.transport=tcp,messages']};
+const study = name => made[name] ??= raftsim('report', 'scenarios/leader-crash.json', '--set', 'expect={}', '--runs', '100',
+  '--set', 'duration=30s', ...studies[name].flatMap(values => ['--matrix', values]), '--out', join(folder, name));
+
+function overview() {
+  spawnSync(RAFTSIM, ['test', 'scenarios', '--quick', '--set', 'disk.fsync=300ms', '--out', join(folder, 'overview')], {cwd: top});
+  return join(folder, 'overview', 'index.html');
+}
+
+for (const width of [1200, 390]) {
+  for (const name of Object.keys(studies))
+    test(`a study of ${name} at ${width} px: no label overlaps or is too small, and nothing sticks out`, async () => {
+      const page = await open(study(name), width);
+      if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}.png`), fullPage: true});
+      assert.ok(await page.locator('svg:visible').count() >= 4);
+      assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+      await page.close();
+    });
+
+  test(`at ${width} px the pointer on a point that gnuplot drew shows its values`, async () => {
+    const page = await open(study('2 values'), width);
+    const point = page.locator('svg:visible').first().locator('g:has(> title:text-is("p50")) use').last();
+    await point.scrollIntoViewIfNeeded();
+    const box = await point.boundingBox(), [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+    await page.mouse.move(x, y);
+    const cursor = await page.locator('.cursor:visible').boundingBox();
+    assert.ok(Math.hypot(cursor.x + cursor.width / 2 - x, cursor.y + cursor.height / 2 - y) < 2);
+    const median = await page.locator('.results tbody tr').last().locator('[data-title=failover]').evaluate(cell => cell.firstChild.data);
+    assert.match(await page.getByRole('tooltip').textContent(), new RegExp(`^p50: ${median} \\(.* to .*\\) at 10 %$`));
+    await page.close();
+  });
+
+  test(`the overview of all scenarios at ${width} px is below 2 MB, and nothing sticks out`, async () => {
+    const path = made.overview ??= overview(), page = await open(path, width);
+    if (SHOTS) await page.screenshot({path: join(SHOTS, `overview-${width}.png`)});
+    assert.ok(statSync(path).size < 2e6 && await page.locator('.results tbody tr').count() > 300);
+    assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+    await page.close();
+  });
+}
+
+test('the overview can be filtered and sorted, and a failure opens its picture', async () => {
+  const page = await open(made.overview ??= overview()), rows = page.locator('.results tbody tr:visible');
+  await page.getByRole('searchbox').fill('kraft CRASH');
+  assert.ok((await rows.allTextContents()).every(text => /kraft/i.test(text) && /crash/i.test(text)) && await rows.count() > 1);
+  await page.getByRole('searchbox').fill('');
+  await page.getByRole('button', {name: 'failover'}).click();
+  const times = await rows.locator('[data-title=failover]').evaluateAll(cells => cells.map(cell => cell.firstChild.data));
+  const ms = times.filter(text => text !== '-').map(text => text.replace(/[^\d.]/g, '') * (text.endsWith('ms') ? 1 : 1000));
+  assert.deepEqual([ms, times.at(-1)], [ms.toSorted((a, b) => a - b), '-']);
+  await rows.locator('td.missed a').first().click();
+  await page.locator('canvas#picture').waitFor();
+  await page.close();
+});
 
 test('the measurement finds labels that overlap, and a table that is too wide', async () => {
   const page = await open(report('half-link'), 390);
@@ -162,7 +223,7 @@ for (const width of [1200, 390])
     const ring = await svg.locator('g:has(> title:text-is("has a picture")) use').first().boundingBox();
     const [x, y] = [ring.x + ring.width / 2, ring.y + ring.height / 2];
     await page.mouse.move(x, y);
-    const cursor = await page.locator('.cursor').boundingBox();
+    const cursor = await page.locator('.cursor:visible').boundingBox();
     assert.ok(Math.hypot(cursor.x + cursor.width / 2 - x, cursor.y + cursor.height / 2 - y) < 2);
     const [, seed] = /^Seed (\d+)/.exec(await page.getByRole('status').textContent());
     await page.mouse.click(x, y);
@@ -184,7 +245,7 @@ test("the keyboard does both, and a user's words stay words", async () => {
   const odd = `</script><img src=x onerror=alert(1)> '"$& {{body}}`, file = join(folder, `<b>'$&.json`);
   const scenario = JSON.parse(readFileSync(new URL('scenarios/leader-crash.json', top)));
   writeFileSync(file, JSON.stringify({...scenario, name: odd}));
-  const page = await open(raftsim('report', file, '--runs', '30', '--set', `description=${odd}`, '--out', join(folder, 'odd')));
+  const page = await open(raftsim('report', file, '--runs', '400', '--set', `description=${odd}`, '--out', join(folder, 'odd')));
   assert.equal(await page.locator('h1').textContent(), odd);
   await page.locator('.scatter figure').focus();
   await page.keyboard.press('End');

@@ -406,8 +406,12 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
     runs_prepare(runs);
     runs->jobs = jobs;
-    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
-        packed_results_open(&runs->sides[i].tally, &runs->sides[i].columns);
+    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++) {
+        struct side *side = &runs->sides[i];
+        side->curves = allocate(1, sizeof *side->curves);
+        packed_results_open(&side->tally, &side->columns);
+        results_keep_curves(side->tally.tally, side->curves);
+    }
     batch_run(&(struct batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
                               .take = take, .lost = lose});
     for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
@@ -424,6 +428,7 @@ void runs_close(struct runs *runs)
         }
         free(side->rows);
         free(side->facts);
+        free(side->curves);
         free(side->largest);
         free(side->counted_in);
         if (side->plan)

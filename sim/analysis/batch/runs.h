@@ -81,10 +81,11 @@ struct side {
     double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t *counted_in;    /* [columns.run_count]: the harms that add to each */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
-    uint64_t broken_seed;        /* the least with the verdict SAFETY, if `rule` is not empty */
-    char rule[64];               /* that it broke */
-    struct packed_results tally; /* while runs_execute runs */
-    struct results results;      /* after it, `with_results` */
+    uint64_t broken_seed;         /* the least with the verdict SAFETY, if `rule` is not empty */
+    char rule[64];                /* that it broke */
+    struct packed_results tally;  /* while runs_execute runs */
+    struct results results;       /* after it, `with_results` */
+    struct result_curves *curves; /* the same */
 };
 
 struct runs {

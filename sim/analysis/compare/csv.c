@@ -42,8 +42,9 @@ static void order_metrics(const struct compare_report *report, uint32_t *order)
                 *order++ = metric;
 }
 
-static void write_head(const struct runs *runs, const uint32_t *order, struct csv *csv)
+static void write_head(const struct compare_report *report, const uint32_t *order, struct csv *csv)
 {
+    const struct runs *runs = report->runs;
     static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
     struct text name = {0};
     for (size_t i = 0; i < countof(names); i++)
@@ -58,6 +59,9 @@ static void write_head(const struct runs *runs, const uint32_t *order, struct cs
         text_add(&name, "%s%s", metric->name, is_of_episodes(metric) ? ".max" : "");
         csv_text(csv, text_of(&name));
     }
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        if (!report->axes[i].of_files)
+            csv_text(csv, report->axes[i].path);
     csv_end_row(csv);
     text_close(&name);
 }
@@ -83,7 +87,7 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     const struct variant *variant = &report->variants[side];
     const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
     struct text words = {0};
-    csv_text(csv, side_name(report, side).text);
+    csv_text(csv, side_id(report, side).text);
     csv_text(csv, variant->scenario.given_name);
     for (uint32_t i = 0; i < variant->settings.count; i++)
         text_add(&words, "%s%s", i ? " " : "", variant->items[i]);
@@ -94,6 +98,9 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     harms_write(facts->account.harms, facts->account.outweighed, &words);
     csv_text(csv, text_of(&words));
     write_metrics(report->runs, order, side, seed, csv);
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        if (!report->axes[i].of_files)
+            csv_text(csv, variant->values[i] ? variant->values[i] : "");
     csv_end_row(csv);
     text_close(&words);
 }
@@ -104,7 +111,7 @@ void compare_csv(const struct compare_report *report, FILE *out)
     struct csv csv = {.out = out};
     uint32_t order[METRICS_MAX] = {0};
     order_metrics(report, order);
-    write_head(runs, order, &csv);
+    write_head(report, order, &csv);
     for (uint64_t job = 0; job <= runs->last - runs->first; job++)
         for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
              side++)

@@ -1,18 +1,18 @@
-/* The first metric as a picture: how long each side takes, or how long over the values of an axis.
- */
+/* The first metric as a picture: how long each side takes. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
-#include "sim/base/quantity.h"
-#include "sim/show/gnuplot/diagram.h"
 
 enum { NAME_COLUMNS = 60 };
 
-static struct drawn_samples samples_of(const struct sample *sample)
+struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
+                                  uint32_t metric)
 {
+    const struct sample *sample =
+        &report_comparison(report, side ? side : 1, metric)->samples[side > 0];
     struct drawn_samples samples = {.all = sample->count};
     size_t runs = 0;
     for (size_t i = 0; i < sample->count; i++)
@@ -55,7 +55,7 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
     diagram->x = (struct axis){.label = plain_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
-        struct drawn_samples samples = samples_of(&c->samples[side]);
+        struct drawn_samples samples = side_samples(report, side, 0);
         struct text name = {0};
         add_side_name(report, side, &name);
         if (samples.count) {
@@ -65,11 +65,6 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
         text_close(&name);
         free(samples.items);
     }
-}
-
-static const struct sample *sample_of(const struct compare_report *report, uint32_t side)
-{
-    return &report_comparison(report, side ? side : 1, 0)->samples[side > 0];
 }
 
 /* The p99 of A and of B, from left to right; their p50 if there are too few samples for a p99. */
@@ -92,16 +87,14 @@ static void add_marks(const struct comparison *c, struct diagram *diagram)
     }
 }
 
-/* Nothing if the sides are more than there are colours. */
 static void draw_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = report_comparison(report, 1, 0);
-    uint32_t sides = report->runs->side_count;
     diagram->x = (struct axis){.label = plain_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
-    for (uint32_t side = 0; side < sides && sides <= COLOURS; side++) {
-        struct drawn_samples samples = samples_of(sample_of(report, side));
+    for (uint32_t side = 0; side < 2; side++) {
+        struct drawn_samples samples = side_samples(report, side, 0);
         struct text name = {0};
         add_side_name(report, side, &name);
         axis_fit(&diagram->x, &samples, 1);
@@ -111,79 +104,8 @@ static void draw_curves(const struct compare_report *report, struct diagram *dia
         text_close(&name);
         free(samples.items);
     }
-    if (diagram->count && !report->axis_count)
+    if (diagram->count)
         add_marks(c, diagram);
-}
-
-/* ---- a matrix ---- */
-
-/* Where a value stands on the axis: a number, a time in ms, or its place among the others. */
-static double place_of(const struct compare_report *report, uint32_t side, bool *measured)
-{
-    const char *value = report->variants[side].values[0];
-    struct text bare = {0};
-    size_t quoted = *value == '"', size = strlen(value);
-    double number = 0;
-    bool time;
-    text_bytes(&bare, value + quoted, size > 2 * quoted ? size - 2 * quoted : 0);
-    *measured = measure_parse(text_of(&bare), &number, &time);
-    text_close(&bare);
-    return number;
-}
-
-static bool same_curve(const struct compare_report *report, uint32_t a, uint32_t b)
-{
-    for (uint32_t axis = 1; axis < report->axis_count; axis++)
-        if (strcmp(report->variants[a].values[axis], report->variants[b].values[axis]) != 0)
-            return false;
-    return true;
-}
-
-static void add_curve(const struct compare_report *report, struct diagram *diagram, uint32_t first,
-                      enum change_row row, enum colour colour)
-{
-    struct text name = {0};
-    text_add(&name, "%s", row == CHANGE_P50 ? "median" : "p99");
-    for (uint32_t axis = 1; axis < report->axis_count; axis++)
-        text_add(&name, ", %s=%s", report->axes[axis], report->variants[first].values[axis]);
-    struct series *series = NULL;
-    for (uint32_t side = first; side < report->runs->side_count; side++) {
-        const struct change *change = &report_comparison(report, side, 0)->changes[row];
-        bool measured;
-        double x = place_of(report, side, &measured), y = change->b.number;
-        if (!same_curve(report, first, side) || !change->b.known || !isfinite(y))
-            continue;
-        if (!series)
-            series = diagram_add(diagram, SERIES_POINTS, colour, text_of(&name));
-        series_row(series, (double[]){measured ? x : side, y, y, y}, 4);
-    }
-    text_close(&name);
-}
-
-static void draw_matrix(const struct compare_report *report, struct diagram *diagram)
-{
-    const struct comparison *c = report_comparison(report, 1, 0);
-    diagram->x = (struct axis){.label = report->axes[0]};
-    diagram->y = (struct axis){.label = plain_name(c),
-                               .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
-    bool measured;
-    for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        double x = place_of(report, side, &measured);
-        if (same_curve(report, 1, side)) {
-            text_add(&diagram->x.ticks, "%s", diagram->x.ticks.count ? ", " : "");
-            draw_quoted(report->variants[side].values[0], &diagram->x.ticks);
-            text_add(&diagram->x.ticks, " %g", measured ? x : side);
-        }
-    }
-    uint32_t colour = 0;
-    for (uint32_t side = 1; side < report->runs->side_count; side++) {
-        bool is_first = true;
-        for (uint32_t before = 1; before < side; before++)
-            is_first = is_first && !same_curve(report, before, side);
-        for (enum change_row row = CHANGE_P50; is_first && row <= CHANGE_P99; row += 2)
-            if (colour < COLOURS)
-                add_curve(report, diagram, side, row, (enum colour)colour++);
-    }
 }
 
 static struct diagram open_diagram(const struct compare_report *report, const char *what)
@@ -212,14 +134,11 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
                         struct error *error)
 {
     struct diagram curves = open_diagram(report, "distribution");
-    struct diagram quantiles = open_diagram(report, report->axis_count ? "by setting" : "tail");
+    struct diagram quantiles = open_diagram(report, "tail");
     struct text curves_name = {0};
     text_add(&curves_name, "%s" CURVES_SUFFIX, name);
     draw_curves(report, &curves);
-    if (report->axis_count)
-        draw_matrix(report, &quantiles);
-    else
-        draw_sides(report, &quantiles);
+    draw_sides(report, &quantiles);
     bool empty = !quantiles.count;
     enum drawn first = close_diagram(&curves, folder, text_of(&curves_name), error);
     enum drawn second = close_diagram(&quantiles, folder, name, error);

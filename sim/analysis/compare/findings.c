@@ -13,14 +13,6 @@ enum worth compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
-uint32_t first_vetoed(const struct compare_report *report)
-{
-    for (uint32_t side = 1; side < report->runs->side_count; side++)
-        if (report->variants[side].change.veto.count)
-            return side;
-    return 0;
-}
-
 enum light compare_light(const struct compare_report *report)
 {
     bool passed = true;

@@ -3,33 +3,9 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
-#include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
-
-struct short_text side_name(const struct compare_report *report, uint32_t side)
-{
-    struct short_text name = {"A"};
-    if (side > 0 && report->axis_count == 0)
-        name.text[0] = 'B';
-    else if (side > 0)
-        snprintf(name.text, sizeof name.text, "%" PRIu32, side);
-    return name;
-}
-
-bool names_deployed(const char *setting)
-{
-    return strncmp(setting, "cluster.raft.settings=", strlen("cluster.raft.settings=")) == 0;
-}
-
-void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
-                      struct text *text)
-{
-    const struct variant *variant = &report->variants[side];
-    settings_add_command(&variant->settings, report->program, report->why, variant->file, text);
-    text_add(text, " --seed %" PRIu64, seed);
-}
 
 static void add_bounds(cJSON *object, const char *prefix, bool known, struct confidence bounds)
 {
@@ -44,7 +20,7 @@ static cJSON *tree_of_side(const struct compare_report *report, uint32_t side)
 {
     const struct variant *variant = &report->variants[side];
     cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "name", side_name(report, side).text);
+    cJSON_AddStringToObject(object, "name", side_id(report, side).text);
     cJSON_AddStringToObject(object, "file", variant->file);
     cJSON *settings = cJSON_AddArrayToObject(object, "settings");
     for (uint32_t i = 0; i < variant->settings.count; i++)
@@ -140,8 +116,8 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
 {
     struct text sentence = {0};
     cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "a", side_name(report, c->sides[0]).text);
-    cJSON_AddStringToObject(object, "b", side_name(report, c->sides[1]).text);
+    cJSON_AddStringToObject(object, "a", side_id(report, c->sides[0]).text);
+    cJSON_AddStringToObject(object, "b", side_id(report, c->sides[1]).text);
     cJSON_AddStringToObject(object, "metric", c->runs->metrics[c->metric].name);
     cJSON_AddStringToObject(object, "verdict", worth_name(c->verdict));
     change_sentence(&report->variants[c->sides[1]].change, c, &sentence);
@@ -197,7 +173,7 @@ static cJSON *tree_of_failures(const struct compare_report *report)
             struct text command = {0};
             cJSON *one = cJSON_CreateObject();
             cJSON_AddStringToObject(one, "verdict", verdict_name(verdicts[i]));
-            cJSON_AddStringToObject(one, "side", side_name(report, side).text);
+            cJSON_AddStringToObject(one, "side", side_id(report, side).text);
             tree_add_count(one, "runs", failure.runs);
             tree_add_count(one, "seed", failure.seed);
             tree_add_text(one, "rule", verdicts[i] == VERDICT_SAFETY && *rule ? rule : NULL);
@@ -217,7 +193,7 @@ static void add_harm_row(cJSON *list, const struct compare_report *report, uint3
         if (!harms->rows[row].runs[0] && !harms->rows[row].runs[1])
             continue;
         cJSON *one = tree_of_harm_change(harms, row);
-        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddItemToArray(list, one);
     }
 }
@@ -231,7 +207,7 @@ static void add_vetoes(cJSON *object, const struct compare_report *report)
         struct text sentence = {0};
         cJSON *one = cJSON_CreateObject();
         veto_sentence(report, side, &sentence);
-        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddStringToObject(one, "sentence", text_of(&sentence));
         cJSON_AddItemToArray(list, one);
         text_close(&sentence);
@@ -245,7 +221,7 @@ static void add_criteria(cJSON *list, const struct compare_report *report, uint3
         const struct criterion *row = report->criteria.items[i].row;
         const struct comparison *c = &report->variants[side].change.comparisons[i];
         cJSON *one = cJSON_CreateObject();
-        cJSON_AddStringToObject(one, "b", side_name(report, side).text);
+        cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddStringToObject(one, "metric", c->runs->metrics[c->metric].name);
         cJSON_AddStringToObject(one, "verdict", worth_name(c->verdict));
         cJSON *results = cJSON_AddArrayToObject(one, "results");
@@ -272,7 +248,7 @@ static void add_verdict(cJSON *object, const struct compare_report *report)
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
     for (uint32_t side = 1; side < report->runs->side_count; side++)
         unexercised_add_json(object, &report->variants[side].change.unexercised,
-                             side_name(report, side).text);
+                             side_id(report, side).text);
 }
 
 /* "results": {"A": ..., "B": ...}, each as `sweep` has it. */
@@ -282,13 +258,13 @@ static void add_results(cJSON *object, const struct compare_report *report)
     for (uint32_t side = 0; side < report->runs->side_count; side++) {
         cJSON *holder = cJSON_CreateObject();
         tree_add_results(holder, &report->runs->sides[side].results);
-        cJSON_AddItemToObject(all, side_name(report, side).text,
+        cJSON_AddItemToObject(all, side_id(report, side).text,
                               cJSON_DetachItemFromObjectCaseSensitive(holder, "results"));
         cJSON_Delete(holder);
     }
 }
 
-void compare_json(const struct compare_report *report, FILE *out)
+cJSON *compare_tree(const struct compare_report *report)
 {
     const struct runs *runs = report->runs;
     struct text seeds = {0};
@@ -313,7 +289,6 @@ void compare_json(const struct compare_report *report, FILE *out)
         for (uint32_t i = 0; i < report->metric_count; i++)
             cJSON_AddItemToArray(comparisons,
                                  tree_of_comparison(report, report_comparison(report, side, i)));
-    tree_print(object, out);
-    cJSON_Delete(object);
     text_close(&seeds);
+    return object;
 }

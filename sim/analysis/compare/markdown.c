@@ -67,22 +67,11 @@ static void add_finding(const struct compare_report *report, const struct compar
     text_close(&words);
 }
 
-/* A side comes with all its findings, in the place of its worst one. */
 static void add_findings(const struct compare_report *report, struct doc *doc)
 {
     struct compare_findings findings = findings_in_order(report);
-    bool told[SIDES_MAX] = {false};
-    for (uint32_t first = 0; first < findings.count; first++) {
-        uint32_t side = findings.items[first].side;
-        if (told[side])
-            continue;
-        told[side] = true;
-        if (report->axis_count)
-            doc_print(doc, "\n### B is setting %s\n", side_name(report, side).text);
-        for (uint32_t i = first; i < findings.count; i++)
-            if (findings.items[i].side == side)
-                add_finding(report, &findings.items[i], i == 0 && !report->axis_count, doc);
-    }
+    for (uint32_t i = 0; i < findings.count; i++)
+        add_finding(report, &findings.items[i], i == 0, doc);
     free(findings.items);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
+#include "sim/base/quantity.h"
 #include "sim/show/notes.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
@@ -55,7 +56,8 @@ void compare_caveat(const struct compare_report *report, struct text *text)
         if (report->variants[i].scenario.tcp)
             return;
     for (uint32_t i = 0; i < report->runs->side_count && !transport.count; i++)
-        transport_caveat(&report->variants[i].scenario, "--both", &transport);
+        transport_caveat(&report->variants[i].scenario, report->judged ? "--both" : "--set",
+                         &transport);
     text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
     text_close(&transport);
 }
@@ -69,7 +71,7 @@ void compare_notes(const struct compare_report *report, struct doc *doc)
 void compare_settings(const struct compare_report *report, struct doc *doc)
 {
     const struct comparison *first = report_comparison(report, 1, 0);
-    for (uint32_t i = 0; i < (report->axis_count ? 1 : report->runs->side_count); i++) {
+    for (uint32_t i = 0; i < 2; i++) {
         struct text words = {0};
         add_side(&words, report, i);
         text_add(doc_paragraph(doc, side_name(report, i).text, 3), "%s%s%s",
@@ -78,15 +80,14 @@ void compare_settings(const struct compare_report *report, struct doc *doc)
         text_close(&words);
     }
     text_add(doc_paragraph(doc, "", 0),
-             "%s, each under %s with the same faults, timeouts and delays",
-             short_counted(first->seeds, "seed").text,
-             report->axis_count ? "every setting" : "A and under B");
+             "%s, each under A and under B with the same faults, timeouts and delays",
+             short_counted(first->seeds, "seed").text);
     compare_caveat(report, doc_paragraph(doc, "", 0));
 }
 
 /* ---- what was found ---- */
 
-struct short_text compare_number(const struct comparison *c, struct value value)
+static struct short_text compare_number(const struct comparison *c, struct value value)
 {
     const struct metric *metric = c->runs->metrics[c->metric].ref.metric;
     return value.known ? metric_number(metric, value.number) : (struct short_text){"-"};
@@ -335,8 +336,11 @@ static const struct untested {
     {EFFECT(CHANGES_CLOCK), "wrong clocks", "fast-clock-follower.json"},
 };
 
+/* The little loss that most networks have tests nothing. */
 static bool is_tested(const struct scenario *plan, const struct untested *one)
 {
+    if (one->effects & EFFECT(LOSES_PACKETS) && probability_number(plan->classes[0].loss) > .005)
+        return true;
     for (uint32_t item = 0; item < plan->item_count; item++)
         if (action_does(plan->items[item].action, one->effects))
             return true;
@@ -368,7 +372,11 @@ void compare_limits(const struct compare_report *report, struct doc *doc)
     size_t before = text->count;
     ignored_options_text(&report->variants[1].scenario.ignored, "The library of B ignores ", text);
     text_add(text, "%s", text->count > before ? ". " : "");
-    untested_text(&report->variants[0].scenario, text);
+    const struct scenario *lossiest = &report->variants[0].scenario;
+    for (uint32_t side = 1; report->axis_count && side < report->side_count; side++)
+        if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)
+            lossiest = &report->variants[side].scenario;
+    untested_text(lossiest, text);
 }
 
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
@@ -395,19 +403,6 @@ static void print_comparison(const struct compare_report *report, const struct c
     print_extremes(report, c, doc);
 }
 
-/* A matrix has only sentences before its tables, and of metrics only the worse ones that something
- * less bad would otherwise precede. */
-static bool is_told(const struct compare_report *report, const struct compare_findings *findings,
-                    uint32_t at)
-{
-    const struct compare_finding *finding = &findings->items[at];
-    if (!report->axis_count || finding->kind != FOUND_METRIC)
-        return true;
-    while (at < findings->count && findings->items[at].kind == FOUND_METRIC)
-        at++;
-    return at < findings->count && finding->comparison->verdict == WORTH_WORSE;
-}
-
 static enum paint paint_of(const struct compare_report *report,
                            const struct compare_finding *finding)
 {
@@ -418,14 +413,6 @@ static enum paint paint_of(const struct compare_report *report,
         harms->verdict == WORTH_UNSURE)
         return PAINT_BAD;
     return harms_remain(harms) ? PAINT_WARN : PAINT_NONE;
-}
-
-static void add_sentence(const struct compare_report *report, const struct compare_finding *finding,
-                         struct text *text)
-{
-    if (report->axis_count)
-        text_add(text, "With setting %s as B, ", side_name(report, finding->side).text);
-    finding_sentence(report, finding, text);
 }
 
 static void print_harms(const struct compare_report *report, const struct compare_finding *finding,
@@ -441,12 +428,11 @@ enum paint compare_headline(const struct compare_report *report, struct text *te
     struct compare_findings findings = findings_in_order(report);
     must(findings.count > 0);
     enum paint paint = paint_of(report, findings.items);
-    add_sentence(report, findings.items, text);
-    uint32_t side = findings.items[0].side;
-    uint32_t vetoed = report->variants[side].change.veto.count ? side : first_vetoed(report);
+    finding_sentence(report, findings.items, text);
+    bool vetoed = report->variants[1].change.veto.count;
     if (vetoed) {
         text_add(text, " ");
-        veto_sentence(report, vetoed, text);
+        veto_sentence(report, 1, text);
     }
     free(findings.items);
     return vetoed && paint == PAINT_NONE ? PAINT_WARN : paint;
@@ -457,18 +443,16 @@ void compare_details(const struct compare_report *report, struct doc *doc)
     struct compare_findings findings = findings_in_order(report);
     for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
-        if (i > 0 && is_told(report, &findings, i)) {
-            add_sentence(report, finding, doc_paragraph(doc, "\n", 0));
+        if (i > 0) {
+            finding_sentence(report, finding, doc_paragraph(doc, "\n", 0));
             doc_paint(doc, paint_of(report, finding));
         }
-        if (!report->axis_count && finding->kind == FOUND_METRIC)
+        if (finding->kind == FOUND_METRIC)
             print_comparison(report, finding->comparison, metrics++ == 0, doc);
-        if (!report->axis_count && finding->kind == FOUND_HARMS)
+        if (finding->kind == FOUND_HARMS)
             print_harms(report, finding, doc);
     }
     free(findings.items);
-    if (report->axis_count)
-        compare_matrix(report, doc);
 }
 
 void compare_page(const struct compare_report *report, FILE *out)

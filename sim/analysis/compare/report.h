@@ -5,8 +5,9 @@
 #include <stdio.h>
 
 #include "sim/analysis/change/change.h"
+#include "sim/analysis/compare/parameter.h"
 #include "sim/show/document.h"
-#include "sim/show/gnuplot/draw.h"
+#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/light.h"
 
 enum { AXES_MAX = 4, CHANGES_MAX = 64 };
@@ -23,12 +24,15 @@ struct variant {
 
 struct compare_report {
     const char *program;
-    const char *why; /* the command that explains one seed: "explain" */
-    const struct runs *runs;
-    struct variant *variants; /* [runs->side_count]; the first is A */
-    uint32_t both;            /* changes that all sides have */
-    const char *axes[AXES_MAX];
-    uint32_t axis_count; /* 0: no matrix, two sides */
+    bool judged;  /* the first side is A, and the others are judged against it */
+    bool is_gate; /* and the exit status depends on that */
+    struct runs *runs;
+    struct variant *variants;
+    uint32_t side_count;
+    uint32_t both; /* changes that all sides have */
+    struct parameter axes[AXES_MAX];
+    uint32_t axis_count; /* 0: there are two sides; else it is a parameter study (matrix/) */
+    uint32_t first_row;  /* the side that is the study's first row */
     struct criteria criteria;
     uint32_t printed[CRITERIA_MAX]; /* [metric_count]: the criteria that have tables, in order */
     uint32_t metric_count;
@@ -41,7 +45,29 @@ static inline const struct comparison *report_comparison(const struct compare_re
     return &report->variants[side].change.comparisons[report->printed[metric]];
 }
 
-/* "A", "B"; of a matrix "A", "1", "2" .. */
+/* ---- sides.c ---- */
+
+struct sides_request {
+    const char *file;
+    const struct settings *files;          /* of B, instead of that one */
+    const struct settings *both, *changes; /* of all sides, and of all but A */
+    const struct settings *deployed;       /* one setting for B, or one for A and one for B */
+    const struct settings *matrix;
+};
+/* Reads the parameters, and counts the sides. Set `judged` first; sides_close in any case. */
+bool sides_plan(struct compare_report *report, const struct sides_request *request,
+                struct error *error);
+/* Reads their scenarios. */
+bool sides_read(struct compare_report *report, const struct sides_request *request,
+                struct error *error);
+/* Sets `runs`, for the caller to execute. */
+struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last);
+void sides_close(struct compare_report *report);
+/* Which value of a parameter a row of a study has. The last parameter changes fastest. */
+uint32_t row_index(const struct compare_report *report, uint32_t row, uint32_t axis);
+/* In JSON and CSV: "A", "B"; in a study "A", "1", "2" .. */
+struct short_text side_id(const struct compare_report *report, uint32_t side);
+/* For people: the same, but a row of a study is named by its values. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first transport_caveat of a side,
  * unless another side runs over TCP. */
@@ -72,13 +98,11 @@ void compare_failures(const struct compare_report *report, struct doc *doc);
 
 /* ---- findings.c ---- */
 
-/* Judges each side, and chooses the metrics to print. The caller closes each side's `change`. */
+/* Judges each side, and chooses the metrics to print. */
 void compare_judge(struct compare_report *report, double tolerance);
 /* The worst of all sides. */
 enum worth compare_verdict(const struct compare_report *report);
 enum light compare_light(const struct compare_report *report);
-/* The first side whose shorter timeout is vetoed; 0: none. */
-uint32_t first_vetoed(const struct compare_report *report);
 /* Adds the sentences that say why this side is vetoed. */
 void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text);
 
@@ -117,7 +141,8 @@ void compare_limits(const struct compare_report *report, struct doc *doc);
 /* ---- the formats ---- */
 
 void compare_page(const struct compare_report *report, FILE *out);
-void compare_json(const struct compare_report *report, FILE *out);
+/* The caller owns it. */
+struct cJSON *compare_tree(const struct compare_report *report);
 /* The same in short, as a comment on a pull request. */
 void compare_markdown(const struct compare_report *report, FILE *out);
 /* Before the runs: asks for the metrics that only the CSV has. */
@@ -127,10 +152,13 @@ void compare_csv(const struct compare_report *report, FILE *out);
 /* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
 void compare_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
-/* Draws the first metric into the folder. NAME.svg has the tails of A and B, or the quantiles over
- * the values of a matrix's first axis; NAME-curves.svg has the whole curves of up to 7 sides. */
+/* Draws the first metric into the folder. NAME.svg has the tails of A and B, and
+ * NAME-curves.svg their whole curves. */
 enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
                         struct error *error);
+/* The values of one side in a printed metric. The caller frees `items`. */
+struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
+                                  uint32_t metric);
 /* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
 void add_side_name(const struct compare_report *report, uint32_t side, struct text *text);
 /* The charts, and index.html, which is written even if there is nothing to draw.
@@ -141,13 +169,9 @@ enum drawn compare_web(const void *report, const char *folder, const char *name,
 void web_sentence(struct doc *doc, enum light light, const char *sentence);
 /* Prints which file of the folder to open. */
 void print_page_path(const char *folder);
-/* The table of a matrix, in matrix.c: a part of the page. */
-void compare_matrix(const struct compare_report *report, struct doc *doc);
 /* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);
 /* Says what its column "at 99 %" means. */
 void compare_legend(struct doc *doc);
-/* A value of the compared metric, or "-". */
-struct short_text compare_number(const struct comparison *c, struct value value);
 
 #endif

@@ -169,7 +169,7 @@ static void print_beside(const struct runs *runs, struct doc *doc)
         times_cell(&table.sides[side]->waits, doc);
 }
 
-/* ---- a matrix, or a narrow terminal: a row for each side ---- */
+/* ---- a narrow terminal: a row for each side ---- */
 
 static void print_below(const struct compare_report *report, struct doc *doc)
 {
@@ -191,7 +191,7 @@ void compare_results(const struct compare_report *report, struct doc *doc)
     must(report->runs->with_results);
     if (!report->runs->done)
         return;
-    if (report->axis_count || doc_is_narrow(doc))
+    if (doc_is_narrow(doc))
         print_below(report, doc);
     else
         print_beside(report->runs, doc);

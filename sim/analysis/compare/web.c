@@ -18,22 +18,17 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     compare_failures(report, doc);
 }
 
-/* A, and the side that the verdict is about. */
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
-    struct compare_findings findings = findings_in_order(report);
-    const uint32_t sides[2] = {0, findings.items[0].side};
-    free(findings.items);
     doc_print(doc, "<div class=\"tiles\">\n");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figures[2], names[2];
         struct text note = {0};
         struct web_tile tile = {.title = result_name(kind)};
-        for (int i = 0; i < 2; i++) {
-            const struct results *results = &report->runs->sides[sides[i]].results;
+        for (uint32_t i = 0; i < 2; i++) {
+            const struct results *results = &report->runs->sides[i].results;
             figures[i] = results_figure(results, kind);
-            snprintf(names[i].text, sizeof names[i].text, "%s%.9s",
-                     i && report->axis_count ? "setting " : "", side_name(report, sides[i]).text);
+            names[i] = side_name(report, i);
             tile.numbers[i] = (struct web_number){figures[i].text, names[i].text};
             text_add(&note, "%s%s: ", i ? " " : "", names[i].text);
             results_caption(results, kind, &note);
@@ -57,10 +52,8 @@ static void add_figures(const struct compare_report *report, const char *folder,
                                          "All samples of each side, up to the largest."});
     web_figure(doc, &(struct web_figure){
                         folder, name, metric,
-                        report->axis_count
-                            ? "The median and p99 of each setting."
-                            : "The tail: the axis is logarithmic (p90, p99, p99.9). Bands are 95 % "
-                              "intervals; a curve ends where the runs no longer bound it."});
+                        "The tail: the axis is logarithmic (p90, p99, p99.9). Bands are 95 % "
+                        "intervals; a curve ends where the runs no longer bound it."});
     doc_print(doc, "</div>\n");
     text_close(&curves);
 }
@@ -81,17 +74,16 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     web_section(&doc, "sides", "What was compared");
     compare_settings(report, &doc);
     compare_limits(report, &doc);
-    for (uint32_t side = 0; !report->axis_count && side < 2; side++) {
+    for (uint32_t side = 0; side < 2; side++) {
         add_side_name(report, side, &sides);
         text_add(&sides, "%s", side ? "" : "; ");
     }
     text_add(&path, "%s/index.html", folder);
-    bool ok = web_write(
-        &(struct web_page){.path = text_of(&path),
-                           .kind = "compare",
-                           .name = scenario->name,
-                           .description = sides.count ? text_of(&sides) : scenario->description},
-        &doc, error);
+    bool ok = web_write(&(struct web_page){.path = text_of(&path),
+                                           .kind = "compare",
+                                           .name = scenario->name,
+                                           .description = text_of(&sides)},
+                        &doc, error);
     text_close(&path);
     text_close(&sides);
     return ok;

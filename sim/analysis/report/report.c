@@ -32,7 +32,7 @@ static bool write_page(const struct leaf *leaf, struct error *error)
         parts[i].add(leaf, &doc);
     }
     text_add(&path, "%s/index.html", leaf->study->folder);
-    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description, true};
+    struct web_page page = {text_of(&path), "report", scenario->name, scenario->description};
     bool ok = web_write(&page, &doc, error);
     text_close(&path);
     return ok;

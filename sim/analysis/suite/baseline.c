@@ -41,13 +41,43 @@ void suite_baseline_close(struct suite_case *one)
     one->gated = NULL;
 }
 
+/* UINT64_MAX: no run became worse. */
+static uint64_t worst_seed(const struct baseline_check *check)
+{
+    const struct harm_comparison *harms = &check->change.harms;
+    const struct runs *runs = check->runs;
+    if (check->verdict == VERDICT_SAFETY || check->verdict == VERDICT_LIVENESS) {
+        uint64_t seed = runs->first;
+        while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)check->verdict)
+            seed++;
+        return seed;
+    }
+    if (harms->verdict == WORTH_WORSE || harms->verdict == WORTH_UNSURE)
+        return harms->rows[harms_leading_row(harms)].seed;
+    const struct comparison *decider = check->change.decider;
+    return decider->worse == WORSE_LOWER ? decider->fell.seed : decider->rose.seed;
+}
+
+static void note_change(struct suite_case *one)
+{
+    const struct baseline_check *check = one->baseline;
+    const struct change_verdict *change = &check->change;
+    bool identical = check->same_runs && check->verdict == VERDICT_PASS;
+    bool is_open = check->verdict == VERDICT_UNDECIDED && change->worth != WORTH_MIXED;
+    one->change = identical ? "identical" : worth_name(is_open ? WORTH_UNSURE : change->worth);
+    if (identical || change->worth == WORTH_UNSAFE)
+        return;
+    if (change->harms.verdict != WORTH_SAME)
+        harm_change_text(&change->harms, harms_leading_row(&change->harms), "in the baseline",
+                         &one->change_words);
+    else
+        compare_text(change->decider, &one->change_words);
+}
+
 /* A seed of the baseline, which no sweep need have, broke safety or had no leader. */
 static void write_broken(const struct suite *suite, const struct suite_case *one, struct doc *doc)
 {
-    const struct runs *runs = one->baseline->runs;
-    uint64_t seed = runs->first;
-    while (runs->sides[1].facts[seed - runs->first].verdict != (uint32_t)one->baseline->verdict)
-        seed++;
+    uint64_t seed = worst_seed(one->baseline);
     doc_print(doc, "    %s at seed %" PRIu64 " of the baseline\n",
               suite_kind_name(suite_kind_of(one->baseline->verdict)), seed);
     suite_seed_line(suite, one, seed, "again", doc);
@@ -84,10 +114,12 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
     if (!check)
         return;
     /* A worker that died has left a failure already. */
-    if (check->runs->done == check->runs->last - check->runs->first + 1)
+    if (check->runs->done == check->runs->last - check->runs->first + 1) {
         baseline_check_judge(check, suite->tolerance);
-    else
+        note_change(one);
+    } else {
         check->verdict = VERDICT_PASS;
+    }
     baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
@@ -98,6 +130,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
         failure->detail = words_for(suite, one);
         failure->runs = check->pairs;
+        failure->seed = worst_seed(check);
         text_close(&key);
     }
     suite_baseline_close(one);

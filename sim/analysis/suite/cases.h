@@ -57,7 +57,7 @@ struct suite_failure {
     char *key;    /* what makes them alike: the rule, harm, expectation, item or metric */
     char *detail; /* lines for a person (of runs: about that of `seed`), with a command to replay */
     uint32_t line; /* of the scenario's file that it is about, or 0 */
-    uint64_t seed; /* of runs: the scenario's own, else the least */
+    uint64_t seed; /* of runs: the scenario's own, else the least; else the worst, or UINT64_MAX */
     uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
     bool own;                         /* the scenario's own seed fails so */
@@ -91,9 +91,11 @@ struct suite_case {
     /* Sets, without the harms that only follow from a graver one. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
-    char *results[RESULT_KINDS]; /* in words, of the sweep or else of the own seed; or NULL */
-    uint64_t work_ns;            /* of all its runs */
-    uint64_t weight;             /* what a run of it may cost, for estimates */
+    struct results results;   /* of the sweep, or else of the own seed */
+    const char *change;       /* against the baseline, in a word; or NULL */
+    struct text change_words; /* what changed; or empty */
+    uint64_t work_ns;         /* of all its runs */
+    uint64_t weight;          /* what a run of it may cost, for estimates */
 };
 
 struct suite {

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "sim/analysis/suite/cases.h"
+#include "sim/analysis/suite/overview.h"
 
 /* How many there are, and with how many workers; all: what passes will be listed too. */
 void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE *out);
@@ -16,10 +16,10 @@ void suite_page_case(const struct suite *suite, uint32_t number, FILE *out);
 struct suite_end {
     double elapsed_s;
     int signal;           /* that ended it early, or 0 */
-    const char *files[2]; /* that were written; or NULL */
+    const char *files[3]; /* that were written; or NULL */
 };
 void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE *out);
-/* A table of what failed or has a harm, then the details, folded. */
-void suite_markdown(const struct suite *suite, const struct suite_end *end, FILE *out);
+/* The table of results, then the details of failures, folded. */
+void suite_markdown(const struct overview *overview, const struct suite_end *end, FILE *out);
 
 #endif

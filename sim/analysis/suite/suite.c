@@ -141,10 +141,9 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     at += head.key_size;
     const char *detail = head.detail_size ? (const char *)result->data + at : NULL;
     at += head.detail_size;
-    for (enum result_kind kind = 0; head.own && kind < RESULT_KINDS; kind++) {
-        one->results[kind] = copy_text((const char *)result->data + at);
-        at += strlen(one->results[kind]) + 1;
-    }
+    if (head.own && !one->results.runs)
+        memcpy(&one->results, result->data + at, sizeof one->results);
+    at += head.own ? sizeof one->results : 0;
     for (uint32_t left = head.harms; left; left &= left - 1) {
         const char *words = (const char *)result->data + at;
         suite_set_harm(one, harms_gravest(left), words, one->scenario.seed);
@@ -352,8 +351,7 @@ static void close_case(struct suite_case *one)
     free(one->refusal);
     text_close(&one->qualified);
     text_close(&one->veto);
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
-        free(one->results[kind]);
+    text_close(&one->change_words);
     suite_baseline_close(one);
     scenario_close(&one->scenario);
 }

@@ -19,6 +19,7 @@ struct missed {
     struct text value; /* the column */
     struct text wrong; /* which of the rows do not hold the bound by themselves */
     struct doc *doc;
+    uint64_t *worst_seed; /* for the first bound; UINT64_MAX until then */
 };
 
 bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct bytes *packed)
@@ -177,6 +178,8 @@ static void write_worst(const struct missed *missed)
         value_text(got, sizeof got, missed->ref.metric, NULL,
                    (struct value){known, known ? sqlite3_column_double(row, 1) : 0});
         uint64_t seed = (uint64_t)sqlite3_column_int64(row, 0);
+        if (*missed->worst_seed == UINT64_MAX)
+            *missed->worst_seed = seed;
         text_add(suite_seed_line(missed->suite, missed->one, seed, "worst", missed->doc), "   # %s",
                  known ? got : "it did not end");
     }
@@ -247,17 +250,6 @@ static const struct expectation *write_all(const struct missed *common,
     return first;
 }
 
-/* Those of the sweep say more than those of the own seed. */
-static void keep_results(struct suite_case *one, const struct sweep *sweep)
-{
-    for (enum result_kind kind = 0; sweep->results.runs && kind < RESULT_KINDS; kind++) {
-        struct text text = {0};
-        results_text(&sweep->results, kind, &text);
-        free(one->results[kind]);
-        one->results[kind] = text.data;
-    }
-}
-
 /* The own seed's words stay only if the scenario expects a harm in the sweep but not there. */
 static void keep_harms(struct suite_case *one, const struct sweep *sweep)
 {
@@ -321,18 +313,22 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
         uint32_t count = sweep_findings(&sweep, findings);
-        keep_results(one, &sweep);
+        if (sweep.results.runs)
+            one->results = sweep.results;
         keep_harms(one, &sweep);
         add_unjudged(suite, one, &sweep);
         for (uint32_t i = 0; i < count; i++)
             if (findings[i].in_doubt)
                 add_doubt(suite, one, &findings[i]);
         struct doc doc = {.columns = COLUMNS_USUAL};
-        struct missed common = {.suite = suite, .one = one, .sweep = &sweep, .doc = &doc};
+        uint64_t worst_seed = UINT64_MAX;
+        struct missed common = {
+            .suite = suite, .one = one, .sweep = &sweep, .doc = &doc, .worst_seed = &worst_seed};
         const struct expectation *missed = write_all(&common, findings, count);
         if (missed) {
             struct suite_failure *failure =
                 suite_add_failure(one, SUITE_EXPECTATION, SUITE_OF_SWEEP, missed->text);
+            failure->seed = worst_seed;
             failure->line = missed->place.line;
             failure->detail = doc_take(&doc);
         }

@@ -232,16 +232,12 @@ static void pack(struct bytes *result, const struct suite_result *head, const ch
         bytes_add(result, detail, fixed.detail_size);
 }
 
+/* Their names of causes are constants, which a forked worker shares with its parent. */
 static void pack_results(struct run *run, struct bytes *result)
 {
     run_complete(run);
     struct results results = results_of_run(run);
-    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct text words = {0};
-        results_text(&results, kind, &words);
-        bytes_add(result, text_of(&words), words.count + 1);
-        text_close(&words);
-    }
+    bytes_add(result, &results, sizeof results);
 }
 
 static void pack_harms(const struct run *run, uint32_t harms, struct bytes *result)

@@ -82,11 +82,11 @@ static const struct usage usage = {
 struct watch {
     const struct explore *explore;
     uint64_t budget_ns;
-    double since_s, shown_s;
-    bool terminal, spent;
+    struct progress progress;
+    bool spent;
 };
 
-static void show_progress(const struct watch *watch, double passed_s)
+static void show_progress(struct watch *watch, double passed_s)
 {
     const struct explore *explore = watch->explore;
     uint64_t all = explore->last - explore->first + 1;
@@ -95,19 +95,17 @@ static void show_progress(const struct watch *watch, double passed_s)
     double budget_s = (double)watch->budget_ns / 1e9 - passed_s;
     if (watch->budget_ns && (budget_s < left_s || part <= 0))
         left_s = budget_s > 0 ? budget_s : 0;
-    fprintf(stderr, "\r%s schedules, %zu found, %s left   ", short_count(explore->done).text,
-            explore->found_count, short_duration((uint64_t)(left_s + 1) * NS_PER_S).text);
+    progress_line(&watch->progress, "%s schedules, %zu found, %s left",
+                  short_count(explore->done).text, explore->found_count,
+                  short_duration((uint64_t)(left_s + 1) * NS_PER_S).text);
 }
 
 static enum workers_stop tick(void *context)
 {
     struct watch *watch = context;
-    double now_s = wall_s();
-    if (watch->terminal && now_s - watch->shown_s > 0.25) {
-        watch->shown_s = now_s;
-        show_progress(watch, now_s - watch->since_s);
-    }
-    watch->spent = watch->budget_ns && (now_s - watch->since_s) * 1e9 >= (double)watch->budget_ns;
+    double passed_s = wall_s() - watch->progress.since_s;
+    show_progress(watch, passed_s);
+    watch->spent = watch->budget_ns && passed_s * 1e9 >= (double)watch->budget_ns;
     return watch->spent ? WORKERS_ENOUGH : WORKERS_GO_ON;
 }
 
@@ -222,22 +220,19 @@ static int explore_and_print(struct explore *explore, const struct explore_flags
                              struct explore_report *report)
 {
     struct error error;
-    struct watch watch = {.explore = explore,
-                          .budget_ns = budget_of(given),
-                          .since_s = wall_s(),
-                          .terminal = terminal_rewrites()};
+    struct watch watch = {
+        .explore = explore, .budget_ns = budget_of(given), .progress = progress_begin("schedules")};
     explore->tick = tick;
     explore->context = &watch;
     limit(explore, given);
     interrupt_watch();
     bool ok = explore_run(explore, &error);
-    if (watch.shown_s > 0)
-        fputs("\r\033[K", stderr);
+    progress_end(&watch.progress);
     if (!ok) {
         fprintf(stderr, "%s\n", error.text);
         return STATUS_USAGE;
     }
-    report->elapsed_s = wall_s() - watch.since_s;
+    report->elapsed_s = wall_s() - watch.progress.since_s;
     report->signal = interrupt_signal();
     if (watch.spent && explore->counts.schedules <= explore->last - explore->first)
         report->spent_budget_ns = watch.budget_ns;

@@ -31,9 +31,10 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "plot",
     .operands = "FILE",
-    .help = "Runs a scenario and draws it: as a page for browsers that shows who asked whom for a "
-            "vote, who refused and why; and with gnuplot, as SVG and PNG, roles, faults and terms "
-            "over time. Without gnuplot, its data and .gp file are still written.",
+    .help =
+        "Runs a scenario and draws it: as a page for browsers that shows who asked whom for a "
+        "vote, who refused and why; and with gnuplot, as SVG, PNG and PDF, roles, faults and terms "
+        "over time. Without gnuplot, its data and .gp file are still written.",
     .flags = flags,
     .least = 1,
     .most = 1,
@@ -49,9 +50,9 @@ static void print_file(const char *folder, const char *name)
 
 static int write_and_draw(const struct report *report, const char *folder, const char *prefix)
 {
-    static const char *const endings[] = {"dat", "gp", "svg", "png"};
+    static const char *const endings[] = {"dat", "gp", "svg", "png", "pdf"};
     static const size_t written[] = {
-        [DRAWN] = 4, [DRAWN_NO_PNG] = 3, [DRAWN_NO_PICTURES] = 2, [DRAWN_FAILED] = 0};
+        [DRAWN] = 5, [DRAWN_NO_PNG] = 3, [DRAWN_NO_PICTURES] = 2, [DRAWN_FAILED] = 0};
     struct text name = {0}, script = {0}, advice = {0};
     struct error error;
     text_add(&name, "%s-seed%" PRIu64, prefix, report->run->seed);

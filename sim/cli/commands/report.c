@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/matrix/matrix.h"
 #include "sim/analysis/report/report.h"
 #include "sim/analysis/report/verdict.h"
 #include "sim/base/file.h"
@@ -19,7 +19,7 @@
 
 struct report_flags {
     struct seeds_flag seeds;
-    struct settings_flag settings;
+    struct settings_flag settings, matrix;
     struct {
         const char *items[OTHERS_MAX];
         uint32_t count;
@@ -44,6 +44,7 @@ static const struct flag flags[] = {
     FLAG_RUNS(struct report_flags, seeds),
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct report_flags, settings)},
+    FLAG_MATRIX(struct report_flags, matrix),
     FLAG_STRICT(struct report_flags, settings),
     FLAG_BACKEND(struct report_flags, settings),
     FLAG_MAX_EVENTS(struct report_flags, settings),
@@ -63,6 +64,7 @@ static const struct usage usage = {
     .help = "Sweeps a scenario, or reads the store of a sweep, and writes one HTML page with "
             "charts by gnuplot. Called again, it runs only the missing seeds.",
     .examples = "example: raftsim report scenarios/leader-crash.json --seeds 1..10000\n"
+                "         raftsim report scenarios/leader-crash.json --matrix network.loss=0..30%\n"
                 "         raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db\n"
                 "         raftsim report FILE --with plain.db\n",
     .flags = flags,
@@ -126,6 +128,7 @@ static int make_folder(struct request *request, const char *scenario_file, struc
     } else {
         text_add(folder, "reports/out/");
         output_name(&request->study.own.scenario, scenario_file, "reports/out", folder);
+        text_add(folder, "%s", request->given->matrix.settings.count ? "/matrix" : "");
     }
     request->study.folder = text_of(folder);
     text_add(&page, "%s/index.html", text_of(folder));
@@ -313,6 +316,61 @@ static int work(struct request *request, struct error *error)
     return status == STATUS_HELD ? write_report(request, error) : status;
 }
 
+/* ---- a parameter study ---- */
+
+static int write_matrix(struct compare_report *report, const struct report_flags *given,
+                        const struct scenario *base, const char *folder)
+{
+    struct seeds_flag seeds = range_of(&given->seeds, base);
+    struct doc doc = doc_terminal();
+    struct text page = {0};
+    interrupt_watch();
+    runs_execute(sides_open_runs(report, seeds.first, seeds.last), (uint32_t)given->jobs, "seeds");
+    if (interrupt_signal())
+        return STATUS_SIGNAL + interrupt_signal();
+    struct matrix *matrix = matrix_new(report, base);
+    matrix_print(matrix, &doc);
+    doc_write(&doc, stderr);
+    bool drawn = draw_wanted(
+        &(struct drawing_wanted){"report", folder, base->given_name, "", matrix, matrix_web});
+    text_escape(&page, folder);
+    if (drawn)
+        printf("%s/index.html\n", text_of(&page));
+    int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));
+    matrix_free(matrix);
+    text_close(&page);
+    return status_with_files(status, drawn);
+}
+
+static int work_matrix(struct request *request, struct error *error)
+{
+    const struct report_flags *given = request->given;
+    const struct settings none = {0};
+    const struct sides_request sides = {.file = request->file,
+                                        .files = &none,
+                                        .both = &given->settings.settings,
+                                        .changes = &none,
+                                        .deployed = &none,
+                                        .matrix = &given->matrix.settings};
+    struct compare_report report = {.program = request->program};
+    struct scenario *base = &request->study.own.scenario;
+    if (given->store || given->with.count || kind_of(request->file) == KIND_STORE) {
+        refuse(error, "raftsim report: --matrix runs a scenario, and reads or writes no store");
+        return STATUS_USAGE;
+    }
+    int status = STATUS_USAGE;
+    if (sides_plan(&report, &sides, error) &&
+        variant_read(base, request->file, NULL, sides.both, error) &&
+        sides_read(&report, &sides, error) &&
+        runs_can_hold(range_of(&given->seeds, base).first, range_of(&given->seeds, base).last,
+                      error))
+        status = make_folder(request, base->file, error);
+    if (status == STATUS_HELD)
+        status = write_matrix(&report, given, base, text_of(&request->folder));
+    sides_close(&report);
+    return status;
+}
+
 static int command(int argc, char **argv)
 {
     struct report_flags given = {.jobs = 0};
@@ -325,7 +383,7 @@ static int command(int argc, char **argv)
     request->program = argv[0];
     request->file = argv[operands];
     request->given = &given;
-    int status = work(request, &error);
+    int status = (given.matrix.settings.count ? work_matrix : work)(request, &error);
     status = close_request(request, status, &error);
     if (error.text[0])
         fprintf(stderr, "%s\n", error.text);

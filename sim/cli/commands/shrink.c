@@ -68,21 +68,18 @@ static const struct usage usage = {
 struct watch {
     const char *program;
     const struct settings *settings;
-    uint64_t since_ns, budget_ns, shown_ns;
-    bool terminal;
+    uint64_t since_ns, budget_ns;
+    struct progress progress;
 };
 
 static bool go_on(const struct shrink *shrink)
 {
     struct watch *watch = shrink->context;
-    uint64_t now_ns = wall_ns(), passed_ns = now_ns - watch->since_ns;
-    if (watch->terminal && now_ns > watch->shown_ns + NS_PER_S / 10) {
-        watch->shown_ns = now_ns;
-        fprintf(stderr, "\r%s runs, %s -> %s faults, %" PRIu64 " of %" PRIu64 " s   ",
-                short_count(shrink->runs).text, short_count(shrink->before.faults).text,
-                short_count(shrink->outcome.faults).text, passed_ns / NS_PER_S,
-                watch->budget_ns / NS_PER_S);
-    }
+    uint64_t passed_ns = wall_ns() - watch->since_ns;
+    progress_line(&watch->progress, "%s runs, %s -> %s faults, %" PRIu64 " of %" PRIu64 " s",
+                  short_count(shrink->runs).text, short_count(shrink->before.faults).text,
+                  short_count(shrink->outcome.faults).text, passed_ns / NS_PER_S,
+                  watch->budget_ns / NS_PER_S);
     return passed_ns < watch->budget_ns && !interrupt_signal();
 }
 
@@ -274,13 +271,12 @@ static int work(struct shrink *shrink, const char *program, const struct shrink_
                           .settings = &given->settings.settings,
                           .since_ns = wall_ns(),
                           .budget_ns = given->budget_ns,
-                          .terminal = terminal_rewrites()};
+                          .progress = progress_begin("runs")};
     shrink->jobs = (uint32_t)given->jobs;
     shrink->go_on = go_on;
     shrink->context = &watch;
     shrink_run(shrink);
-    if (watch.terminal)
-        fputs("\r\033[K", stderr);
+    progress_end(&watch.progress);
     int caught = interrupt_signal(), status = write_plan(shrink, given->out);
     if (status != STATUS_HELD)
         return status;

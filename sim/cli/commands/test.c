@@ -20,17 +20,33 @@
 #include "sim/cli/command.h"
 #include "sim/cli/flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/json/tree.h"
 
-enum { WORKERS_MAX = 1024 };
+enum { WORKERS_MAX = 1024, NAME_COLUMNS = 30 };
+
+/* All but text are the table of results, printed at the end. */
+enum format { FORMAT_TEXT, FORMAT_TABLE, FORMAT_JSON, FORMAT_CSV };
 
 struct test_flags {
     uint64_t jobs, runs, schedule;
     bool quick;
     double tolerance;
-    const char *junit, *summary;
+    const char *junit, *summary, *folder;
+    enum format format;
     bool verbose;
     struct settings_flag settings;
 };
+
+static bool take_format(void *field, const char *argument, struct error *error)
+{
+    static const char *const names[] = {"text", "table", "json", "csv"};
+    for (enum format format = 0; format < countof(names); format++)
+        if (strcmp(argument, names[format]) == 0) {
+            *(enum format *)field = format;
+            return true;
+        }
+    return refuse(error, "expected text, table, json or csv, got '%.60s'", argument);
+}
 
 static const struct flag flags[] = {
     {"jobs", "N", "workers (one for each processor); results are the same for any number",
@@ -47,6 +63,10 @@ static const struct flag flags[] = {
     {"junit", "FILE", "also write JUnit XML there", take_text, offsetof(struct test_flags, junit)},
     {"summary", "FILE", "also write a summary in Markdown there, for CI pages", take_text,
      offsetof(struct test_flags, summary)},
+    {"out", "DIR", "also write a page there, index.html, with pictures of the failures", take_text,
+     offsetof(struct test_flags, folder)},
+    {"format", "NAME", "text (the default), or a row for each scenario: table, json or csv",
+     take_format, offsetof(struct test_flags, format)},
     {"v", NULL, "also list what passed", take_switch, offsetof(struct test_flags, verbose)},
     {"set", "PATH=VALUE", "change a key of every scenario", take_setting,
      offsetof(struct test_flags, settings)},
@@ -83,17 +103,12 @@ static const struct usage usage = {
 struct session {
     const struct test_flags *given;
     struct file_out junit, summary;
-    bool terminal;
+    struct text page; /* its path, if there is a folder */
+    struct progress progress;
     bool of_library; /* --backend was given */
     double began_s;
     char timestamp[32];
 };
-
-static void clear_progress(const struct session *session)
-{
-    if (session->terminal)
-        fputs("\r\033[K", stderr);
-}
 
 /* The page of a library begins with lost data, so its other failures wait for the end. */
 static bool waits(const struct session *session, const struct suite_case *one)
@@ -104,17 +119,17 @@ static bool waits(const struct session *session, const struct suite_case *one)
 static bool is_listed(const struct session *session, const struct suite_case *one)
 {
     bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED;
-    return one->kind != SUITE_NOT_RUN &&
+    return session->given->format == FORMAT_TEXT && one->kind != SUITE_NOT_RUN &&
            (session->given->verbose || !needs_no_look || suite_noted(one));
 }
 
 static void show_case(void *context, const struct suite *suite, uint32_t number)
 {
-    const struct session *session = context;
+    struct session *session = context;
     const struct suite_case *one = &suite->cases[number];
     if (waits(session, one) || !is_listed(session, one))
         return;
-    clear_progress(session);
+    progress_end(&session->progress);
     suite_page_case(suite, number, stdout);
     fflush(stdout);
 }
@@ -155,39 +170,78 @@ static const char *running_name(const struct suite *suite)
 /* A page that nobody can read is not worth the time. */
 static bool tick(void *context, const struct suite *suite)
 {
-    const struct session *session = context;
+    struct session *session = context;
     double share = share_done(suite);
-    if (session->terminal && share > 0) {
+    if (share > 0) {
+        struct text name = {0};
+        text_escape(&name, running_name(suite));
         double passed_s = wall_s() - session->began_s;
         uint64_t left_s = (uint64_t)(passed_s * (1 - share) / share) + 1;
-        fprintf(stderr, "\r%u of %u scenarios, %u failed, some %s left, now %.30s\033[K",
-                suite->shown, suite->count, suite_failed(suite),
-                short_duration(left_s * NS_PER_S).text, running_name(suite));
+        progress_line(&session->progress, "%u of %u scenarios, %u failed, some %s left, now %.*s",
+                      suite->shown, suite->count, suite_failed(suite),
+                      short_duration(left_s * NS_PER_S).text,
+                      (int)text_fitting(text_of(&name), NAME_COLUMNS), text_of(&name));
+        text_close(&name);
     }
     return fflush(stdout) == 0 && !ferror(stdout);
+}
+
+static bool can_write_page(struct session *session, struct error *error)
+{
+    struct file_out probe = {0};
+    text_add(&session->page, "%s/index.html", session->given->folder);
+    bool ok = directories_make(session->given->folder, error) &&
+              file_out_open(&probe, text_of(&session->page), error);
+    file_out_drop(&probe);
+    return ok;
 }
 
 /* Before anything runs: what cannot be written is known at once. */
 static bool open_files(struct session *session, struct error *error)
 {
     const struct test_flags *given = session->given;
-    return (!given->junit || file_out_open(&session->junit, given->junit, error)) &&
+    return (!given->folder || can_write_page(session, error)) &&
+           (!given->junit || file_out_open(&session->junit, given->junit, error)) &&
            (!given->summary || file_out_open(&session->summary, given->summary, error));
 }
 
-static bool write_files(struct session *session, const struct suite *suite,
+static bool write_files(struct session *session, struct overview *overview,
                         const struct suite_end *end, struct error *error)
 {
-    struct junit junit = {suite, session->timestamp, end->elapsed_s};
+    struct junit junit = {overview->suite, session->timestamp, end->elapsed_s};
     if (session->junit.stream) {
         junit_write(&junit, session->junit.stream);
         if (!file_out_keep(&session->junit, error))
             return false;
     }
-    if (!session->summary.stream)
-        return true;
-    suite_markdown(suite, end, session->summary.stream);
-    return file_out_keep(&session->summary, error);
+    if (session->summary.stream) {
+        suite_markdown(overview, end, session->summary.stream);
+        if (!file_out_keep(&session->summary, error))
+            return false;
+    }
+    return !session->given->folder || overview_write(overview, session->given->folder, error);
+}
+
+static void print_end(const struct overview *overview, const struct suite_end *end,
+                      enum format format)
+{
+    if (format == FORMAT_JSON) {
+        cJSON *tree = overview_tree(overview);
+        tree_print(tree, stdout);
+        cJSON_Delete(tree);
+        return;
+    }
+    if (format == FORMAT_CSV) {
+        table_csv(&overview->table, stdout);
+        return;
+    }
+    if (format == FORMAT_TABLE) {
+        struct doc doc = doc_terminal();
+        table_print(&overview->table, 0, overview->table.count, &doc);
+        table_legend(&overview->table, &doc);
+        doc_write(&doc, stdout);
+    }
+    suite_page_end(overview->suite, end, stdout);
 }
 
 static int fault(const struct error *error, int status)
@@ -205,17 +259,21 @@ static int run_suite(struct session *session, struct suite *suite)
     if (!open_files(session, &error))
         return fault(&error, STATUS_OUTPUT);
     interrupt_watch();
-    suite_page_head(suite, workers, session->given->verbose, stdout);
+    if (session->given->format == FORMAT_TEXT)
+        suite_page_head(suite, workers, session->given->verbose, stdout);
     suite_run(suite, &plan);
-    clear_progress(session);
+    progress_end(&session->progress);
     show_waiting(session, suite);
-    struct suite_end end = {.elapsed_s = wall_s() - session->began_s,
-                            .signal = interrupt_signal(),
-                            .files = {session->given->junit, session->given->summary}};
-    bool written = write_files(session, suite, &end, &error);
+    struct suite_end end = {
+        .elapsed_s = wall_s() - session->began_s,
+        .signal = interrupt_signal(),
+        .files = {session->given->junit, session->given->summary, session->page.data}};
+    struct overview overview = overview_open(suite);
+    bool written = write_files(session, &overview, &end, &error);
     if (!written)
-        end.files[0] = end.files[1] = NULL;
-    suite_page_end(suite, &end, stdout);
+        memset((void *)end.files, 0, sizeof end.files);
+    print_end(&overview, &end, session->given->format);
+    overview_close(&overview);
     if (written && suite->store_error[0])
         written = refuse(&error, "%s", suite->store_error);
     int status = end.signal ? STATUS_SIGNAL + end.signal : suite_kind_status(suite_gravest(suite));
@@ -260,7 +318,7 @@ static int command(int argc, char **argv)
     suite.quick = given.quick;
     suite.tolerance = given.tolerance;
     session.of_library = settings_have_backend(suite.settings);
-    session.terminal = terminal_rewrites();
+    session.progress = progress_begin("scenarios");
     suite.can_shrink = command_find("shrink") != NULL;
     suite.can_explain = command_find("explain") != NULL;
     if (given.jobs > WORKERS_MAX)
@@ -274,6 +332,7 @@ static int command(int argc, char **argv)
         fault(&error, 0);
     file_out_drop(&session.junit);
     file_out_drop(&session.summary);
+    text_close(&session.page);
     suite_close(&suite);
     return status;
 }

@@ -40,7 +40,7 @@ static const struct flag flags[] = {
     {"budget", "TIME", "simulate about as much as two processors do in this time (2s)",
      take_duration, AT(budget_ns)},
     {"jobs", "N", "workers (one for each processor)", take_count, AT(jobs)},
-    {"out", "DIR", "write a page there, index.html, and its charts as SVG and PNG", take_text,
+    {"out", "DIR", "write a page there, index.html, and its charts as SVG, PNG and PDF", take_text,
      AT(folder)},
     {"set", "PATH=VALUE", "changes a key of the scenario", take_setting, AT(settings)},
     FLAG_BACKEND(struct tune_flags, settings),

@@ -115,7 +115,7 @@ struct run {
     double wall_ms;
     struct pace pace;
     uint64_t pace_due;   /* the pace is looked at after this many events */
-    bool shows_progress; /* of a long run, on a terminal; set by whoever made the run */
+    bool shows_progress; /* of a long run; set by whoever made the run */
     struct progress progress;
 };
 

@@ -155,7 +155,7 @@ static void show_progress(struct run *run)
 {
     if (run->pace_due == PACE_EVERY)
         run->progress = progress_begin("simulated seconds");
-    else if (run->progress.shows && wall_s() > run->progress.since_s + 1)
+    else if (wall_s() > run->progress.since_s + 1)
         progress_show(&run->progress, run->cluster->now_ns / NS_PER_S,
                       run->cluster->end_ns / NS_PER_S);
 }

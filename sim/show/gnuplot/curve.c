@@ -70,6 +70,7 @@ double tail_place(double share)
 void tail_axis(struct axis *axis)
 {
     axis->label = "percentile (%, log scale)";
+    axis->tail = true;
     axis->from = 0;
     axis->to = 4;
     text_add(&axis->ticks, "'0' 0, '50' %.4f, '90' 1, '99' 2, '99.9' 3, '99.99' 4", tail_place(.5));

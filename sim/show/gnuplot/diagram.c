@@ -38,7 +38,8 @@ _Static_assert(countof(colours) == COLOURS, "every colour has its number");
 struct layout {
     const struct diagram *diagram;
     uint32_t width, height;
-    uint32_t y; /* the middle of the next row of words, from the top */
+    uint32_t left, panel; /* the margin beside the panel, and the panel's height */
+    uint32_t y;           /* the middle of the next row of words, from the top */
     FILE *out;
 };
 
@@ -59,6 +60,25 @@ void series_row(struct series *series, const double *numbers, size_t count)
     for (size_t i = 0; i < count; i++)
         text_add(&series->data, "%s%.10g", i ? " " : "", numbers[i]);
     text_add(&series->data, "\n");
+}
+
+void series_words(struct series *series, const double place[2], const char *words)
+{
+    text_add(&series->data, "%.10g %.10g ", place[0], place[1]);
+    draw_column(words, &series->data);
+    text_add(&series->data, "\n");
+}
+
+/* gnuplot reads the name of a tick as a format. */
+void axis_name_tick(struct axis *axis, double at, const char *name)
+{
+    struct text format = {0};
+    for (; *name; name++)
+        text_add(&format, *name == '%' ? "%%%c" : "%c", *name);
+    text_add(&axis->ticks, "%s", axis->ticks.count ? ", " : "");
+    draw_quoted(text_of(&format), &axis->ticks);
+    text_add(&axis->ticks, " %.10g", at);
+    text_close(&format);
 }
 
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
@@ -101,10 +121,23 @@ static void write_data(const void *of, FILE *out)
                                           [SERIES_TRACE] = "x, y",
                                           [SERIES_DOTS] = "x, y",
                                           [SERIES_RINGS] = "x, y",
-                                          [SERIES_MARK] = "x, y"};
+                                          [SERIES_MARK] = "x, y",
+                                          [SERIES_CURVE] = "x, y, low, high",
+                                          [SERIES_SPANS] = "x, y, low, high, ends of the bar",
+                                          [SERIES_CELLS] = "x, y, value, colour",
+                                          [SERIES_FRAMES] = "x, y",
+                                          [SERIES_FLOORS] = "x, y",
+                                          [SERIES_LABELS] = "x, y, words"};
     const struct diagram *diagram = ((const struct layout *)of)->diagram;
-    fprintf(out, "# %s\n# x: %s%s; y: %s%s\n", text_of(&diagram->title), diagram->x.label,
-            diagram->x.time ? " (ms)" : "", diagram->y.label, diagram->y.time ? " (ms)" : "");
+    struct text head = {0};
+    text_add(&head, "# ");
+    text_escape(&head, text_of(&diagram->title));
+    text_add(&head, "\n# x: ");
+    text_escape(&head, diagram->x.label);
+    text_add(&head, "%s; y: ", diagram->x.time ? " (ms)" : "");
+    text_escape(&head, diagram->y.label);
+    fprintf(out, "%s%s\n", text_of(&head), diagram->y.time ? " (ms)" : "");
+    text_close(&head);
     for (size_t i = 0; i < diagram->count; i++) {
         const struct series *series = &diagram->series[i];
         fprintf(out, "%s# ", i ? "\n\n" : "");
@@ -139,6 +172,8 @@ static struct text label_of(const struct axis *axis)
     text_add(&label, "%s", axis->label);
     if (axis->time)
         text_add(&label, " (%s%s)", in_seconds(axis) ? "s" : "ms", axis->log ? ", log scale" : "");
+    else if (axis->log && !strstr(axis->label, "log scale"))
+        text_add(&label, ", log scale");
     return label;
 }
 
@@ -161,7 +196,8 @@ static void add_log_ticks(const struct axis *axis, double most, struct text *tic
     static const double digits[] = {1, 2, 5};
     double decades = log10(axis->to / axis->from);
     size_t used = decades * 3 <= most + 1 ? countof(digits) : 1;
-    for (int power = (int)floor(log10(axis->from)); pow(10, power) <= axis->to; power++)
+    int step = (int)ceil(decades / (most + 1));
+    for (int power = (int)floor(log10(axis->from)); pow(10, power) <= axis->to; power += step)
         for (size_t i = 0; i < used; i++)
             add_tick(axis, digits[i] * pow(10, power), ticks);
 }
@@ -269,7 +305,8 @@ static void put_swatch(const struct layout *layout, double x, const struct serie
 {
     const char *colour = colours[series->colour];
     bool faint = series->kind == SERIES_AREA || series->kind == SERIES_TRACE;
-    bool area = series->kind == SERIES_AREA || series->kind == SERIES_BOXES;
+    bool area = series->kind == SERIES_AREA || series->kind == SERIES_BOXES ||
+                series->kind == SERIES_FRAMES;
     double half = area ? 5 : 1.3;
     if (!layout->out)
         return;
@@ -278,11 +315,12 @@ static void put_swatch(const struct layout *layout, double x, const struct serie
                 place(layout, x + SWATCH / 2.0, layout->y).text,
                 series->kind == SERIES_DOTS ? "pt 7 ps 0.6" : "pt 6 ps 1.1 lw 1.5", colour);
     else
-        fprintf(layout->out,
-                "set object rectangle from %s to %s front fc rgb '%s' fs transparent solid %s "
-                "noborder\n",
+        fprintf(layout->out, "set object rectangle from %s to %s front fc rgb '%s' fs %s\n",
                 place(layout, x, layout->y - half).text,
-                place(layout, x + SWATCH - 5, layout->y + half).text, colour, faint ? "0.3" : "1");
+                place(layout, x + SWATCH - 5, layout->y + half).text, colour,
+                series->kind == SERIES_FRAMES ? "empty lw 2"
+                : faint                       ? "transparent solid 0.3 noborder"
+                                              : "solid noborder");
 }
 
 /* The names of the series follow each other as words do. */
@@ -332,7 +370,8 @@ static size_t put_marks(struct layout *layout, size_t first)
         if (mark->kind != SERIES_MARK)
             continue;
         double width = mark_width(mark),
-               rule = LEFT + axis_share(&diagram->x, mark->at) * (layout->width - LEFT - RIGHT);
+               rule = layout->left +
+                      axis_share(&diagram->x, mark->at) * (layout->width - layout->left - RIGHT);
         double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
         put(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
         if (layout->out)
@@ -340,7 +379,7 @@ static size_t put_marks(struct layout *layout, size_t first)
                     place(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
                           layout->y + ROW / 2.0)
                         .text,
-                    place(layout, rule, layout->height - FOOT - PANEL).text);
+                    place(layout, rule, layout->height - FOOT - layout->panel).text);
         free_from = x + width;
         rest -= width;
     }
@@ -382,9 +421,17 @@ static void write_series(const struct series *series, size_t index, FILE *out)
         [SERIES_TRACE] = "using 1:2 with steps lw 1.5 lc rgb '#b8",
         [SERIES_DOTS] = "using 1:2:(dot):(0) with vectors nohead lw dot_size lc rgb '#50",
         [SERIES_RINGS] = "using 1:2 with points pt 6 ps 1.1 lw 1.5 lc rgb '#",
-        [SERIES_MARK] = "using 1:2 with points pt 7 ps 0.8 lc rgb '#"};
-    fprintf(out, "%sdata index %zu %s%s'", index ? ", \\\n     " : "plot ", index,
-            how[series->kind], colours[series->colour] + 1);
+        [SERIES_MARK] = "using 1:2 with points pt 7 ps 0.8 lc rgb '#",
+        [SERIES_CURVE] = "using 1:2 with linespoints pt 7 ps 0.5 lw 2 lc rgb '#",
+        [SERIES_SPANS] = "using 1:2:5:6 with xerrorbars pt 7 ps 0.7 lw 1.5 lc rgb '#",
+        [SERIES_CELLS] =
+            "using 1:2:(0.5):(0.5):4 with boxxyerror fs solid noborder lc rgb variable",
+        [SERIES_FRAMES] = "using 1:2:(0.47):(0.45) with boxxyerror fs empty lw 2.5 lc rgb '#",
+        [SERIES_FLOORS] = "using 1:2 with points pt 9 ps 0.9 lc rgb '#",
+        [SERIES_LABELS] = "using 1:2:3 with labels center font ',10' tc rgb '#"};
+    fprintf(out, "%sdata index %zu %s", index ? ", \\\n     " : "plot ", index, how[series->kind]);
+    if (series->kind != SERIES_CELLS)
+        fprintf(out, "%s'", colours[series->colour] + 1);
 }
 
 static bool is_crowded(const struct diagram *diagram)
@@ -408,16 +455,16 @@ static void write_script(const void *of, FILE *out)
     fprintf(out,
             "set lmargin at screen %.4f\nset rmargin at screen %.4f\nset tmargin at screen "
             "%.4f\nset bmargin at screen %.4f\ndot = %.4g\n",
-            LEFT / width, 1 - RIGHT / width, (FOOT + PANEL) / height, FOOT / height,
+            layout.left / width, 1 - RIGHT / width, (FOOT + layout.panel) / height, FOOT / height,
             (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", is_crowded(diagram) ? 3 : 6);
     put_head(&layout);
     draw_quoted(text_of(&x), &quoted);
     fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
-            place(&layout, (width + LEFT - RIGHT) / 2, height - ROW / 2.0 - 2).text, POINTS);
+            place(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2).text, POINTS);
     double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
-    write_axis(&diagram->x, "x", (width - LEFT - RIGHT) / fmax(X_TICK, SPACE * digits), out);
-    write_axis(&diagram->y, "y", (double)PANEL / Y_TICK, out);
+    write_axis(&diagram->x, "x", (width - layout.left - RIGHT) / fmax(X_TICK, SPACE * digits), out);
+    write_axis(&diagram->y, "y", (double)layout.panel / Y_TICK, out);
     for (size_t i = 0; i < diagram->count; i++)
         if (diagram->series[i].kind == SERIES_MARK)
             fprintf(out,
@@ -439,11 +486,24 @@ static const char *title_of(const void *of, size_t part)
     return part <= diagram->count ? diagram->series[part - 1].name : NULL;
 }
 
+/* The first line says where the panel is. Only the wide layout has the points. */
+static void add_values(const void *of, struct text *xml)
+{
+    const struct layout *layout = of;
+    text_add(xml, "%u %u %u %u", layout->left, layout->width - layout->left - RIGHT, FOOT,
+             layout->panel);
+    if (layout->width == WIDTH)
+        diagram_values(layout->diagram, xml);
+}
+
 static struct layout layout_of(const struct diagram *diagram, uint32_t width)
 {
-    struct layout layout = {.diagram = diagram, .width = width};
+    struct layout layout = {.diagram = diagram,
+                            .width = width,
+                            .left = diagram->left > LEFT ? diagram->left : LEFT,
+                            .panel = diagram->height ? diagram->height : PANEL};
     put_head(&layout);
-    layout.height = layout.y + PANEL + FOOT;
+    layout.height = layout.y + layout.panel + FOOT;
     return layout;
 }
 
@@ -458,6 +518,7 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
                                   .data = write_data,
                                   .script = write_script,
                                   .title = title_of,
+                                  .values = add_values,
                                   .width = wide.width,
                                   .height = wide.height,
                                   .png_scale = PNG_SCALE,

@@ -17,6 +17,12 @@ enum series_kind {
     SERIES_DOTS,   /* x, y: a scatter; the x axis must have a range */
     SERIES_RINGS,  /* x, y: a few points that stand out */
     SERIES_MARK,   /* x, y: one point on a vertical rule; see diagram_mark */
+    SERIES_CURVE,  /* x, y, low, high: points on a line; the intervals are for an area to draw */
+    SERIES_FLOORS, /* x, y: lower bounds */
+    SERIES_SPANS,  /* x, y, low, high, and the ends of a bar that shows these along x */
+    SERIES_CELLS,  /* x, y, value, 0xRRGGBB: the squares of a heat map, at whole x and y */
+    SERIES_FRAMES, /* x, y: marks such squares */
+    SERIES_LABELS, /* x, y, words in the middle of that place */
 };
 
 /* Colours of Okabe and Ito, told apart by most eyes. */
@@ -34,6 +40,7 @@ struct axis {
     const char *label; /* what it counts; with its unit, unless that is */
     bool time;         /* in ms: shown in s if `to` is above a second */
     bool log, whole;   /* whole: it counts */
+    bool tail;         /* see tail_axis */
     bool lanes;        /* its ticks name rows: it has no grid */
     double from, to;   /* both 0: as far as the data go */
     struct text ticks; /* "'0.9' 1, '0.99' 2": where gnuplot's own would not do; or none */
@@ -50,6 +57,7 @@ struct diagram {
     struct axis x, y;
     struct series *series; /* the first is drawn first */
     size_t count, room;
+    uint32_t height, left; /* of the panel and its margin, in pixels; 0: the usual */
 };
 
 /* {0} is an empty one. Adds a series; the name is copied. A loan until the next is added. */
@@ -57,6 +65,10 @@ struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum 
                            const char *name);
 /* Adds a row of the data: `count` numbers. */
 void series_row(struct series *series, const double *numbers, size_t count);
+/* Adds a row of words at a place. */
+void series_words(struct series *series, const double place[2], const char *words);
+/* Adds a tick that has a name instead of its number. */
+void axis_name_tick(struct axis *axis, double at, const char *name);
 /* Marks a point with a rule, and names it above the panel, where no label covers data: "p50 1.09
  * s". The x axis must have a range. Add marks from left to right. */
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
@@ -75,6 +87,10 @@ struct panel diagram_panel(bool narrow);
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error);
 void diagram_close(struct diagram *diagram);
+
+/* values.c: adds a line of XML text for each point of its curves: where it is in the panel, as two
+ * shares, and its values in words. */
+void diagram_values(const struct diagram *diagram, struct text *xml);
 
 /* ---- curve.c: distributions ---- */
 

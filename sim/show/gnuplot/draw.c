@@ -28,15 +28,23 @@ void draw_quoted(const char *words, struct text *text)
 }
 
 /* Between double quotes, in which gnuplot would read quotes and backslashes. */
-void draw_words(const char *words, FILE *out)
+void draw_column(const char *words, struct text *text)
 {
     struct text safe = {0};
     text_escape(&safe, words);
-    fputc('"', out);
+    text_add(text, "\"");
     for (words = text_of(&safe); *words; words++)
-        fputc(*words == '"' ? '\'' : *words == '\\' ? '/' : *words, out);
-    fputc('"', out);
+        text_add(text, "%c", *words == '"' ? '\'' : *words == '\\' ? '/' : *words);
+    text_add(text, "\"");
     text_close(&safe);
+}
+
+void draw_words(const char *words, FILE *out)
+{
+    struct text column = {0};
+    draw_column(words, &column);
+    fputs(text_of(&column), out);
+    text_close(&column);
 }
 
 void draw_clipped(const char *words, size_t width, struct text *text)
@@ -82,6 +90,12 @@ static void write_script(const struct drawing *drawing, FILE *out)
             " fontscale %u linewidth %u pointscale %u\nset output name.'.png'\n",
             drawing->width * scale, drawing->height * scale, scale, scale, scale);
     drawing->script(drawing->of, out);
+    fprintf(out,
+            "\nunset output\nset terminal pdfcairo size %.4fin,%.4fin " LOOK
+            " fontscale 0.58 pointscale 0.7 linewidth 0.75 background '#ffffff'\nset output "
+            "name.'.pdf'\n",
+            drawing->width / 96.0, drawing->height / 96.0);
+    drawing->script(drawing->of, out);
     fputs("unset output\n", out);
 }
 
@@ -104,7 +118,7 @@ static bool write_part(const struct drawing *drawing, bool script, struct error 
 
 void draw_forget(const char *folder, const char *name)
 {
-    static const char *const endings[] = {"dat", "gp", "svg", "narrow.svg", "png"};
+    static const char *const endings[] = {"dat", "gp", "svg", "narrow.svg", "png", "pdf"};
     for (size_t i = 0; i < countof(endings); i++) {
         struct text path = {0};
         text_add(&path, "%s/%s.%s", folder, name, endings[i]);
@@ -134,7 +148,8 @@ static int run_gnuplot(const char *folder, const char *script)
 }
 
 /* gnuplot's titles are "Gnuplot", "gnuplot_plot_1" and so on. */
-static void add_titles(const struct drawing *drawing, const char *svg, struct text *named)
+static void add_titles(const struct drawing *drawing, const void *of, const char *svg,
+                       struct text *named)
 {
     static const char end[] = "</title>";
     const char *title, *after;
@@ -146,10 +161,18 @@ static void add_titles(const struct drawing *drawing, const char *svg, struct te
             html_element(named, "title", words);
         svg = after + strlen(end);
     }
-    text_add(named, "%s", svg);
+    const char *last = drawing->values ? strstr(svg, "</svg>") : NULL;
+    if (last) {
+        text_bytes(named, svg, (size_t)(last - svg));
+        text_add(named, "<metadata>");
+        drawing->values(of, named);
+        text_add(named, "</metadata>\n");
+    }
+    text_add(named, "%s", last ? last : svg);
 }
 
-static bool name_parts(const struct drawing *drawing, const char *ending, struct error *error)
+static bool name_parts(const struct drawing *drawing, const void *of, const char *ending,
+                       struct error *error)
 {
     struct text path = {0}, named = {0};
     struct file_out file = {0};
@@ -157,7 +180,7 @@ static bool name_parts(const struct drawing *drawing, const char *ending, struct
     char *svg = file_text(text_of(&path));
     bool ok = !svg || file_out_open(&file, text_of(&path), error);
     if (svg && ok) {
-        add_titles(drawing, svg, &named);
+        add_titles(drawing, of, svg, &named);
         fwrite(text_of(&named), 1, named.count, file.stream);
         ok = file_out_keep(&file, error);
     }
@@ -195,8 +218,8 @@ enum drawn draw(const struct drawing *drawing, struct error *error)
                drawing->name, status);
     if (status == NO_GNUPLOT)
         return DRAWN_NO_PICTURES;
-    bool ok = status == 0 && name_parts(drawing, "svg", error) &&
-              name_parts(drawing, "narrow.svg", error);
+    bool ok = status == 0 && name_parts(drawing, drawing->of, "svg", error) &&
+              name_parts(drawing, drawing->narrow, "narrow.svg", error);
     if (!ok)
         return DRAWN_FAILED;
     return has_part(drawing, "svg") && !has_part(drawing, "png") ? DRAWN_NO_PNG : DRAWN;
@@ -205,7 +228,9 @@ enum drawn draw(const struct drawing *drawing, struct error *error)
 void draw_advice(enum drawn drawn, const char *folder, const char *script, struct text *text)
 {
     if (drawn == DRAWN_NO_PNG)
-        text_add(text, "gnuplot has no pngcairo terminal: the SVG files were written, but no PNG.");
+        text_add(
+            text,
+            "gnuplot has no pngcairo terminal: the SVG files were written, but no PNG or PDF.");
     else if (drawn == DRAWN_NO_PICTURES)
         text_add(text, "gnuplot is not installed: the data and the .gp files are there, the "
                        "pictures are not.");

@@ -1,4 +1,4 @@
-/* Pictures by gnuplot: NAME.dat and NAME.gp in a folder, and beside them NAME.svg and NAME.png.
+/* Pictures by gnuplot: NAME.dat and NAME.gp in a folder, and beside them NAME.svg, .png and .pdf.
  *
  * Data and script are always left: whoever has them can draw the pictures again, or others. */
 #ifndef SIM_SHOW_GNUPLOT_DRAW_H
@@ -13,11 +13,13 @@ struct drawing {
     const char *name;   /* of the files, without folder and ending */
     const void *of;     /* what is drawn: handed to the next two */
     void (*data)(const void *of, FILE *out);
-    /* Commands that are the same for SVG and PNG. They find the data in `data`. */
+    /* Commands that are the same for all formats. They find the data in `data`. */
     void (*script)(const void *of, FILE *out);
     /* What browsers show beside the pointer: of the picture (part 0), of the plots in it (from 1
      * on). NULL: nothing. */
     const char *(*title)(const void *of, size_t part);
+    /* Adds the text of the SVG's <metadata>, for a page's script; NULL: there is none. */
+    void (*values)(const void *of, struct text *xml);
     uint32_t width, height; /* of the SVG, in pixels */
     uint32_t png_scale;     /* the PNG is so many times as large */
     /* The same laid out for phones, as NAME.narrow.svg; NULL: there is no such layout. */
@@ -54,6 +56,7 @@ void draw_advice(enum drawn drawn, const char *folder, const char *script, struc
 /* Words as a text of gnuplot's language, quoted. */
 void draw_quoted(const char *words, struct text *text);
 /* Words as one column of its data, quoted. */
+void draw_column(const char *words, struct text *text);
 void draw_words(const char *words, FILE *out);
 /* At most `width` characters of the words; ".." stands for the rest. */
 void draw_clipped(const char *words, size_t width, struct text *text);

@@ -2,9 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/base/file.h"
 #include "sim/base/html.h"
+#include "sim/show/json/tree.h"
 
 /* From reports/, by scripts/embed. */
 extern const char report_template[], report_style[], report_script[], report_script_hash[];
@@ -31,7 +33,7 @@ static void fill_mark(const struct web_page *page, const char *at, const char *b
         text_add(html, "%s", report_script_hash);
     else if (is_mark(at, "{{body}}"))
         text_add(html, "%s", body);
-    else if (is_mark(at, "{{script}}") && page->script)
+    else if (is_mark(at, "{{script}}"))
         text_add(html, "<script>%s</script>", report_script);
 }
 
@@ -55,7 +57,33 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
     return ok;
 }
 
+bool web_write_table(const char *folder, const struct results_table *table, cJSON *tree,
+                     struct error *error)
+{
+    bool ok = true;
+    for (int is_json = 0; is_json < 2 && ok; is_json++) {
+        struct text path = {0};
+        struct file_out file = {0};
+        text_add(&path, "%s/results.%s", folder, is_json ? "json" : "csv");
+        ok = file_out_open(&file, text_of(&path), error);
+        if (ok && is_json)
+            tree_print(tree, file.stream);
+        else if (ok)
+            table_csv(table, file.stream);
+        ok = ok && file_out_keep(&file, error);
+        text_close(&path);
+    }
+    cJSON_Delete(tree);
+    return ok;
+}
+
 /* ---- its parts ---- */
+
+void web_table_links(struct doc *doc)
+{
+    doc_print(doc, "<p>This table as <a href=\"results.csv\">CSV</a> or "
+                   "<a href=\"results.json\">JSON</a>.</p>\n");
+}
 
 void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest)
 {
@@ -126,6 +154,23 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
     }
 }
 
+/* Names of charts are safe in links (text_file_name). */
+static void add_downloads(const struct web_figure *figure, struct text *html)
+{
+    static const char *const formats[][2] = {{"svg", "SVG"}, {"png", "PNG"}, {"pdf", "PDF"}};
+    struct text path = {0};
+    for (size_t i = 0; i < countof(formats); i++) {
+        text_clear(&path);
+        text_add(&path, "%s/%s.%s", figure->folder, figure->name, formats[i][0]);
+        if (access(text_of(&path), F_OK) != 0)
+            continue;
+        text_add(html, " <a href=\"./");
+        html_words(html, figure->name);
+        text_add(html, ".%s\">%s</a>", formats[i][0], formats[i][1]);
+    }
+    text_close(&path);
+}
+
 static char *read_svg(const struct web_figure *figure, const char *ending)
 {
     struct text path = {0};
@@ -146,8 +191,10 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
             snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
             add_svg(html, layouts[i], prefix.text, figure->alt);
         }
-        html_element(html, "figcaption", figure->caption);
-        text_add(html, "\n</figure>\n");
+        text_add(html, "<figcaption>");
+        html_words(html, figure->caption);
+        add_downloads(figure, html);
+        text_add(html, "</figcaption>\n</figure>\n");
     }
     free(layouts[0]);
     free(layouts[1]);

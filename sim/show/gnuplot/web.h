@@ -7,16 +7,23 @@
 #define SIM_SHOW_GNUPLOT_WEB_H
 
 #include "sim/show/document.h"
-#include "sim/show/light.h"
+#include "sim/show/table.h"
+
+struct cJSON;
 
 struct web_page {
     const char *path;
     const char *kind;               /* "report": for the browser's tab */
     const char *name, *description; /* the heading, and the line below it */
-    bool script;                    /* it has a scatter of runs, which needs reports/page.js */
 };
 /* Writes the page around `body`, and frees what that holds. False: `error` names the file. */
 bool web_write(const struct web_page *page, struct doc *body, struct error *error);
+
+/* Writes results.csv and results.json into a page's folder, and frees the tree. */
+bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *tree,
+                     struct error *error);
+/* A paragraph that links to these two. */
+void web_table_links(struct doc *doc);
 
 /* The banner: `word` in bold ("Passed."), then the rest. */
 void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest);
@@ -39,7 +46,8 @@ struct web_figure {
     const char *alt;           /* what it shows, for screen readers */
     const char *caption;       /* how to read it */
 };
-/* Adds the chart, and its layout for phones if it has one; nothing if it was not drawn. */
+/* Adds the chart, its layout for phones if it has one, and links to its files; nothing if it was
+ * not drawn. */
 void web_figure(struct doc *doc, const struct web_figure *figure);
 
 #endif

@@ -12,12 +12,24 @@ static void add_time(cJSON *object, const char *name, struct result_time time)
     text_close(&key);
 }
 
+void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bounds)
+{
+    cJSON *pair = bounds.known ? cJSON_CreateArray() : cJSON_CreateNull();
+    cJSON_AddItemToObject(object, name, pair);
+    for (int i = 0; bounds.known && i < 2; i++)
+        cJSON_AddItemToArray(pair, tree_of_value(value_of(i ? bounds.high : bounds.low)));
+}
+
 static void add_times(cJSON *object, const struct result_times *times)
 {
     tree_add_count(object, "count", times->count);
     add_time(object, "p50", times->p50);
     add_time(object, "p99", times->p99);
     add_time(object, "longest", times->longest);
+    if (times->p50_bounds.known)
+        tree_add_bounds(object, "p50_interval", times->p50_bounds);
+    if (times->p99_bounds.known)
+        tree_add_bounds(object, "p99_interval", times->p99_bounds);
 }
 
 static void add_count(cJSON *parent, const char *name, struct result_count count, uint64_t runs)
@@ -26,6 +38,8 @@ static void add_count(cJSON *parent, const char *name, struct result_count count
     tree_add_count(object, "total", count.total);
     tree_add_value(object, "mean",
                    (struct value){runs > 0, runs ? (double)count.total / (double)runs : 0});
+    if (runs > 1)
+        tree_add_bounds(object, "mean_interval", result_count_bounds(count, runs));
     tree_add_count(object, "max", count.most);
     tree_add_value(object, "max_seed", (struct value){runs > 0, (double)count.seed});
 }

@@ -7,7 +7,7 @@
 
 #include "sim/base/text.h"
 #include "sim/observe/run/run.h"
-#include "sim/show/results.h"
+#include "sim/show/table.h"
 
 /* Up to 6 decimals, null when it is not known or not finite. The caller owns it. */
 cJSON *tree_of_value(struct value value);
@@ -30,8 +30,14 @@ cJSON *tree_of_finding(const struct finding *finding);
 cJSON *tree_of_harm(enum harm_id id, bool expected);
 /* "light", "harms" and, if the run went on after its duration, "ran_on_ms". */
 void tree_add_harms(cJSON *object, const struct run *run);
+/* [low, high], or null. */
+void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bounds);
 /* Adds "results": convergence, term churn and failover. */
 void tree_add_results(cJSON *parent, const struct results *results);
+/* Adds NAME with the unit ("_ms" or ""), NAME_interval and, if it is true, NAME_at_least. */
+void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure);
+/* A row of the table of results. The caller owns it. */
+cJSON *tree_of_table_row(const struct results_table *table, const struct table_row *row);
 /* Makes a scenario expect these harms, and no others. */
 void tree_expect_harms(cJSON *plan, uint32_t harms);
 

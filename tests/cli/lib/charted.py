@@ -1,6 +1,6 @@
 """Compares the data file of a chart of `tune` or `compare` with the JSON of the same command.
 
-usage: charted.py CHART JSON DATA    CHART: failover, unplanned, curves, tails or matrix"""
+usage: charted.py CHART JSON DATA    CHART: failover, unplanned, curves or tails"""
 
 import json
 import math
@@ -77,13 +77,6 @@ def curves(page, series):
         assert_rows([row for row in rows if row[1] in (50, 90, 99)], wanted)
         assert_rows(mark, wanted[-1:])
         assert_rows(rows[-1:], [[page["results"][side.upper()]["failover"]["causes"][0]["longest_ms"], 100]])
-
-
-def matrix(page, series):
-    values = [float(side["settings"][-1].split("=")[1]) for side in page["sides"][1:]]
-    for name, quantile in ("median", "p50"), ("p99", "p99"):
-        assert_rows(series.pop(name), [[x, c["changes"][quantile]["b"]] for x, c in zip(values, page["comparisons"])])
-    assert not series, series
 
 
 chart, page, data = sys.argv[1:]

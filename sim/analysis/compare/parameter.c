@@ -1,0 +1,179 @@
+#include "sim/analysis/compare/parameter.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+
+/* A range without a step has about so many. */
+enum { USUAL_STEPS = 8 };
+/* Rounding must not lose a range's last value. */
+#define SLACK 1e-9
+
+struct amount amount_read(const char *text, size_t size)
+{
+    struct text bare = {0};
+    struct amount amount = {AMOUNT_NONE, 0};
+    size_t quotes = size >= 2 && *text == '"' && text[size - 1] == '"';
+    bool time = false;
+    text_bytes(&bare, text + quotes, size - 2 * quotes);
+    bool percent = is_percent(text_of(&bare));
+    if (percent)
+        bare.data[strcspn(bare.data, " %")] = '\0';
+    if (measure_parse(text_of(&bare), &amount.number, &time))
+        amount.unit = percent ? AMOUNT_PERCENT : time ? AMOUNT_TIME : AMOUNT_PLAIN;
+    text_close(&bare);
+    return amount;
+}
+
+bool parameter_add(struct parameter *parameter, const char *value, size_t size)
+{
+    struct text setting = {0};
+    if (parameter->count == SIDES_MAX - 1)
+        return false;
+    text_add(&setting, "%s=%.*s", parameter->path, (int)size, value);
+    parameter->settings[parameter->count++] = setting.data;
+    return true;
+}
+
+const char *parameter_value(const struct parameter *parameter, uint32_t index)
+{
+    must(index < parameter->count);
+    return parameter->settings[index] + strlen(parameter->path) + 1;
+}
+
+void parameter_close(struct parameter *parameter)
+{
+    while (parameter->count)
+        free(parameter->settings[--parameter->count]);
+    free(parameter->path);
+}
+
+/* ---- ranges ---- */
+
+struct range {
+    struct amount from, to, step;
+    bool has_step, multiplies;
+};
+
+/* False: the text is an ordinary value, such as a path. */
+static bool split_range(const char *text, struct range *range)
+{
+    const char *dots = strstr(text, "..");
+    if (!dots)
+        return false;
+    const char *to = dots + 2;
+    const char *step = to + strcspn(to, ":");
+    *range = (struct range){.from = amount_read(text, (size_t)(dots - text)),
+                            .to = amount_read(to, (size_t)(step - to)),
+                            .has_step = *step == ':'};
+    if (range->has_step) {
+        range->multiplies = step[1] == 'x';
+        step += 1 + range->multiplies;
+        range->step = amount_read(step, strlen(step));
+    }
+    return range->from.unit != AMOUNT_NONE;
+}
+
+/* 1, 2 or 5 times a power of ten; whole if both ends are plain whole numbers, as nodes must be. */
+static double usual_step(const struct range *range)
+{
+    double least = (range->to.number - range->from.number) / USUAL_STEPS;
+    double power = pow(10, floor(log10(least)));
+    double digit = least / power - SLACK;
+    double step = power * (digit > 5 ? 10 : digit > 2 ? 5 : digit > 1 ? 2 : 1);
+    bool whole = range->to.unit == AMOUNT_PLAIN && range->to.number > 1 &&
+                 floor(range->from.number) == range->from.number &&
+                 floor(range->to.number) == range->to.number;
+    return whole ? fmax(step, 1) : step;
+}
+
+/* NULL: nothing is wrong. */
+static const char *flaw_of(const struct range *range)
+{
+    if (range->to.unit == AMOUNT_NONE ||
+        (range->from.unit != range->to.unit && range->from.number != 0))
+        return "both ends of a range need the same kind of unit, as in 100ms..2s or 0..30%";
+    if (range->from.number < 0 || range->from.number >= range->to.number)
+        return "a range must rise, from 0 or more";
+    if (range->multiplies)
+        return range->step.unit == AMOUNT_PLAIN && range->step.number > 1 && range->from.number > 0
+                   ? NULL
+                   : "a factor must be above 1 and its range above 0, as in 1ms..64ms:x2";
+    if (range->has_step && (range->step.unit != range->to.unit || range->step.number <= 0))
+        return "a step must be above 0 and have the range's kind of unit, as in 0..30%:5%";
+    return NULL;
+}
+
+static bool add_number(struct parameter *parameter, struct amount amount)
+{
+    struct text value = {0};
+    if (amount.unit == AMOUNT_TIME)
+        text_add(&value, "%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text);
+    else
+        text_add(&value, "%.10g%s", amount.number, amount.unit == AMOUNT_PERCENT ? "%" : "");
+    bool added = parameter_add(parameter, text_of(&value), value.count);
+    text_close(&value);
+    return added;
+}
+
+/* Without a step, the values between the ends are multiples of the usual one. */
+static bool add_range(struct parameter *parameter, const struct range *range)
+{
+    double from = range->from.number;
+    double to = range->to.number;
+    double step = range->has_step ? range->step.number : usual_step(range);
+    double base = range->has_step ? from : floor(from / step + SLACK) * step;
+    struct amount next = {range->to.unit, from};
+    for (int i = 1; next.number <= to * (range->has_step ? 1 + SLACK : 1 - SLACK); i++) {
+        if (!add_number(parameter, next))
+            return false;
+        next.number = range->multiplies ? next.number * step : base + i * step;
+    }
+    return range->has_step || add_number(parameter, range->to);
+}
+
+/* ---- lists ---- */
+
+/* Up to a comma that is in no brackets and no quotes. */
+static size_t value_size(const char *text)
+{
+    int depth = 0;
+    bool quoted = false;
+    size_t at = 0;
+    for (; text[at] && (quoted || depth > 0 || text[at] != ','); at++) {
+        if (text[at] == '"')
+            quoted = !quoted;
+        else if (!quoted)
+            depth += (text[at] == '[' || text[at] == '{') - (text[at] == ']' || text[at] == '}');
+    }
+    return at;
+}
+
+bool parameter_read(struct parameter *parameter, const char *text, struct error *error)
+{
+    size_t head = strcspn(text, "=");
+    const char *value = text + head + 1;
+    must(text[head] == '=');
+    parameter->path = copy_text(text);
+    parameter->path[head] = '\0';
+    do {
+        struct text item = {0};
+        struct range range;
+        text_bytes(&item, value, value_size(value));
+        size_t size = item.count;
+        bool is_range = split_range(text_of(&item), &range);
+        text_close(&item);
+        if (is_range && flaw_of(&range))
+            return refuse(error, "--matrix %.200s: %s", text, flaw_of(&range));
+        if (!size ||
+            !(is_range ? add_range(parameter, &range) : parameter_add(parameter, value, size)))
+            return refuse(error,
+                          "--matrix %.200s: expected values separated by commas, for at most %d "
+                          "combinations",
+                          text, SIDES_MAX - 1);
+        value += size;
+    } while (*value++ == ',');
+    return true;
+}

@@ -1,0 +1,176 @@
+/* The sides of a comparison or of a parameter study, from the command line. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/compare/report.h"
+#include "sim/scenario/settings.h"
+
+/* Several files are a parameter too. Without others, A is its first value. */
+static bool plan_files(struct compare_report *report, const struct sides_request *request)
+{
+    struct parameter *files = &report->axes[report->axis_count++];
+    bool fits = true;
+    *files = (struct parameter){.path = copy_text("scenario"), .of_files = true};
+    if (!request->matrix->count) {
+        report->first_row = 0;
+        parameter_add(files, request->file, strlen(request->file));
+    }
+    for (uint32_t i = 0; i < request->files->count; i++)
+        fits = fits &&
+               parameter_add(files, request->files->items[i], strlen(request->files->items[i]));
+    return fits;
+}
+
+bool sides_plan(struct compare_report *report, const struct sides_request *request,
+                struct error *error)
+{
+    const struct settings *matrix = request->matrix;
+    uint32_t rows = 1;
+    report->both = request->both->count;
+    report->first_row = report->judged;
+    if (request->both->count + request->changes->count + AXES_MAX + 1 > CHANGES_MAX)
+        return refuse(error, "at most %d changes", CHANGES_MAX - AXES_MAX - 1);
+    if (request->files->count > 1 && !plan_files(report, request))
+        return refuse(error, "--with: at most %d", SIDES_MAX - 2);
+    if (report->axis_count + matrix->count > AXES_MAX)
+        return refuse(error, "--matrix: at most %u", AXES_MAX - report->axis_count);
+    for (uint32_t i = 0; i < matrix->count; i++) {
+        struct parameter *axis = &report->axes[report->axis_count++];
+        if (!parameter_read(axis, matrix->items[i], error))
+            return false;
+        for (const struct parameter *other = report->axes; other < axis; other++)
+            if (strcmp(other->path, axis->path) == 0)
+                return refuse(error, "--matrix: %.200s is given twice", axis->path);
+    }
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        rows *= report->axes[i].count;
+    report->side_count = report->first_row + rows;
+    return rows < SIDES_MAX || refuse(error, "--matrix: at most %d combinations", SIDES_MAX - 1);
+}
+
+uint32_t row_index(const struct compare_report *report, uint32_t row, uint32_t axis)
+{
+    for (uint32_t later = axis + 1; later < report->axis_count; later++)
+        row /= report->axes[later].count;
+    return row % report->axes[axis].count;
+}
+
+static void add_items(struct variant *variant, const struct settings *settings)
+{
+    for (uint32_t i = 0; i < settings->count; i++)
+        variant->items[variant->settings.count++] = settings->items[i];
+}
+
+static bool read_side(struct compare_report *report, const struct sides_request *request,
+                      uint32_t side, struct error *error)
+{
+    struct variant *variant = &report->variants[side];
+    const struct settings *deployed = request->deployed;
+    bool is_b = side > 0;
+    variant->file = is_b && request->files->count ? request->files->items[0] : request->file;
+    variant->settings.items = variant->items;
+    add_items(variant, request->both);
+    if (is_b)
+        add_items(variant, request->changes);
+    if (deployed->count > !is_b)
+        variant->items[variant->settings.count++] = deployed->items[is_b ? deployed->count - 1 : 0];
+    for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
+        const struct parameter *axis = &report->axes[i];
+        uint32_t index = row_index(report, side - report->first_row, i);
+        variant->values[i] = parameter_value(axis, index);
+        if (axis->of_files)
+            variant->file = variant->values[i];
+        else
+            variant->items[variant->settings.count++] = axis->settings[index];
+    }
+    return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error);
+}
+
+bool sides_read(struct compare_report *report, const struct sides_request *request,
+                struct error *error)
+{
+    report->variants = allocate(report->side_count, sizeof *report->variants);
+    for (uint32_t side = 0; side < report->side_count; side++)
+        if (!read_side(report, request, side, error))
+            return false;
+    for (uint32_t side = 1; side < report->side_count; side++)
+        if (report->variants[side].scenario.until_failover !=
+            report->variants[0].scenario.until_failover)
+            return refuse(error, "raftsim: only one side stops at its failover; "
+                                 "--until-failover stops all");
+    return true;
+}
+
+struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last)
+{
+    struct runs *runs = allocate(1, sizeof *runs);
+    runs_open(runs, first, last);
+    for (uint32_t side = 0; side < report->side_count; side++)
+        runs_add_side(runs, &report->variants[side].scenario);
+    runs->with_results = true;
+    if (!report->judged)
+        runs->yardstick = NULL;
+    report->runs = runs;
+    return runs;
+}
+
+void sides_close(struct compare_report *report)
+{
+    if (report->runs)
+        runs_close(report->runs);
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++) {
+        change_close(&report->variants[side].change);
+        scenario_close(&report->variants[side].scenario);
+    }
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        parameter_close(&report->axes[i]);
+    free(report->runs);
+    free(report->variants);
+}
+
+/* ---- in words ---- */
+
+struct short_text side_id(const struct compare_report *report, uint32_t side)
+{
+    struct short_text id = {"A"};
+    if (side > 0 && report->axis_count == 0)
+        id.text[0] = 'B';
+    else if (side > 0)
+        snprintf(id.text, sizeof id.text, "%" PRIu32, side);
+    return id;
+}
+
+struct short_text side_name(const struct compare_report *report, uint32_t side)
+{
+    enum { NAME_COLUMNS = 36 };
+    struct short_text name = side_id(report, side);
+    struct text values = {0};
+    for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
+        text_add(&values, "%s", i ? " / " : "");
+        text_escape(&values, report->variants[side].values[i]);
+    }
+    struct text cut = {0};
+    for (size_t width = NAME_COLUMNS; values.count && width >= 3; width--) {
+        text_clear(&cut);
+        text_shortened(&cut, text_of(&values), width);
+        if (snprintf(name.text, sizeof name.text, "%s", text_of(&cut)) < (int)sizeof name.text)
+            break;
+    }
+    text_close(&cut);
+    text_close(&values);
+    return name;
+}
+
+bool names_deployed(const char *setting)
+{
+    return strncmp(setting, "cluster.raft.settings=", strlen("cluster.raft.settings=")) == 0;
+}
+
+void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
+                      struct text *text)
+{
+    const struct variant *variant = &report->variants[side];
+    settings_add_command(&variant->settings, report->program, "explain", variant->file, text);
+    text_add(text, " --seed %" PRIu64, seed);
+}

@@ -1,0 +1,491 @@
+/* The charts of a parameter study. Numbers give lines along an axis, and names give a lane each. */
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/matrix/matrix.h"
+#include "sim/show/gnuplot/web.h"
+
+enum { LINES_MAX = COLOURS - 1, NAME_COLUMNS = 38, NO_AXIS = AXES_MAX };
+#define HARM_KEY "harm or failure"
+
+struct canvas {
+    const struct matrix *matrix;
+    const struct compare_report *report;
+    const char *folder, *name;
+    struct doc *page;
+    struct error *error;
+    enum drawn drawn;
+    uint32_t along; /* the parameter on the x axis of lines; NO_AXIS: the rows are lanes */
+    struct diagram diagram;
+    struct text labels[2]; /* of its axes */
+};
+
+static struct short_text row_name(const struct canvas *canvas, uint32_t row)
+{
+    return side_name(canvas->report, canvas->report->first_row + row);
+}
+
+static bool is_marked(const struct canvas *canvas, uint32_t row)
+{
+    return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
+}
+
+/* Draws the open diagram, and adds it to the page. An empty one leaves no files. */
+static void finish(struct canvas *canvas, const char *suffix, const char *caption)
+{
+    struct diagram *diagram = &canvas->diagram;
+    const struct runs *runs = canvas->report->runs;
+    struct text file = {0};
+    text_add(&file, "%s%s", canvas->name, *suffix ? "-" : "");
+    if (*suffix)
+        text_file_name(&file, suffix);
+    if (!matrix_is_complete(canvas->matrix))
+        text_add(&diagram->title, " (INCOMPLETE)");
+    text_add(&diagram->note, "%s%s%s, seeds %" PRIu64 "..%" PRIu64, diagram->note.count ? "; " : "",
+             compare_is_unsafe(runs) ? "SAFETY BROKEN; " : "",
+             canvas->report->variants[0].scenario.name, runs->first, runs->last);
+    if (!diagram->count) {
+        draw_forget(canvas->folder, text_of(&file));
+    } else if (canvas->drawn != DRAWN_FAILED) {
+        enum drawn drawn = diagram_draw(diagram, canvas->folder, text_of(&file), canvas->error);
+        canvas->drawn = drawn > canvas->drawn ? drawn : canvas->drawn;
+        web_figure(canvas->page, &(struct web_figure){canvas->folder, text_of(&file),
+                                                      text_of(&diagram->title), caption});
+    }
+    diagram_close(diagram);
+    text_close(&canvas->labels[0]);
+    text_close(&canvas->labels[1]);
+    text_close(&file);
+}
+
+/* "failover p99 by network.loss" */
+static void set_title(struct canvas *canvas, const char *what, const char *statistic)
+{
+    text_add(&canvas->diagram.title, "%s%s%s by", what, *statistic ? " " : "", statistic);
+    for (uint32_t i = 0; i < canvas->report->axis_count; i++)
+        text_add(&canvas->diagram.title, "%s %s", i ? " and" : "", canvas->report->axes[i].path);
+}
+
+/* ---- axes ---- */
+
+struct extent {
+    double least, most;
+};
+#define NO_EXTENT ((struct extent){INFINITY, -INFINITY})
+
+static void widen(struct extent *extent, double value)
+{
+    if (isfinite(value))
+        *extent = (struct extent){fmin(extent->least, value), fmax(extent->most, value)};
+}
+
+/* From 0, or logarithmic if the values span more than a factor of 20. */
+static struct axis value_axis(const char *label, bool is_time, struct extent extent)
+{
+    enum { LOG_ABOVE = 20 };
+    bool log = extent.least > 0 && extent.most > LOG_ABOVE * extent.least;
+    return (struct axis){.label = label,
+                         .time = is_time,
+                         .log = log,
+                         .from = log ? extent.least / 1.2 : 0,
+                         .to = extent.most > 0 ? extent.most * (log ? 1.2 : 1.06) : 1};
+}
+
+static struct axis course_axis(struct canvas *canvas, const struct course *course, int first,
+                               int last)
+{
+    const struct table_row *row = canvas->matrix->table.rows;
+    struct extent extent = NO_EXTENT;
+    bool open = false;
+    for (size_t i = 0; i < canvas->matrix->table.count; i++)
+        for (const struct table_figure *one = &course->figures[i][first];
+             one <= &course->figures[i][last]; one++) {
+            open |= one->at_least;
+            widen(&extent, one->known ? one->value : (double)NAN);
+            widen(&extent, one->known && one->bounds.known ? one->bounds.low : (double)NAN);
+            widen(&extent, one->known && one->bounds.known ? one->bounds.high : (double)NAN);
+        }
+    if (open)
+        text_add(&canvas->diagram.note, "triangles are lower bounds");
+    text_add(&canvas->labels[1], "%s",
+             course->is_time || course->named ? course->title
+             : row->of_partitions             ? "leader changes of partitions per run"
+                                              : "terms per run");
+    return value_axis(text_of(&canvas->labels[1]), course->is_time, extent);
+}
+
+/* Logarithmic if the values span a factor of 10, and most lie in the lowest third. */
+static struct axis parameter_axis(struct canvas *canvas)
+{
+    enum { LOG_FROM = 10 };
+    const struct parameter *parameter = &canvas->report->axes[canvas->along];
+    const struct scale *scale = &canvas->matrix->scales[canvas->along];
+    struct extent extent = NO_EXTENT;
+    uint32_t low = 0;
+    bool whole = !scale->is_time && !scale->is_percent;
+    for (uint32_t i = 0; i < parameter->count; i++) {
+        widen(&extent, scale->at[i]);
+        whole = whole && floor(scale->at[i]) == scale->at[i];
+    }
+    double span = extent.most - extent.least;
+    for (uint32_t i = 0; i < parameter->count; i++)
+        low += scale->at[i] < extent.least + span / 3;
+    bool log =
+        extent.least > 0 && extent.most >= LOG_FROM * extent.least && 2 * low > parameter->count;
+    double margin = span > 0 ? span / 30 : 1;
+    text_shortened(&canvas->labels[0], parameter->path, NAME_COLUMNS - 10);
+    text_add(&canvas->labels[0], "%s", scale->is_percent ? " (%)" : "");
+    return (struct axis){.label = text_of(&canvas->labels[0]),
+                         .time = scale->is_time,
+                         .log = log,
+                         .whole = whole,
+                         .from = log ? extent.least / 1.15 : extent.least - margin,
+                         .to = log ? extent.most * 1.15 : extent.most + margin};
+}
+
+/* ---- lines ---- */
+
+/* The rows that differ only in the parameter of the x axis, from left to right. */
+struct line {
+    uint32_t rows[SIDES_MAX], count;
+    struct text name; /* the values of the other parameters */
+};
+
+static double x_of(const struct canvas *canvas, uint32_t row)
+{
+    return canvas->matrix->scales[canvas->along].at[row_index(canvas->report, row, canvas->along)];
+}
+
+static struct line line_from(const struct canvas *canvas, uint32_t first)
+{
+    const struct compare_report *report = canvas->report;
+    struct line line = {.count = 0};
+    uint32_t stride = 1;
+    for (uint32_t i = 0; i < report->axis_count; i++) {
+        stride *= i > canvas->along ? report->axes[i].count : 1;
+        if (i == canvas->along)
+            continue;
+        text_add(&line.name, "%s", line.name.count ? ", " : "");
+        text_shortened(&line.name, text_of(&canvas->matrix->table.rows[first].keys[i]),
+                       NAME_COLUMNS);
+    }
+    for (uint32_t row = first; line.count < report->axes[canvas->along].count; row += stride) {
+        uint32_t at = line.count++;
+        for (; at > 0 && x_of(canvas, line.rows[at - 1]) > x_of(canvas, row); at--)
+            line.rows[at] = line.rows[at - 1];
+        line.rows[at] = row;
+    }
+    return line;
+}
+
+struct point {
+    double x, y, low, high; /* NaN: no interval */
+};
+
+static struct point point_of(struct table_figure figure, double x)
+{
+    return (struct point){x, figure.value, figure.bounds.known ? figure.bounds.low : (double)NAN,
+                          figure.bounds.known ? figure.bounds.high : (double)NAN};
+}
+
+/* Around neighbours that all have intervals. A point by itself gets a narrow bar. */
+static void add_band(struct diagram *diagram, const struct point *points, size_t count,
+                     enum colour colour)
+{
+    struct series *band = diagram_add(diagram, SERIES_AREA, colour, NULL);
+    double half = diagram->x.log ? points->x / 30 : (diagram->x.to - diagram->x.from) / 100;
+    struct point bar[2] = {*points, *points};
+    if (count == 1) {
+        bar[0].x -= half;
+        bar[1].x += half;
+        points = bar;
+        count = 2;
+    }
+    for (size_t i = 0; i < count; i++)
+        series_row(band, (double[]){points[i].x, points[i].low}, 2);
+    for (size_t i = count; i-- > 0;)
+        series_row(band, (double[]){points[i].x, fmin(points[i].high, diagram->y.to)}, 2);
+}
+
+struct stroke {
+    const struct course *course;
+    int figure;
+    enum colour colour;
+    const char *name;
+};
+
+static void add_line(struct canvas *canvas, const struct line *line, struct stroke stroke)
+{
+    struct point points[SIDES_MAX];
+    struct series *floors = NULL;
+    size_t count = 0;
+    for (uint32_t i = 0; i < line->count; i++) {
+        struct table_figure figure = stroke.course->figures[line->rows[i]][stroke.figure];
+        struct point point = point_of(figure, x_of(canvas, line->rows[i]));
+        if (figure.at_least) {
+            floors =
+                floors ? floors : diagram_add(&canvas->diagram, SERIES_FLOORS, stroke.colour, NULL);
+            series_row(floors, (double[]){point.x, point.y}, 2);
+        } else if (figure.known) {
+            points[count++] = point;
+        }
+    }
+    for (size_t first = 0, end = 0; first < count; first = ++end) {
+        while (end < count && !isnan(points[end].low))
+            end++;
+        if (end > first)
+            add_band(&canvas->diagram, points + first, end - first, stroke.colour);
+    }
+    struct series *series =
+        count ? diagram_add(&canvas->diagram, SERIES_CURVE, stroke.colour, stroke.name) : NULL;
+    for (const struct point *point = points; point < points + count; point++)
+        series_row(series, (double[]){point->x, point->y, point->low, point->high}, 4);
+}
+
+/* A single line has both statistics in one chart; several have a chart for each. */
+static void fill_lines(struct canvas *canvas, const struct course *course, int first, int last)
+{
+    struct diagram *diagram = &canvas->diagram;
+    uint32_t rows = (uint32_t)canvas->matrix->table.count;
+    enum colour colour = BLUE;
+    struct series *rings = NULL;
+    diagram->x = parameter_axis(canvas);
+    diagram->y = course_axis(canvas, course, first, last);
+    for (uint32_t row = 0; row < rows; row++) {
+        if (row_index(canvas->report, row, canvas->along) > 0)
+            continue;
+        struct line line = line_from(canvas, row);
+        for (int figure = first; figure <= last; figure++)
+            add_line(
+                canvas, &line,
+                (struct stroke){course, figure, colour++,
+                                line.name.count ? text_of(&line.name) : course->names[figure]});
+        text_close(&line.name);
+    }
+    for (uint32_t row = 0; row < rows; row++) {
+        if (!is_marked(canvas, row) || !course->figures[row][first].known)
+            continue;
+        rings = rings ? rings : diagram_add(diagram, SERIES_RINGS, BLACK, HARM_KEY);
+        series_row(rings, (double[]){x_of(canvas, row), course->figures[row][first].value}, 2);
+    }
+}
+
+/* ---- lanes ---- */
+
+/* One statistic in all lanes: either its lower bounds, or the others. */
+static void add_bars(struct canvas *canvas, const struct course *course, int figure, bool at_least)
+{
+    struct diagram *diagram = &canvas->diagram;
+    uint32_t rows = (uint32_t)canvas->matrix->table.count;
+    struct series *series = NULL;
+    for (uint32_t row = 0; row < rows; row++) {
+        struct table_figure one = course->figures[row][figure];
+        struct point point = point_of(one, rows - row - .56 - .22 * figure);
+        double right = isnan(point.high) ? point.y : fmin(point.high, diagram->x.to);
+        if (!one.known || one.at_least != at_least)
+            continue;
+        if (!series)
+            series = diagram_add(diagram, at_least ? SERIES_FLOORS : SERIES_SPANS,
+                                 (enum colour)figure, at_least ? NULL : course->names[figure]);
+        series_row(
+            series,
+            (double[]){point.y, point.x, point.low, point.high, fmin(point.low, point.y), right},
+            at_least ? 2 : 6);
+    }
+}
+
+static void fill_lanes(struct canvas *canvas, const struct course *course)
+{
+    enum { LANE_PIXELS = 46 };
+    struct diagram *diagram = &canvas->diagram;
+    uint32_t rows = (uint32_t)canvas->matrix->table.count;
+    diagram->height = rows * LANE_PIXELS;
+    diagram->x = course_axis(canvas, course, FIGURE_TYPICAL, FIGURE_TAIL);
+    diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
+    text_add(&diagram->y.ticks, "'' 0");
+    for (int figure = 0; figure < TABLE_FIGURES; figure++) {
+        add_bars(canvas, course, figure, false);
+        add_bars(canvas, course, figure, true);
+    }
+    struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
+    for (uint32_t row = 0; row < rows; row++) {
+        const char *verdict = text_of(&canvas->matrix->table.rows[row].verdict);
+        struct text name = {0};
+        text_shortened(&name, row_name(canvas, row).text,
+                       NAME_COLUMNS - 4 - (is_marked(canvas, row) ? 15 : 0));
+        if (is_marked(canvas, row))
+            text_add(&name, " (%s)", verdict);
+        series_words(names, (double[]){diagram->x.from, rows - row - .24}, text_of(&name));
+        text_close(&name);
+    }
+}
+
+static void draw_course(struct canvas *canvas, const struct course *course)
+{
+    static const char *const captions[] = {"Bands are 95 % intervals, where the runs suffice.",
+                                           "Bars are 95 % intervals, where the runs suffice."};
+    bool is_main = course == canvas->matrix->courses;
+    bool has_lanes = canvas->along == NO_AXIS;
+    bool apart = !has_lanes && canvas->report->axis_count > 1;
+    struct text suffix = {0};
+    for (int figure = 0; figure < (apart ? TABLE_FIGURES : 1) && course->names[figure]; figure++) {
+        set_title(canvas, course->title, apart ? course->names[figure] : "");
+        if (has_lanes)
+            fill_lanes(canvas, course);
+        else
+            fill_lines(canvas, course, figure, apart ? figure : FIGURE_TAIL);
+        text_clear(&suffix);
+        text_add(&suffix, "%s%s%s", is_main ? "" : course->key, figure && !is_main ? "-" : "",
+                 figure ? course->names[figure] : "");
+        finish(canvas, text_of(&suffix), captions[has_lanes]);
+    }
+    text_close(&suffix);
+}
+
+/* ---- whole distributions ---- */
+
+/* Of more rows than there are colours, an even choice. */
+static void draw_curves(struct canvas *canvas)
+{
+    const struct matrix *matrix = canvas->matrix;
+    struct diagram *diagram = &canvas->diagram;
+    uint32_t rows = (uint32_t)matrix->table.count;
+    uint32_t shown = rows < COLOURS ? rows : COLOURS;
+    const char *what = matrix->of_cold_starts ? "cold start" : "failover";
+    struct extent extent = NO_EXTENT;
+    set_title(canvas, what, "distribution");
+    for (uint32_t i = 0; i < shown; i++) {
+        uint32_t row = shown > 1 ? i * (rows - 1) / (shown - 1) : 0;
+        const double *curve = matrix->curves[row];
+        if (!curve || isinf(curve[0]))
+            continue;
+        struct series *series =
+            diagram_add(diagram, SERIES_LINE, (enum colour)i, row_name(canvas, row).text);
+        for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
+            series_row(series, (double[]){curve[percent], (double)percent}, 2);
+            widen(&extent, curve[percent]);
+        }
+    }
+    if (shown < rows)
+        text_add(&diagram->note, "%u of %u rows", shown, rows);
+    diagram->x = value_axis(what, true, extent);
+    diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
+    finish(canvas, "curves", "Times that had not ended are left off the top.");
+}
+
+/* ---- a heat map of two parameters ---- */
+
+enum { CHARACTER_PIXELS = 9, ROW_LABEL_MAX = 12 };
+
+/* Names each value, in at most so many columns. Returns the widest. */
+static size_t set_lanes(struct axis *axis, const struct parameter *parameter, size_t columns)
+{
+    size_t widest = 0;
+    *axis = (struct axis){
+        .label = parameter->path, .lanes = true, .from = -.5, .to = parameter->count - .5};
+    for (uint32_t i = 0; i < parameter->count; i++) {
+        struct text name = {0};
+        text_shortened(&name, parameter_value(parameter, i), columns);
+        widest = max_u64(widest, text_width(text_of(&name)));
+        axis_name_tick(axis, i, text_of(&name));
+        text_close(&name);
+    }
+    return widest;
+}
+
+/* From near white to a blue on which black can still be read. */
+static double shade_of(double share)
+{
+    static const double ends[3][2] = {{0xf2, 0x4a}, {0xf7, 0x9c}, {0xfc, 0xd6}};
+    double colour = 0;
+    for (size_t i = 0; i < countof(ends); i++)
+        colour = colour * 0x100 + floor(ends[i][0] + share * (ends[i][1] - ends[i][0]));
+    return colour;
+}
+
+static void add_cells(struct canvas *canvas, const struct course *course, uint32_t across)
+{
+    struct diagram *diagram = &canvas->diagram;
+    struct axis values = course_axis(canvas, course, FIGURE_TYPICAL, FIGURE_TYPICAL);
+    double unit = course->is_time && values.to > 1000 ? 1000 : 1;
+    bool crowded = canvas->report->axes[across].count > 4;
+    struct series *frames = NULL;
+    text_clear(&diagram->note); /* its cells mark lower bounds themselves */
+    text_add(&diagram->title, "%s", !course->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
+    diagram_add(diagram, SERIES_CELLS, SKY, NULL);
+    diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
+    for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
+        struct table_figure figure = course->figures[row][FIGURE_TYPICAL];
+        double shown = figure.value / unit;
+        double cell[] = {row_index(canvas->report, row, across),
+                         row_index(canvas->report, row, !across), figure.value,
+                         shade_of(axis_share(&values, figure.value))};
+        int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
+        struct text words = {0};
+        text_add(&words, "%s%s", figure.at_least ? ">" : "",
+                 figure.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
+        if (figure.known)
+            series_row(&diagram->series[0], cell, countof(cell));
+        series_words(&diagram->series[1], cell, text_of(&words));
+        text_close(&words);
+        if (!is_marked(canvas, row))
+            continue;
+        frames = frames ? frames : diagram_add(diagram, SERIES_FRAMES, BLACK, HARM_KEY);
+        series_row(frames, cell, 2);
+    }
+}
+
+/* Columns are narrow, so they get the parameter with fewer values, or else the one of numbers. */
+static void draw_map(struct canvas *canvas, const struct course *course)
+{
+    enum { ROW_PIXELS = 30, TICK_ROOM = 16 };
+    const struct parameter *axes = canvas->report->axes;
+    const struct scale *scales = canvas->matrix->scales;
+    struct diagram *diagram = &canvas->diagram;
+    uint32_t across = axes[1].count < axes[0].count;
+    if (!scales[across].numeric && scales[!across].numeric && axes[!across].count <= LINES_MAX)
+        across = !across;
+    diagram->height = axes[!across].count * ROW_PIXELS;
+    diagram->left =
+        (uint32_t)set_lanes(&diagram->y, &axes[!across], ROW_LABEL_MAX) * CHARACTER_PIXELS +
+        TICK_ROOM;
+    struct panel narrow = diagram_panel(true);
+    size_t width = narrow.left + narrow.width - max_u64(diagram->left, narrow.left);
+    set_lanes(&diagram->x, &axes[across],
+              max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
+    set_title(canvas, course->title, course->names[FIGURE_TYPICAL]);
+    add_cells(canvas, course, across);
+    finish(canvas, "map", "Darker is higher.");
+}
+
+/* The first parameter of numbers that leaves few enough lines. */
+static uint32_t choose_along(const struct matrix *matrix)
+{
+    for (uint32_t i = 0; i < matrix->report->axis_count; i++) {
+        uint32_t values = matrix->report->axes[i].count;
+        if (matrix->scales[i].numeric && values > 1 && matrix->table.count / values <= LINES_MAX)
+            return i;
+    }
+    return NO_AXIS;
+}
+
+enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
+                       struct doc *page, struct error *error)
+{
+    struct canvas canvas = {matrix, matrix->report, folder, name,
+                            page,   error,          DRAWN,  .along = choose_along(matrix)};
+    doc_print(page, "<div class=\"figures\">\n");
+    for (uint32_t i = 0; i < matrix->course_count; i++) {
+        draw_course(&canvas, &matrix->courses[i]);
+        if (i == 0 && matrix->report->axis_count == 2)
+            draw_map(&canvas, matrix->courses);
+        else if (i == 0)
+            finish(&canvas, "map", ""); /* removes that of an earlier study */
+        if (i == 0)
+            draw_curves(&canvas);
+    }
+    doc_print(page, "</div>\n");
+    return canvas.drawn;
+}

@@ -1,0 +1,311 @@
+#include "sim/analysis/matrix/matrix.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/batch/shorter.h"
+#include "sim/base/paths.h"
+#include "sim/scenario/system_settings.h"
+
+/* ---- how the runs ended ---- */
+
+static void count_run(struct side_failure *runs, uint64_t seed)
+{
+    if (runs->runs++ == 0)
+        runs->seed = seed;
+}
+
+static struct row_outcome outcome_of(const struct runs *runs, uint32_t side)
+{
+    struct row_outcome outcome = {.verdict = VERDICT_PASS};
+    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
+        const struct run_facts *facts = &runs->sides[side].facts[seed - runs->first];
+        if (!runs_has(runs, seed))
+            continue;
+        if (facts->verdict < outcome.verdict) {
+            outcome.verdict = (enum verdict)facts->verdict;
+            outcome.failure.runs = 0;
+            outcome.missed = facts->account.missed;
+        }
+        if (facts->verdict == outcome.verdict)
+            count_run(&outcome.failure, seed);
+        if (facts->broken)
+            count_run(&outcome.broken, seed);
+        uint32_t harms = facts->account.harms & ~harms_implied(facts->account.harms);
+        outcome.harms |= harms;
+        outcome.outweighed |= facts->account.outweighed;
+        outcome.harmed += harms != 0;
+        for (harms = facts->account.harms; harms; harms &= harms - 1)
+            count_run(&outcome.with_harm[harms_gravest(harms)], seed);
+    }
+    return outcome;
+}
+
+const char *matrix_first_check(const struct row_outcome *outcome, const struct scenario *scenario)
+{
+    return outcome->missed ? scenario->expect.items[__builtin_ctzll(outcome->missed)].text
+                           : "strict";
+}
+
+static void describe(struct table_row *row, const struct row_outcome *outcome,
+                     const struct compare_report *report, uint32_t side)
+{
+    static const char *const words[VERDICT_COUNT] = {
+        [VERDICT_NONDETERMINISTIC] = "failed", [VERDICT_SAFETY] = "unsafe",
+        [VERDICT_LIVENESS] = "no leader",      [VERDICT_EXPECTATION] = "check failed",
+        [VERDICT_UNDECIDED] = "undecided",     [VERDICT_PASS] = "ok"};
+    bool passed = outcome->verdict == VERDICT_PASS;
+    row->light = light_of(passed && row->runs, outcome->harms);
+    text_add(&row->verdict, "%s",
+             !row->runs                  ? "not run"
+             : outcome->broken.runs      ? words[VERDICT_SAFETY]
+             : row->light == LIGHT_AMBER ? "harm"
+                                         : words[outcome->verdict]);
+    if (!passed)
+        text_add(&row->details, "%s in %s", words[outcome->verdict],
+                 short_counted(outcome->failure.runs, "run").text);
+    if (outcome->verdict == VERDICT_EXPECTATION)
+        text_add(&row->details, " (%s)",
+                 matrix_first_check(outcome, &report->variants[side].scenario));
+    for (uint32_t left = outcome->harms; left;) {
+        enum harm_id id = harms_take(&left, outcome->outweighed);
+        text_add(table_detail(row), "%s in %s", harm_at(id)->title,
+                 short_counted(outcome->with_harm[id].runs, "run").text);
+    }
+    if (!passed || outcome->harms)
+        add_seed_command(
+            report, side,
+            passed
+                ? outcome->with_harm[harms_most_serious(outcome->harms, outcome->outweighed)].seed
+                : outcome->failure.seed,
+            &row->command);
+}
+
+static const char *change_word(const struct change_verdict *change)
+{
+    if (change->veto.count && change->worth != WORTH_UNSAFE && change_gate(change) == VERDICT_PASS)
+        return "vetoed";
+    return change->worth == WORTH_UNSURE && change->unexercised.count ? "not judged"
+                                                                      : worth_name(change->worth);
+}
+
+/* ---- rows ---- */
+
+/* All rows show failovers of one cause, although another may be commoner in some of them. */
+struct chosen_cause {
+    const struct result_cause *cause; /* of the first row that has any; or NULL */
+    bool of_partitions;
+};
+
+static struct chosen_cause choose_cause(const struct runs *runs)
+{
+    for (uint32_t side = 0; side < runs->side_count; side++) {
+        const struct results *results = &runs->sides[side].results;
+        const struct result_cause *cause = results_main_failover(results);
+        if (cause)
+            return (struct chosen_cause){cause, cause == results->partitions.failover};
+    }
+    return (struct chosen_cause){NULL, false};
+}
+
+/* Other scenario files have other faults, so each shows its own main failover. */
+static struct chosen_cause cause_in(const struct results *results, struct chosen_cause wanted,
+                                    bool of_files)
+{
+    const struct leader_results *leaders =
+        wanted.of_partitions ? &results->partitions : &results->raft;
+    const struct result_cause *own = results_main_failover(results);
+    if (of_files)
+        return (struct chosen_cause){own, own == results->partitions.failover};
+    for (uint32_t i = 0; wanted.cause && i < leaders->cause_count; i++)
+        if (leaders->failover[i].id == wanted.cause->id)
+            return (struct chosen_cause){&leaders->failover[i], wanted.of_partitions};
+    return (struct chosen_cause){NULL, false};
+}
+
+static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wanted,
+                    const struct scenario *base)
+{
+    const struct compare_report *report = matrix->report;
+    const struct variant *variant = &report->variants[side];
+    const struct side *runs = &report->runs->sides[side];
+    struct chosen_cause own = cause_in(&runs->results, wanted, report->axes[0].of_files);
+    size_t at = matrix->table.count;
+    struct row_outcome *outcome = &matrix->outcomes[at];
+    struct table_row *row = table_add(&matrix->table, &runs->results, own.cause);
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        text_add(&row->keys[i], "%s", variant->values[i]);
+    *outcome = outcome_of(report->runs, side);
+    describe(row, outcome, report, side);
+    outcome->vetoed = base ? shorter_is_ruled_out(base, &variant->scenario,
+                                                  matrix->veto.count ? NULL : &matrix->veto)
+                           : variant->change.veto.count > 0;
+    if (!base && side > 0)
+        text_add(&row->change, "%s", change_word(&variant->change));
+    else if (outcome->vetoed)
+        text_add(&row->change, "vetoed");
+    if (!base && outcome->vetoed && !matrix->veto.count)
+        text_add(&matrix->veto, "%s", text_of(&variant->change.veto));
+    if (wanted.cause && !report->axes[0].of_files && runs->results.only_cold_starts &&
+        !runs->results.topics)
+        memset(row->figures[QUANTITY_CONVERGENCE], 0, sizeof row->figures[QUANTITY_CONVERGENCE]);
+    if (own.cause)
+        matrix->curves[at] = runs->curves->failover[own.of_partitions][own.cause->id];
+    else if (matrix->of_cold_starts && runs->results.cold_starts.count)
+        matrix->curves[at] = runs->curves->cold_start;
+}
+
+/* ---- courses ---- */
+
+static void keep_if_known(struct matrix *matrix)
+{
+    for (size_t row = 0; row < matrix->table.count; row++)
+        if (matrix->courses[matrix->course_count].figures[row][FIGURE_TYPICAL].known) {
+            matrix->course_count++;
+            return;
+        }
+}
+
+static void add_quantity(struct matrix *matrix, enum quantity quantity)
+{
+    struct course *course = &matrix->courses[matrix->course_count];
+    bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_partitions;
+    *course = (struct course){
+        .key = quantity_key(quantity),
+        .title = of_producers ? "producer wait" : quantity_title(quantity),
+        .names = {figure_name(quantity, FIGURE_TYPICAL), figure_name(quantity, FIGURE_TAIL)},
+        .is_time = quantity != QUANTITY_CHURN,
+        .worse = WORSE_HIGHER};
+    for (size_t row = 0; row < matrix->table.count; row++)
+        memcpy(course->figures[row], matrix->table.rows[row].figures[quantity],
+               sizeof course->figures[row]);
+    keep_if_known(matrix);
+}
+
+static struct table_figure figure_of(const struct drawn_samples *samples, uint64_t percent)
+{
+    uint64_t rank = quantile_rank(samples->all, percent, 100);
+    if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
+        return (struct table_figure){.known = false};
+    const struct sorted_values sorted = {samples->items, samples->count, samples->all};
+    return (struct table_figure){.known = true,
+                                 .value = samples->items[rank - 1],
+                                 .bounds =
+                                     result_quantile_bounds(sorted, samples->independent, percent)};
+}
+
+static void add_named(struct matrix *matrix, uint32_t printed)
+{
+    const struct compare_report *report = matrix->report;
+    const struct asked_metric *metric =
+        &report->runs->metrics[report_comparison(report, 1, printed)->metric];
+    struct course *course = &matrix->courses[matrix->course_count];
+    *course = (struct course){.key = metric->name,
+                              .title = metric->name,
+                              .names = {"p50", "p99"},
+                              .is_time = metric->ref.metric->unit == UNIT_MS,
+                              .named = true,
+                              .worse = metric->ref.metric->worse};
+    for (uint32_t side = report->first_row; side < report->side_count; side++) {
+        struct drawn_samples samples = side_samples(report, side, printed);
+        course->figures[side - report->first_row][FIGURE_TYPICAL] = figure_of(&samples, 50);
+        course->figures[side - report->first_row][FIGURE_TAIL] = figure_of(&samples, 99);
+        free(samples.items);
+    }
+    keep_if_known(matrix);
+}
+
+/* ---- scales ---- */
+
+/* Such as etcd's election-timeout, whose plain numbers are milliseconds. */
+static bool is_time_setting(const char *preset, const char *path)
+{
+    struct system_value second;
+    for (size_t at = 0; preset && at < system_setting_count(); at++)
+        if (system_setting_is(preset, at, path, strlen(path)))
+            return system_value_parse(at, "1s", &second) && second.number == 1000;
+    return false;
+}
+
+static struct scale scale_of(const struct parameter *axis, const struct scenario *scenario)
+{
+    struct scale scale = {.numeric = !axis->of_files,
+                          .is_time = is_time_setting(scenario->preset, axis->path) ||
+                                     ends_with(axis->path, ".ms"),
+                          .is_percent = ends_with(axis->path, "loss")};
+    struct amount amounts[SIDES_MAX];
+    for (uint32_t i = 0; i < axis->count; i++) {
+        amounts[i] = amount_read(parameter_value(axis, i), strlen(parameter_value(axis, i)));
+        scale.numeric &= amounts[i].unit != AMOUNT_NONE;
+        scale.is_time |= amounts[i].unit == AMOUNT_TIME;
+        scale.is_percent |= amounts[i].unit == AMOUNT_PERCENT;
+    }
+    for (uint32_t i = 0; i < axis->count; i++) {
+        bool is_share = scale.is_percent && amounts[i].unit == AMOUNT_PLAIN;
+        scale.at[i] = !scale.numeric ? i : amounts[i].number * (is_share ? 100 : 1);
+    }
+    return scale;
+}
+
+struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
+{
+    static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
+                                          QUANTITY_CHURN};
+    struct matrix *matrix = allocate(1, sizeof *matrix);
+    struct chosen_cause cause = choose_cause(report->runs);
+    must(report->axis_count > 0 && report->judged == !base);
+    matrix->report = report;
+    matrix->of_cold_starts = !cause.cause;
+    matrix->table.key_count = report->axis_count;
+    matrix->table.change_title = base ? "advice" : "against A";
+    for (uint32_t i = 0; i < report->axis_count; i++) {
+        matrix->table.keys[i] = report->axes[i].path;
+        matrix->scales[i] = scale_of(&report->axes[i], &report->variants[0].scenario);
+    }
+    for (uint32_t side = report->first_row; side < report->side_count; side++)
+        add_row(matrix, side, cause, base);
+    for (uint32_t i = 0; i < report->metric_count; i++)
+        if (!report->criteria.items[report->printed[i]].row)
+            add_named(matrix, i);
+    for (size_t i = 0; i < countof(order); i++)
+        add_quantity(matrix, order[i]);
+    return matrix;
+}
+
+void matrix_free(struct matrix *matrix)
+{
+    if (!matrix)
+        return;
+    table_close(&matrix->table);
+    text_close(&matrix->veto);
+    free(matrix);
+}
+
+bool matrix_is_complete(const struct matrix *matrix)
+{
+    const struct runs *runs = matrix->report->runs;
+    return runs->done > runs->last - runs->first;
+}
+
+enum verdict matrix_verdict(const struct matrix *matrix)
+{
+    enum verdict worst = VERDICT_PASS;
+    for (size_t row = 0; row < matrix->table.count; row++)
+        if (matrix->outcomes[row].verdict < worst)
+            worst = matrix->outcomes[row].verdict;
+    return worst;
+}
+
+/* A value that is worse than A is what a study looks for, so only a gate turns red by it. */
+enum light matrix_light(const struct matrix *matrix)
+{
+    const struct compare_report *report = matrix->report;
+    enum light light = report->judged ? compare_light(report) : LIGHT_GREEN;
+    if (light == LIGHT_RED && !report->is_gate)
+        light = LIGHT_AMBER;
+    for (size_t row = 0; row < matrix->table.count; row++)
+        if (matrix->table.rows[row].light > light)
+            light = matrix->table.rows[row].light;
+    return matrix_is_complete(matrix) && runs_verdict(report->runs, 0) == VERDICT_PASS ? light
+                                                                                       : LIGHT_RED;
+}

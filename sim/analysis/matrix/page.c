@@ -1,0 +1,240 @@
+/* A parameter study in the terminal, as Markdown, as JSON and as a page. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/matrix/matrix.h"
+#include "sim/base/markdown.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/show/terminal/page.h"
+
+static uint32_t side_of(const struct matrix *matrix, uint32_t row)
+{
+    return matrix->report->first_row + row;
+}
+
+/* ---- the parts of all formats ---- */
+
+static void print_reference(const struct compare_report *report, struct doc *doc)
+{
+    const struct results *results = &report->runs->sides[0].results;
+    enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
+    uint32_t worse = 0;
+    for (uint32_t side = 1; side < report->side_count; side++)
+        worse += report->variants[side].change.worth == WORTH_WORSE;
+    text_add(doc_paragraph(doc, "", 0),
+             "A is %s, with a median %s of %s. Worse than A: %u of %u rows.",
+             report->first_row ? "the scenario without these values" : "the first row",
+             kind == RESULT_FAILOVER ? "failover" : "convergence",
+             results_figure(results, kind).text, worse, report->side_count - 1);
+}
+
+/* A gate must also say why it fails. */
+static void print_gate(const struct compare_report *report, struct doc *doc)
+{
+    if (!report->judged)
+        return;
+    print_reference(report, doc);
+    struct compare_findings findings = findings_in_order(report);
+    const struct compare_finding *first = findings.items;
+    if (report->is_gate && change_gate(&report->variants[first->side].change) != VERDICT_PASS) {
+        struct text *text = doc_paragraph(doc, "", 0);
+        text_add(text, "With %s as B, ", side_name(report, first->side).text);
+        finding_sentence(report, first, text);
+        doc_paint(doc, PAINT_BAD);
+    }
+    free(findings.items);
+    if (report->first_row && (runs_verdict(report->runs, 0) != VERDICT_PASS ||
+                              side_failure(report->runs, 0, VERDICT_SAFETY).runs))
+        compare_failures(report, doc);
+}
+
+static void print_named(const struct matrix *matrix, const struct course *course, struct doc *doc)
+{
+    const struct doc_column columns[] = {{course->title, .heading = true},
+                                         {course->names[0], .at = 44, .right = true},
+                                         {course->names[1], .at = 60, .right = true},
+                                         {0}};
+    doc_print(doc, "\n");
+    doc_table(doc, columns);
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        doc_row(doc, side_name(matrix->report, side_of(matrix, row)).text);
+        for (int figure = 0; figure < TABLE_FIGURES; figure++)
+            figure_cell(course->figures[row][figure], course->is_time, doc);
+    }
+}
+
+/* The terminal's table has no column for them. */
+static void print_harms(const struct matrix *matrix, struct doc *doc)
+{
+    enum { ROWS_NAMED = 8 };
+    const char *title = "\nRuns with harm\n";
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        struct text *text = doc_paragraph(doc, title, 2);
+        uint32_t rows = 0;
+        for (uint32_t row = 0; row < matrix->table.count; row++) {
+            const struct row_outcome *outcome = &matrix->outcomes[row];
+            if (!harms_have(outcome->harms, id) || rows++ >= ROWS_NAMED)
+                continue;
+            if (!text->count)
+                text_add(text, "%s:", harm_at(id)->title);
+            else
+                text_add(text, ",");
+            text_add(text, " %s at %s", short_count(outcome->with_harm[id].runs).text,
+                     side_name(matrix->report, side_of(matrix, row)).text);
+            title = "";
+        }
+        if (rows > ROWS_NAMED)
+            text_add(text, ", and in %u more rows", rows - ROWS_NAMED);
+    }
+}
+
+static void print_replay(const struct matrix *matrix, struct doc *doc)
+{
+    uint32_t best = 0;
+    uint32_t worst = 0;
+    matrix_extremes(matrix, &best, &worst);
+    const struct text *command = &matrix->table.rows[worst].command;
+    if (!command->count || doc->format == DOC_MARKDOWN)
+        return;
+    text_add(doc_paragraph(doc, "", 0), "This explains a run of the worst row:");
+    text_add(doc_command(doc, "", 2), "%s", text_of(command));
+}
+
+static void print_table(const struct matrix *matrix, struct doc *doc)
+{
+    table_print(&matrix->table, 0, matrix->table.count, doc);
+    for (uint32_t i = 0; i < matrix->course_count && matrix->courses[i].named; i++)
+        print_named(matrix, &matrix->courses[i], doc);
+    if (doc->format == DOC_TEXT)
+        print_harms(matrix, doc);
+    print_replay(matrix, doc);
+    table_legend(&matrix->table, doc);
+}
+
+static void print_method(const struct matrix *matrix, struct doc *doc)
+{
+    const struct compare_report *report = matrix->report;
+    const struct runs *runs = report->runs;
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
+             short_counted(runs->done, "seed").text, runs->first, runs->last);
+    if (matrix->veto.count)
+        text_add(text, " Vetoed: a shorter timeout may depose healthy leaders. %s",
+                 text_of(&matrix->veto));
+    if (report->variants[0].scenario.sweep_expect.count)
+        text_add(text, " The checks of sweep.expect are not judged here.");
+    compare_caveat(report, doc_paragraph(doc, "", 0));
+    if (report->judged)
+        compare_limits(report, doc);
+}
+
+/* Those of the first row that has any: the rows would repeat them. */
+static void print_notes(const struct compare_report *report, struct doc *doc)
+{
+    for (uint32_t side = report->first_row; side < report->side_count; side++)
+        if (scenario_has_notes(&report->variants[side].scenario)) {
+            notes_print(&report->variants[side].scenario, side_name(report, side).text, doc);
+            return;
+        }
+}
+
+void matrix_print(const struct matrix *matrix, struct doc *doc)
+{
+    matrix_headline(matrix, doc_paragraph(doc, "", 0));
+    doc_paint(doc, light_paint(matrix_light(matrix)));
+    print_gate(matrix->report, doc);
+    print_notes(matrix->report, doc);
+    print_table(matrix, doc);
+    print_method(matrix, doc);
+}
+
+void matrix_markdown(const struct matrix *matrix, FILE *out)
+{
+    struct doc doc = {.format = DOC_MARKDOWN};
+    doc_print(&doc, "## raftsim: ");
+    markdown_cell(doc_text(&doc), matrix->report->variants[0].scenario.name);
+    doc_print(&doc, "\n");
+    matrix_print(matrix, &doc);
+    doc_write(&doc, out);
+}
+
+/* ---- JSON ---- */
+
+static cJSON *tree_of_study_row(const struct matrix *matrix, uint32_t row)
+{
+    const struct row_outcome *outcome = &matrix->outcomes[row];
+    cJSON *object = tree_of_table_row(&matrix->table, &matrix->table.rows[row]);
+    cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (outcome->with_harm[id].runs)
+            tree_add_count(harms, harm_at(id)->name, outcome->with_harm[id].runs);
+    cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
+    for (const struct course *course = matrix->courses;
+         course < matrix->courses + matrix->course_count && course->named; course++) {
+        cJSON *one = cJSON_AddObjectToObject(metrics, course->key);
+        for (int figure = 0; figure < TABLE_FIGURES; figure++)
+            tree_add_figure(one, course->names[figure], "", course->figures[row][figure]);
+    }
+    cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
+    for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
+        cJSON_AddItemToArray(curve, tree_of_value(value_of(matrix->curves[row][i])));
+    return object;
+}
+
+cJSON *matrix_tree(const struct matrix *matrix)
+{
+    cJSON *object = cJSON_CreateObject();
+    struct text headline = {0};
+    uint32_t best = 0;
+    uint32_t worst = 0;
+    enum harm_id harm = HARM_COUNT;
+    bool differ = matrix_extremes(matrix, &best, &worst);
+    uint32_t first_harm = matrix_first_harm(matrix, &harm);
+    matrix_headline(matrix, &headline);
+    tree_add_text(object, "schema", "raftsim-study/1");
+    tree_add_text(object, "headline", text_of(&headline));
+    tree_add_text(object, "light", light_name(matrix_light(matrix)));
+    tree_add_value(object, "best", (struct value){differ, best});
+    tree_add_value(object, "worst", (struct value){differ, worst});
+    tree_add_value(object, "first_harm",
+                   (struct value){first_harm < matrix->table.count, first_harm});
+    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        cJSON_AddItemToArray(rows, tree_of_study_row(matrix, row));
+    text_close(&headline);
+    return object;
+}
+
+/* ---- the page ---- */
+
+enum drawn matrix_web(const void *of, const char *folder, const char *name, struct error *error)
+{
+    const struct matrix *matrix = of;
+    const struct compare_report *report = matrix->report;
+    const struct scenario *scenario = &report->variants[0].scenario;
+    struct doc doc = {.format = DOC_HTML};
+    struct text words = {0};
+    matrix_headline(matrix, &words);
+    web_sentence(&doc, matrix_light(matrix), text_of(&words));
+    print_gate(report, &doc);
+    print_notes(report, &doc);
+    enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
+    web_section(&doc, "results", "Results");
+    print_table(matrix, &doc);
+    web_table_links(&doc);
+    web_section(&doc, "sides", "What was simulated");
+    struct text *cluster = doc_paragraph(&doc, "", 0);
+    text_add(cluster, "%s%s: ", report->first_row ? "" : "At ", side_name(report, 0).text);
+    settings_words(scenario, cluster);
+    print_method(matrix, &doc);
+    text_clear(&words);
+    text_add(&words, "%s/index.html", folder);
+    struct web_page page = {text_of(&words), "study", scenario->name, scenario->description};
+    bool written = web_write(&page, &doc, error) &&
+                   web_write_table(folder, &matrix->table, matrix_tree(matrix), error);
+    text_close(&words);
+    return written ? drawn : DRAWN_FAILED;
+}

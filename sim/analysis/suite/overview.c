@@ -1,0 +1,244 @@
+#include "sim/analysis/suite/overview.h"
+
+#include <stdlib.h>
+
+#include "sim/analysis/explain/page/picture/run.h"
+#include "sim/analysis/suite/words.h"
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/base/interrupt.h"
+#include "sim/show/gnuplot/web.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+
+/* A picture takes some 100 kB. A change that fails more scenarios shows in these too. */
+enum { PICTURES_MAX = 50 };
+
+/* ---- rows ---- */
+
+/* A scenario that did not run is not green. */
+static enum light light_of_kind(enum suite_kind kind)
+{
+    return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
+}
+
+static void add_row(struct overview *overview, const struct suite_case *one)
+{
+    const struct results *results = one->over ? &one->results : &(struct results){.runs = 0};
+    struct table_row *row = table_add(&overview->table, results, results_main_failover(results));
+    text_add(&row->keys[0], "%s", suite_name(one));
+    row->light = light_of_kind(one->kind);
+    text_add(&row->verdict, "%s%s", suite_what(one), suite_loses(one) ? ", data lost" : "");
+    text_add(&row->change, "%s", one->change ? one->change : "");
+    if (one->refusal)
+        text_add(&row->details, "%s", one->refusal);
+    else if (one->over)
+        suite_seeds(one, &row->details);
+    if (*suite_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
+        text_add(&row->details, ": %s", suite_key(one));
+    if (one->change_words.count)
+        text_add(table_detail(row), "%s", text_of(&one->change_words));
+    if (one->harms)
+        suite_harms(one, table_detail(row));
+    if (one->kind <= SUITE_AS_EXPECTED)
+        suite_replay(overview->suite, one, &row->command);
+}
+
+struct overview overview_open(const struct suite *suite)
+{
+    struct overview overview = {
+        .suite = suite,
+        .order = suite_gravest_first(suite),
+        .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        add_row(&overview, &suite->cases[overview.order[i]]);
+        if (suite->cases[overview.order[i]].kind <= SUITE_VETOED)
+            overview.noted = i + 1;
+    }
+    return overview;
+}
+
+void overview_close(struct overview *overview)
+{
+    table_close(&overview->table);
+    free(overview->order);
+}
+
+/* ---- all of them ---- */
+
+static enum light light_of_suite(const struct suite *suite)
+{
+    return light_of(!suite_failed(suite) && !suite_count(suite, SUITE_NOT_RUN),
+                    suite_count(suite, SUITE_PASSED) < suite->count);
+}
+
+void overview_title(const struct suite *suite, struct text *text)
+{
+    uint32_t failed = suite_failed(suite);
+    uint32_t amber = suite_count(suite, SUITE_AMBER);
+    uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
+    uint32_t vetoed = suite_count(suite, SUITE_VETOED);
+    text_add(text, "%s%u of %u scenarios %s",
+             suite_count(suite, SUITE_SAFETY)    ? "SAFETY BROKEN; "
+             : suite_count(suite, SUITE_LIBRARY) ? "LIBRARY FAILED; "
+                                                 : "",
+             failed ? failed : suite_passed(suite), suite->count, failed ? "failed" : "passed");
+    if (amber)
+        text_add(text, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
+                 amber == 1 ? "has" : "have");
+    else if (expected && !failed)
+        text_add(text, ", but %u fail%s as expected", expected, expected == 1 ? "s" : "");
+    if (vetoed)
+        text_add(text, "; a shorter timeout is not advised in %u", vetoed);
+}
+
+void overview_limits(const struct suite *suite, struct text *text)
+{
+    uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
+    uint32_t baselines = 0;
+    uint32_t unsupported = 0;
+    if (not_run)
+        text_add(text, " Stopped early: %s %s not run to the end.",
+                 short_counted(not_run, "scenario").text, not_run == 1 ? "was" : "were");
+    for (uint32_t i = 0; i < suite->count; i++) {
+        baselines += suite->cases[i].has_baseline;
+        unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].misnamed;
+    }
+    if (unsupported)
+        text_add(text, " Skipped, because the library lacks what they need: %u.", unsupported);
+    suite_ignored(suite, " ", text);
+    suite_unchecked(suite, " ", text);
+    if (baselines)
+        text_add(text, " Baselines checked: %u.", baselines);
+}
+
+cJSON *overview_tree(const struct overview *overview)
+{
+    const struct suite *suite = overview->suite;
+    struct text headline = {0};
+    cJSON *object = cJSON_CreateObject();
+    overview_title(suite, &headline);
+    text_add(&headline, ".");
+    overview_limits(suite, &headline);
+    tree_add_text(object, "schema", "raftsim-test/1");
+    tree_add_text(object, "headline", text_of(&headline));
+    tree_add_text(object, "light", light_name(light_of_suite(suite)));
+    tree_add_count(object, "passed", suite_passed(suite));
+    tree_add_count(object, "failed", suite_failed(suite));
+    tree_add_count(object, "skipped", suite_count(suite, SUITE_SKIPPED));
+    tree_add_count(object, "not_run", suite_count(suite, SUITE_NOT_RUN));
+    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[overview->order[i]];
+        cJSON *row = tree_of_table_row(&overview->table, &overview->table.rows[i]);
+        tree_add_text(row, "file", one->scenario.file);
+        tree_add_count(row, "exit_status", (uint64_t)suite_kind_status(one->kind));
+        cJSON *harms = cJSON_AddArrayToObject(row, "harms");
+        for (uint32_t left = one->harms; left;) {
+            enum harm_id id = harms_take(&left, one->outweighed);
+            cJSON_AddItemToArray(harms, tree_of_harm(id, !harms_have(one->unexpected, id)));
+        }
+        if (suite_noted(one))
+            notes_add_json(row, suite_noted(one));
+        cJSON_AddItemToArray(rows, row);
+    }
+    text_close(&headline);
+    return object;
+}
+
+/* ---- the page ---- */
+
+/* False: no run of the scenario shows what is wrong, or it would crash this process too. */
+static bool find_worst_seed(const struct suite_case *one, uint64_t *seed)
+{
+    if (one->swarm || one->kind <= SUITE_FAULT || one->kind > SUITE_AMBER)
+        return false;
+    if (one->failure_count && one->failures[0].seed != UINT64_MAX)
+        *seed = one->failures[0].seed;
+    else if (one->unexpected)
+        *seed = one->harm[harms_most_serious(one->unexpected, one->outweighed)].seed;
+    else
+        return false;
+    return true;
+}
+
+/* Files begin with the row's number, because scenarios may have the same name. */
+static bool write_pictures(struct overview *overview, const char *folder, struct error *error)
+{
+    const struct suite *suite = overview->suite;
+    struct text runs = {0};
+    bool ok = true;
+    text_add(&runs, "%s/runs", folder);
+    for (size_t i = 0, count = 0;
+         ok && i < overview->noted && count < PICTURES_MAX && !interrupt_signal(); i++) {
+        const struct suite_case *one = &suite->cases[overview->order[i]];
+        struct picture_plan plan = {&one->scenario, .program = suite->program,
+                                    .settings = suite->settings, .folder = text_of(&runs)};
+        if (!find_worst_seed(one, &plan.seed))
+            continue;
+        struct text name = {0};
+        struct text file = {0};
+        text_add(&name, "%zu-%s", i + 1, one->scenario.given_name);
+        plan.name = text_of(&name);
+        ok = directories_make(plan.folder, error) && picture_write(&plan, &file, error);
+        if (ok)
+            text_add(&overview->table.rows[i].link, "runs/%s", text_of(&file));
+        count++;
+        text_close(&name);
+        text_close(&file);
+    }
+    text_close(&runs);
+    return ok;
+}
+
+static void add_failures(const struct overview *overview, struct doc *doc)
+{
+    if (overview->noted)
+        web_section(doc, "details", "What went wrong");
+    for (size_t i = 0; i < overview->noted; i++) {
+        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        struct text words = {0};
+        text_add(&words, "%s: %s", suite_name(one), suite_what(one));
+        doc_print(doc, "<details>");
+        html_element(doc_text(doc), "summary", text_of(&words));
+        text_clear(&words);
+        suite_detail(overview->suite, one, &words);
+        doc_print(doc, "<pre>");
+        html_lines(doc_text(doc), text_of(&words));
+        doc_print(doc, "</pre></details>\n");
+        text_close(&words);
+    }
+}
+
+bool overview_write(struct overview *overview, const char *folder, struct error *error)
+{
+    const struct suite *suite = overview->suite;
+    struct doc doc = {.format = DOC_HTML};
+    struct text title = {0};
+    struct text limits = {0};
+    struct text path = {0};
+    if (!write_pictures(overview, folder, error))
+        return false;
+    overview_title(suite, &title);
+    text_add(&title, ".");
+    text_add(&limits, "%s.", short_counted(suite->ended, "run").text);
+    overview_limits(suite, &limits);
+    web_verdict(&doc, light_of_suite(suite), text_of(&title), text_of(&limits));
+    for (uint32_t i = 0; i < suite->count; i++)
+        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
+    if (overview->noted)
+        doc_print(&doc, "<p>An underlined verdict opens the picture of its worst run.</p>\n");
+    table_print(&overview->table, 0, overview->table.count, &doc);
+    table_legend(&overview->table, &doc);
+    web_table_links(&doc);
+    add_failures(overview, &doc);
+    text_add(&path, "%s/index.html", folder);
+    const struct web_page page = {text_of(&path), "test", "Regression run",
+                                  "raftsim " RAFTSIM_VERSION};
+    bool ok = web_write(&page, &doc, error) &&
+              web_write_table(folder, &overview->table, overview_tree(overview), error);
+    text_close(&title);
+    text_close(&limits);
+    text_close(&path);
+    return ok;
+}

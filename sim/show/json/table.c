@@ -1,0 +1,48 @@
+#include "sim/show/json/tree.h"
+
+void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure)
+{
+    struct text key = {0};
+    text_add(&key, "%s%s", name, unit);
+    tree_add_value(object, text_of(&key), (struct value){figure.known, figure.value});
+    text_clear(&key);
+    text_add(&key, "%s_interval", name);
+    tree_add_bounds(object, text_of(&key), figure.bounds);
+    text_clear(&key);
+    text_add(&key, "%s_at_least", name);
+    if (figure.at_least)
+        cJSON_AddTrueToObject(object, text_of(&key));
+    text_close(&key);
+}
+
+static void add_words(cJSON *object, const char *name, const struct text *words)
+{
+    tree_add_text(object, name, words->count ? text_of(words) : NULL);
+}
+
+cJSON *tree_of_table_row(const struct results_table *table, const struct table_row *row)
+{
+    cJSON *object = cJSON_CreateObject();
+    cJSON *keys = cJSON_AddObjectToObject(object, "keys");
+    for (uint32_t i = 0; i < table->key_count; i++)
+        add_words(keys, table->keys[i], &row->keys[i]);
+    add_words(object, "verdict", &row->verdict);
+    tree_add_text(object, "light", light_name(row->light));
+    add_words(object, "change", &row->change);
+    add_words(object, "details", &row->details);
+    add_words(object, "replay", &row->command);
+    add_words(object, "picture", &row->link);
+    tree_add_count(object, "runs", row->runs);
+    for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++) {
+        cJSON *one = cJSON_AddObjectToObject(object, quantity_key(quantity));
+        if (quantity == QUANTITY_FAILOVER)
+            tree_add_text(one, "cause", row->cause);
+        if (quantity == QUANTITY_CONVERGENCE)
+            tree_add_count(one, "not_converged", row->unconverged);
+        for (int figure = 0; figure < TABLE_FIGURES && figure_name(quantity, figure); figure++)
+            tree_add_figure(one, figure_name(quantity, figure),
+                            quantity == QUANTITY_CHURN ? "" : "_ms",
+                            row->figures[quantity][figure]);
+    }
+    return object;
+}

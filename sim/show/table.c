@@ -1,0 +1,342 @@
+#include "sim/show/table.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/csv.h"
+
+static const struct {
+    const char *key, *title, *figures[TABLE_FIGURES];
+} quantities[QUANTITIES] = {
+    [QUANTITY_CONVERGENCE] = {"convergence", "convergence", {"p50", "p99"}},
+    [QUANTITY_CHURN] = {"term_churn", "term churn", {"mean"}},
+    [QUANTITY_FAILOVER] = {"failover", "failover", {"p50", "p99"}},
+    [QUANTITY_WAIT] = {"client_wait", "client wait", {"p50", "p99"}},
+};
+
+/* The figures that people get; CSV and JSON have all. */
+static const struct shown {
+    const char *title;
+    enum quantity quantity;
+    int figure;
+    bool optional; /* a narrow terminal has no room for it */
+} shown[] = {
+    {"convergence", QUANTITY_CONVERGENCE, FIGURE_TYPICAL, true},
+    {"churn", QUANTITY_CHURN, FIGURE_TYPICAL, true},
+    {"failover", QUANTITY_FAILOVER, FIGURE_TYPICAL, false},
+    {"p99", QUANTITY_FAILOVER, FIGURE_TAIL, false},
+    {"wait", QUANTITY_WAIT, FIGURE_TYPICAL, false},
+};
+
+const char *quantity_key(enum quantity quantity)
+{
+    return quantities[quantity].key;
+}
+
+const char *quantity_title(enum quantity quantity)
+{
+    return quantities[quantity].title;
+}
+
+const char *figure_name(enum quantity quantity, int figure)
+{
+    return quantities[quantity].figures[figure];
+}
+
+/* ---- rows ---- */
+
+static struct table_figure figure_of(struct result_time time, struct result_bounds bounds)
+{
+    bounds.known &= !time.at_least;
+    return (struct table_figure){time.known, time.at_least, time.ms, bounds};
+}
+
+static void set_times(struct table_figure figures[TABLE_FIGURES], const struct result_times *times)
+{
+    figures[FIGURE_TYPICAL] = figure_of(times->p50, times->p50_bounds);
+    figures[FIGURE_TAIL] = figure_of(times->p99, times->p99_bounds);
+}
+
+/* Elections that did not converge have no time, so a figure is a lower bound if they are many. A
+ * cold start does not stand in for a failover that never converged. */
+static void set_convergence(struct table_figure figures[TABLE_FIGURES],
+                            const struct results *results, bool has_failover)
+{
+    const struct leader_results *leaders = results_main_convergence(results);
+    struct result_times times = leaders->convergence;
+    if (has_failover && leaders == &results->raft && results->only_cold_starts)
+        return;
+    times.p50.at_least = times.p50.known && 10 * leaders->unconverged > times.count;
+    times.p99.at_least = times.p99.known && 100 * leaders->unconverged > times.count;
+    set_times(figures, &times);
+}
+
+struct table_row *table_add(struct results_table *table, const struct results *results,
+                            const struct result_cause *failover)
+{
+    table->rows = make_room(table->rows, &table->room, table->count + 1, sizeof *table->rows);
+    struct table_row *row = &table->rows[table->count++];
+    *row = (struct table_row){.runs = results->runs, .of_partitions = results->topics};
+    if (!results->runs)
+        return row;
+    struct result_count churn = results->topics ? results->partitions.changes : results->terms;
+    row->figures[QUANTITY_CHURN][FIGURE_TYPICAL] =
+        (struct table_figure){.known = true,
+                              .value = (double)churn.total / (double)results->runs,
+                              .bounds = result_count_bounds(churn, results->runs)};
+    set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover != NULL);
+    row->unconverged = results_main_convergence(results)->unconverged;
+    set_times(row->figures[QUANTITY_WAIT], &results->waits);
+    if (failover) {
+        row->cause = failover->name;
+        set_times(row->figures[QUANTITY_FAILOVER], &failover->times);
+    }
+    return row;
+}
+
+struct text *table_detail(struct table_row *row)
+{
+    text_add(&row->details, "%s", row->details.count ? "; " : "");
+    return &row->details;
+}
+
+void table_close(struct results_table *table)
+{
+    for (struct table_row *row = table->rows; row && row < table->rows + table->count; row++) {
+        for (size_t i = 0; i < TABLE_KEYS_MAX; i++)
+            text_close(&row->keys[i]);
+        text_close(&row->verdict);
+        text_close(&row->change);
+        text_close(&row->details);
+        text_close(&row->command);
+        text_close(&row->link);
+    }
+    free(table->rows);
+    *table = (struct results_table){.count = 0};
+}
+
+/* ---- figures ---- */
+
+static int decimals_of(double number, bool is_time)
+{
+    return number < 1 && !is_time ? 4 : number < 10 ? 2 : number < 100 ? 1 : 0;
+}
+
+struct short_text figure_text(struct table_figure figure, bool is_time)
+{
+    struct short_text text = {"-"};
+    if (figure.known)
+        snprintf(text.text, sizeof text.text, "%s%.36s", figure.at_least ? ">=" : "",
+                 is_time ? result_time_text((struct result_time){true, .ms = figure.value}).text
+                         : short_number(figure.value, decimals_of(figure.value, false)).text);
+    return text;
+}
+
+/* The interval is in the unit of the figure, and rounded outwards. */
+void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
+{
+    struct short_text text = figure_text(figure, is_time);
+    doc_cell(doc, text.text);
+    if (!figure.known || !figure.bounds.known)
+        return;
+    double unit = strstr(text.text, " s") ? 1000 : 1;
+    int decimals = decimals_of(figure.value / unit, is_time);
+    double scale = 1;
+    for (int i = 0; i < decimals; i++)
+        scale *= 10;
+    struct short_text low = short_number(floor(figure.bounds.low * scale / unit) / scale, decimals);
+    struct text words = {0};
+    text_add(&words, doc->format == DOC_MARKDOWN ? "(" : "");
+    if (isinf(figure.bounds.high))
+        text_add(&words, "%s+", low.text);
+    else
+        text_add(&words, "%s-%s", low.text,
+                 short_number(ceil(figure.bounds.high * scale / unit) / scale, decimals).text);
+    text_add(&words, doc->format == DOC_MARKDOWN ? ")" : "");
+    doc_below(doc, text_of(&words));
+    text_close(&words);
+}
+
+/* ---- for people ---- */
+
+/* Which columns have anything in them. */
+struct layout {
+    bool figures[countof(shown)];
+    bool change, details, command;
+    size_t key_width, verdict_width; /* of the terminal */
+};
+
+static void add_keys(const struct results_table *table, const struct table_row *row,
+                     struct text *text)
+{
+    for (uint32_t i = 0; i < table->key_count; i++)
+        text_add(text, "%s%s", i ? " / " : "", row ? text_of(&row->keys[i]) : table->keys[i]);
+}
+
+static struct layout layout_of(const struct results_table *table, size_t first, size_t end,
+                               const struct doc *doc)
+{
+    struct layout layout = {.verdict_width = strlen("verdict")};
+    struct text keys = {0};
+    for (const struct table_row *row = table->rows + first; row < table->rows + end; row++) {
+        for (size_t i = 0; i < countof(shown); i++)
+            layout.figures[i] |= row->figures[shown[i].quantity][shown[i].figure].known &&
+                                 !(shown[i].optional && doc_is_narrow(doc));
+        layout.change |= row->change.count && doc->format != DOC_TEXT;
+        layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
+        layout.command |= row->command.count && doc->format == DOC_MARKDOWN;
+        text_clear(&keys);
+        add_keys(table, row, &keys);
+        layout.key_width = max_u64(layout.key_width, text_width(text_of(&keys)));
+        layout.verdict_width =
+            max_u64(layout.verdict_width, max_u64(row->verdict.count, row->change.count));
+    }
+    text_close(&keys);
+    return layout;
+}
+
+/* The terminal has one column for all keys, and their names above the table. A key that is too
+ * wide for it gets its own line. */
+static void begin_table(const struct results_table *table, const struct layout *layout,
+                        struct doc *doc)
+{
+    enum { FIGURE_WIDTH = 11, GAP = 2 };
+    struct doc_column columns[DOC_COLUMNS_MAX] = {{0}};
+    struct doc_column *next = columns;
+    bool is_text = doc->format == DOC_TEXT;
+    size_t rest = layout->verdict_width + 1;
+    for (size_t i = 0; i < countof(shown); i++)
+        rest += layout->figures[i] ? FIGURE_WIDTH : 0;
+    int at = (int)min_u64(layout->key_width + GAP,
+                          doc->columns > rest + GAP ? doc->columns - rest : GAP);
+    for (uint32_t i = 0; i < (is_text ? 1 : table->key_count); i++)
+        *next++ = (struct doc_column){.title = is_text ? "" : table->keys[i]};
+    *next++ = (struct doc_column){"verdict", .at = at, .breaks = true};
+    at += (int)layout->verdict_width + 1;
+    if (layout->change)
+        *next++ = (struct doc_column){.title = table->change_title};
+    for (size_t i = 0; i < countof(shown); i++)
+        if (layout->figures[i])
+            *next++ = (struct doc_column){shown[i].title, .at = at += FIGURE_WIDTH, .right = true};
+    if (layout->details)
+        *next++ = (struct doc_column){.title = "details"};
+    if (layout->command)
+        *next = (struct doc_column){"replay", .code = true};
+    struct text *caption = doc_table(doc, columns);
+    if (is_text)
+        add_keys(table, NULL, caption);
+}
+
+static void print_row(const struct results_table *table, const struct layout *layout,
+                      const struct table_row *row, struct doc *doc)
+{
+    struct text keys = {0};
+    add_keys(table, row, &keys);
+    if (doc->format == DOC_TEXT)
+        text_escape(doc_row(doc, ""), text_of(&keys));
+    for (uint32_t i = 0; doc->format != DOC_TEXT && i < table->key_count; i++)
+        (i ? doc_cell : doc_row)(doc, text_of(&row->keys[i]));
+    doc_cell(doc, text_of(&row->verdict));
+    doc_paint(doc, light_paint(row->light));
+    doc_link(doc, text_of(&row->link));
+    if (layout->change)
+        doc_cell(doc, text_of(&row->change));
+    else
+        doc_below(doc, text_of(&row->change));
+    for (size_t i = 0; i < countof(shown); i++)
+        if (layout->figures[i])
+            figure_cell(row->figures[shown[i].quantity][shown[i].figure],
+                        shown[i].quantity != QUANTITY_CHURN, doc);
+    struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
+    if (details && row->unconverged)
+        text_add(details, "%s%s did not converge", details->count ? "; " : "",
+                 short_count(row->unconverged).text);
+    if (layout->command)
+        doc_cell(doc, text_of(&row->command));
+    text_close(&keys);
+}
+
+void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc)
+{
+    must(first <= end && end <= table->count);
+    if (first == end)
+        return;
+    struct layout layout = layout_of(table, first, end, doc);
+    doc_print(doc, "%s", doc->format == DOC_HTML ? "<div class=\"results\">\n" : "");
+    begin_table(table, &layout, doc);
+    for (size_t i = first; i < end; i++)
+        print_row(table, &layout, &table->rows[i], doc);
+    doc_print(doc, "%s", doc->format == DOC_HTML ? "</div>\n" : "");
+}
+
+void table_legend(const struct results_table *table, struct doc *doc)
+{
+    size_t of_partitions = 0;
+    for (size_t i = 0; i < table->count; i++)
+        of_partitions += table->rows[i].of_partitions;
+    text_add(doc_paragraph(doc, "\n", 0),
+             "Times are medians, except p99 of the failover%s. Churn is %s per run%s. Wait is a "
+             "run's longest wait of a client.",
+             doc_is_narrow(doc) ? "" : "; ranges are 95 % intervals",
+             of_partitions == table->count ? "leader changes of partitions" : "terms",
+             of_partitions && of_partitions < table->count
+                 ? "; with topics, leader changes of partitions"
+                 : "");
+}
+
+/* ---- CSV ---- */
+
+static void write_figure_names(enum quantity quantity, int figure, struct csv *csv)
+{
+    static const char *const endings[] = {"", "_low", "_high", "_at_least"};
+    struct text name = {0};
+    for (size_t i = 0; i < countof(endings); i++) {
+        text_clear(&name);
+        text_add(&name, "%s.%s%s%s", quantity_key(quantity), figure_name(quantity, figure),
+                 quantity == QUANTITY_CHURN ? "" : "_ms", endings[i]);
+        csv_text(csv, text_of(&name));
+    }
+    text_close(&name);
+}
+
+static void write_figure(const struct table_figure *figure, struct csv *csv)
+{
+    bool bounded = figure->known && figure->bounds.known;
+    csv_number(csv, figure->known ? figure->value : (double)NAN);
+    csv_number(csv, bounded ? figure->bounds.low : (double)NAN);
+    csv_number(csv, bounded ? figure->bounds.high : (double)NAN);
+    csv_count(csv, figure->at_least);
+}
+
+/* NULL: the names of the columns. */
+static void write_row(const struct results_table *table, const struct table_row *row,
+                      struct csv *csv)
+{
+    for (uint32_t i = 0; i < table->key_count; i++)
+        csv_text(csv, row ? text_of(&row->keys[i]) : table->keys[i]);
+    csv_text(csv, row ? text_of(&row->verdict) : "verdict");
+    csv_text(csv, row ? light_name(row->light) : "light");
+    csv_text(csv, row ? text_of(&row->change) : "change");
+    csv_text(csv, !row ? "failover.cause" : row->cause ? row->cause : "");
+    if (row)
+        csv_count(csv, row->runs);
+    else
+        csv_text(csv, "runs");
+    for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
+        for (int figure = 0; figure < TABLE_FIGURES && figure_name(quantity, figure); figure++)
+            if (row)
+                write_figure(&row->figures[quantity][figure], csv);
+            else
+                write_figure_names(quantity, figure, csv);
+    csv_text(csv, row ? text_of(&row->details) : "details");
+    csv_end_row(csv);
+}
+
+void table_csv(const struct results_table *table, FILE *out)
+{
+    struct csv csv = {.out = out};
+    write_row(table, NULL, &csv);
+    for (size_t i = 0; i < table->count; i++)
+        write_row(table, &table->rows[i], &csv);
+}

@@ -1,0 +1,79 @@
+"""Fails unless all that a parameter study plots equals its JSON, its CSV, and a sweep of each row.
+
+usage: studied.py FOLDER SWEEP_COMMAND..."""
+import csv
+import json
+import math
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+folder = Path(sys.argv[1])
+rows = json.loads((folder / "results.json").read_text())["rows"]
+FIGURES = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"), ("failover", "p50"),
+           ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
+
+
+def figure(group, name):
+    """The value and the ends of its interval, rounded as all files can give them."""
+    numbers = [group.get(name + "_ms", group.get(name)), *(group.get(name + "_interval") or [None, None])]
+    return rounded(numbers)
+
+
+def rounded(numbers):
+    return tuple(round(float(one), 3) if one not in (None, "") and math.isfinite(float(one)) else None for one in numbers)
+
+
+def swept(row):
+    sets = [word for key, value in row["keys"].items() for word in ("--set", f"{key}={value}")]
+    results = json.loads(subprocess.run([*sys.argv[2:], *sets, "--format", "json"], capture_output=True).stdout)["results"]
+    main = results.get("partitions", results)
+    (failover,) = [one for one in main["failover"]["causes"] if one["cause"] == row["failover"]["cause"]]
+    return {"convergence": main["convergence"], "failover": failover, "client_wait": results["failover"]["client_wait"],
+            "term_churn": main["term_churn"].get("terms") or main["term_churn"]["leader_changes"]}
+
+
+def blocks(path):
+    for block in path.read_text().split("\n\n\n"):
+        name, columns = re.findall(r'^# "(.*)": (.*)$', block, re.M)[-1]
+        yield name, columns, [line.split() for line in block.splitlines() if line and line[0] != "#"]
+
+
+def check_chart(path, result, names):
+    """Each point is a figure of one row, and the bands have the ends of their intervals."""
+    points, corners = [], set()
+    for name, columns, data in blocks(path):
+        if "high" in columns:
+            points += [rounded([line["bar" not in columns], *line[2:4]]) for line in data]
+        elif not name and columns == "x, y":
+            corners |= {rounded(line[1:])[0] for line in data}
+    wanted = [figure(row[result], name) for name in names for row in rows]
+    wanted = [one for one in wanted if one[0] is not None]
+    assert wanted and sorted(points, key=str) == sorted(wanted, key=str), (path, points, wanted)
+    assert "bar" in path.read_text() or corners == {end for one in wanted for end in one[1:] if end is not None}, path
+
+
+for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), strict=True):
+    alone = swept(row)
+    assert all(line[key] == value for key, value in row["keys"].items()), line
+    for result, name in FIGURES:
+        column = f"{result}.{name}{'' if name == 'mean' else '_ms'}"
+        in_csv = rounded(line[column + end] for end in ("", "_low", "_high"))
+        assert figure(row[result], name) == figure(alone[result], name) == in_csv, (row["keys"], result, name)
+    assert rounded(row["percentiles_ms"][50::50]) == rounded([alone["failover"]["p50_ms"], alone["failover"]["longest_ms"]])
+
+(curves,) = folder.glob("*-curves.dat")
+stem = curves.name.removesuffix("-curves.dat")
+for name, _, data in blocks(curves):
+    (row,) = [row for row in rows if " / ".join(row["keys"].values()) == name]
+    assert rounded(line[0] for line in data) == rounded(row["percentiles_ms"]), name
+is_grid = (folder / f"{stem}-map.dat").exists()
+for result in dict(FIGURES):
+    names = [name for one, name in FIGURES if one == result and any(figure(row[result], name)[0] for row in rows)]
+    base = stem if result == "failover" else f"{stem}-{result}"
+    for some in [[name] for name in names] if is_grid else [names] * bool(names):
+        check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
+if is_grid:
+    cells = next(blocks(folder / f"{stem}-map.dat"))[2]
+    assert rounded(line[2] for line in cells) == rounded(row["failover"]["p50_ms"] for row in rows)

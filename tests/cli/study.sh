@@ -1,0 +1,93 @@
+# Parameter studies: --matrix of `report` and `compare`.
+. tests/cli/lib/claims.sh
+
+plan crash '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "until": {"recovered": "2s"},
+    "network": {"latency": {"uniform": ["1ms", "3ms"]}}, "clients": [{"propose": {"every": "500ms"}}],
+    "timeline": [{"at": "5s", "do": "crash", "node": "leader"}]}'
+crash=$folder/crash.json
+study() # name, scenario, runs, flags; leaves what was said in out
+{
+    "$program" report "$2" --runs "$3" --out "$folder/$1" "${@:4}" >"$folder/err" 2>"$folder/out"
+    holds "$1: all that is plotted equals the JSON, the CSV and a sweep" \
+        python3 -B tests/cli/lib/studied.py "$folder/$1" "$program" sweep "$2" --runs "$3"
+    holds "  and the text fits 80 columns" fits
+}
+values() # of --matrix
+{
+    "$program" compare "$crash" --runs 1 --matrix "$1" --format json |
+        python3 -c "import json, sys; print(*(list(row['keys'].values())[0] for row in json.load(sys.stdin)['study']['rows']))"
+}
+
+study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
+tells "  its headline has the trend, and the best and worst value" "Failover rises with election-timeout: p50 goes from" \
+    "Best: 1000. Worst: 3000. No run has a harm."
+holds "  the axis has the unit of the setting" grep -q "election-timeout (s)" "$folder/timeout/crash.svg"
+for ending in svg png pdf; do
+    holds "  the chart is there as $ending" grep -q "href=.\./crash.$ending" "$folder/timeout/index.html"
+done
+holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
+
+study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
+tells "  values may come in any order" "Failover falls with cluster.nodes" "Best: 7. Worst: 3."
+study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
+holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
+study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
+tells "  names have no direction" "Failover depends on cluster.raft.preset" "Best: etcd-3.6."
+study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
+tells "  a row whose checks fail is not the best" "Best that passes: 9000." "checks fail in 1 of 2 rows, such as partition"
+
+report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
+expect "values that are far apart" 0 report --runs 5 --matrix disk.fsync=1ms..64ms:x2
+holds "  get a logarithmic axis" grep -q "disk.fsync (ms, log scale)" "$folder/any/crash.svg"
+tells "  and few runs show no trend" "shows no clear change with disk.fsync" "cannot tell from chance"
+holds "  nor a best value" lacks "Best"
+expect "a harm" 0 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
+tells "  is named with its first value" "Harm first appears at all"
+holds "  and marked in the chart" grep -q "all (harm)" "$folder/any/crash.svg"
+expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
+    --set 'until={"recovered": "20s"}' --strict
+expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
+tells "  is not the best" "Best: 1000." "vetoed"
+
+expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
+tells "  is a change, in the order of the values" "Failover falls with cluster.nodes: p50 goes from >=" "Best: 3. Worst: 2."
+holds "  and its cold start is not shown as convergence" says_like " 2 harm - "
+expect "values in falling order" 6 report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
+tells "  have their first harm at the lowest" "Harm first appears at 700ms"
+expect "a single value" 0 report --runs 10 --matrix cluster.nodes=3
+holds "  has no trend" said "^Failover: p50 is "
+expect "expected violations" 0 "$program" compare scenarios/read-local.json --runs 20 --matrix network.loss=0,1%
+holds "  still come first" says_like "^SAFETY BROKEN: at 0 in [0-9]+ of 20 runs \(as expected\)"
+long=$folder/a-folder-whose-name-is-longer-than-any-label
+mkdir "$long" && cp "$crash" "$long/one.json" && cp "$crash" "$long/two.json"
+expect "long names" 0 "$program" compare "$crash" --with "$long/one.json" --with "$long/two.json" --runs 5 --out "$folder/long"
+holds "  keep their ends in a chart" grep -q 'two.json<' "$folder/long/crash-compared.svg"
+expect "an interrupted study" 130 timeout --foreground --preserve-status -s INT 1 "$program" compare scenarios/leader-crash.json --runs 4000 --both duration=2h \
+    --matrix network.loss=0,1% --out "$folder/cut"
+holds "  is red, and says so first" grep -q 'verdict missed"><strong>INCOMPLETE:' "$folder/cut/index.html"
+
+holds "a range has round steps" test "$(values network.loss=0..30%)" = "0% 5% 10% 15% 20% 25% 30%"
+holds "  and both its ends" test "$(values disk.fsync=3ms..22ms)" = "3ms 5ms 10ms 15ms 20ms 22ms"
+holds "  whole steps between whole numbers" test "$(values cluster.nodes=3..6)" = "3 4 5 6"
+holds "  or its own step, in a list" test "$(values network.loss=0,0.1..0.3:0.1)" = "0 0.1 0.2 0.3"
+holds "  or a factor" test "$(values disk.fsync=500us..2ms:x2)" = "500us 1ms 2ms"
+for bad in "5..3:a range must rise" "1ms..5:same kind of unit" "1..5:0:a step must be above 0" "0..8:x2:a factor must be" \
+    "1..1e15:1:at most 63"; do
+    refused "the range ${bad%:*} is refused" "${bad##*:}" report "$crash" --matrix "cluster.nodes=${bad%:*}" --out "$folder/none"
+done
+refused "so is a parameter given twice" "given twice" report "$crash" --matrix seed=1,2 --matrix seed=3 --out "$folder/none"
+refused "and a store" "no store" report "$crash" --matrix seed=1,2 --store "$folder/x.db" --out "$folder/none"
+holds "  with nothing written" test ! -e "$folder/none"
+
+expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --matrix network.loss=1% --format csv
+holds "  has a column for each parameter" says_like "^side,.*,cluster.nodes,network.loss. A,.* 2,[^ ]* [^ ]*,5,1%"
+expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
+    --summary "$folder/summary.md"
+tells "  and says at which value" "With 2000 as B, B IS WORSE"
+holds "  Markdown has the table" grep -q '^| 2000 | ok | worse | 2\.[0-9]* s (2\.' "$folder/summary.md"
+expect "several files" 0 "$program" compare scenarios/leader-crash.json --with scenarios/leader-crash-no-pre-vote.json \
+    --with "$crash" --runs 20 --format json
+holds "  get a row each" python3 -c "
+import json
+rows = json.load(open('$folder/out'))['study']['rows']
+assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
