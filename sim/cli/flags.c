@@ -16,6 +16,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
 #include "sim/observe/run/run.h"
+#include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 
 enum { FLAGS_MAX = 24, WORD_MAX = 24, HELP_COLUMN = 24 };
@@ -313,6 +314,18 @@ bool take_max_events(void *field, const char *argument, struct error *error)
     snprintf(flag->max_events_item, sizeof flag->max_events_item, SETTING_MAX_EVENTS "%" PRIu64,
              flag->max_events);
     return again || add_setting(flag, flag->max_events_item, error);
+}
+
+bool take_settings_file(void *field, const char *argument, struct error *error)
+{
+    struct settings_flag *flag = field;
+    int room = sizeof flag->deployed_item;
+    if (*flag->deployed_item)
+        return refuse(error, "expected one file; `raftsim compare` takes two");
+    if (!*argument ||
+        snprintf(flag->deployed_item, (size_t)room, SETTING_DEPLOYED "%s", argument) >= room)
+        return refuse(error, "expected a path, got '%.60s'", argument);
+    return add_setting(flag, flag->deployed_item, error);
 }
 
 bool take_strict(void *field, const char *argument, struct error *error)

@@ -57,6 +57,7 @@ struct settings_flag {
     uint32_t backend_count;
     uint64_t max_events; /* 0: not given */
     char max_events_item[32];
+    char deployed_item[4096]; /* of --settings; empty: not given */
 };
 /* The row of every command that runs a scenario; `member` is its struct settings_flag. */
 #define FLAG_BACKEND(flags, member)                                                                \
@@ -74,6 +75,14 @@ struct settings_flag {
             "stop a run, undecided, after this many events (default: only if it makes no "         \
             "progress)",                                                                           \
             take_max_events, offsetof(flags, member)                                               \
+    }
+
+/* The row of commands about one scenario: short for the change cluster.raft.settings=FILE. */
+#define FLAG_SETTINGS(flags, member)                                                               \
+    {                                                                                              \
+        "settings", "FILE",                                                                        \
+            "take the Raft settings from this file, with which the system is deployed",            \
+            take_settings_file, offsetof(flags, member)                                            \
     }
 
 /* The row of the commands that make a parameter study; `member` is a struct settings_flag. */
@@ -135,7 +144,9 @@ bool take_tolerance(void *field, const char *argument, struct error *error); /* 
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
 bool take_max_events(void *field, const char *argument,
-                     struct error *error);                                /* struct settings_flag */
+                     struct error *error); /* struct settings_flag */
+bool take_settings_file(void *field, const char *argument,
+                        struct error *error);                             /* struct settings_flag */
 bool take_strict(void *field, const char *argument, struct error *error); /* struct settings_flag */
 bool take_until_failover(void *field, const char *argument,
                          struct error *error); /* struct settings_flag */

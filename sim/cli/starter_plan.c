@@ -1,6 +1,7 @@
 #include "sim/cli/starter_plan.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
@@ -319,9 +320,33 @@ struct kafka_limits {
     struct limit each[3], all;
 };
 
+/* The brokers' sessions: Kafka's defaults, or as --settings has them. */
+static struct elector_options sessions_of(const struct starter *given)
+{
+    struct elector_options options = elector_kraft.options;
+    const char *timeout = cJSON_GetStringValue(json_member(given->elector, "timeout"));
+    const char *heartbeat = cJSON_GetStringValue(json_member(given->elector, "heartbeat"));
+    uint64_t ns;
+    if (timeout && duration_parse(timeout, &ns))
+        options.timeout_ns = ns;
+    if (heartbeat && duration_parse(heartbeat, &ns))
+        options.heartbeat_ns = ns;
+    return options;
+}
+
+/* Adds this member of an object and those after it. */
+static void add_keys(struct text *text, const cJSON *member)
+{
+    for (; member; member = member->next) {
+        char *value = json_text(member);
+        text_add(text, ", \"%s\": %s", member->string, value);
+        free(value);
+    }
+}
+
 static struct kafka_limits kafka_limits_of(const struct starter *given, const struct timing *timing)
 {
-    const struct elector_options *kafka = &elector_kraft.options;
+    const struct elector_options sessions = sessions_of(given), *kafka = &sessions;
     uint64_t trips_ns = 5 * given->zones.longest_ns;
     uint64_t failover_ns = whole_seconds(kafka->timeout_ns + kafka->heartbeat_ns + trips_ns);
     /* A new active controller begins the session of every broker anew. */
@@ -353,19 +378,26 @@ static struct kafka_limits kafka_limits_of(const struct starter *given, const st
 static uint64_t add_kafka_plan(struct text *text, const struct starter *given,
                                const struct timing *timing)
 {
-    const struct elector_options *kafka = &elector_kraft.options;
+    const struct elector_options sessions = sessions_of(given), *kafka = &sessions;
     struct kafka_limits limits = kafka_limits_of(given, timing);
     uint64_t replicas = min_u64(given->brokers, 3), up_ns = whole_seconds(5 * timing->slowest_ns);
     uint64_t begin_ns = up_ns + kafka->heartbeat_ns, end_ns;
     uint64_t rejoin_ns = whole_seconds(4 * kafka->heartbeat_ns + 10 * given->zones.longest_ns);
     text_add(text,
              "  \"topics\": [{\"name\": \"orders\", \"partitions\": %" PRIu64 ", "
-             "\"replication_factor\": %" PRIu64 ", \"min_insync_replicas\": %" PRIu64 "}],\n"
-             "  \"elector\": {\"rules\": \"kraft\"},\n"
+             "\"replication_factor\": %" PRIu64,
+             given->brokers, replicas);
+    if (!json_member(given->topic, "min_insync_replicas"))
+        text_add(text, ", \"min_insync_replicas\": %" PRIu64, replicas - 1);
+    add_keys(text, given->topic ? given->topic->child->next : NULL); /* after its name */
+    text_add(text, "}],\n  \"elector\": {\"rules\": \"kraft\"");
+    add_keys(text, given->elector ? given->elector->child : NULL);
+    text_add(text,
+             "},\n"
              "  \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": \"50ms\", "
              "\"acks\": \"all\", \"from\": \"%s\"}}],\n"
              "  \"timeline\": [\n",
-             given->brokers, replicas, replicas - 1, duration_write(up_ns).text);
+             duration_write(up_ns).text);
     if (given->fault == STARTER_ROLLING_RESTART) {
         end_ns = add_restarts(text, given, begin_ns, RESTART_NS + kafka->timeout_ns + rejoin_ns);
     } else {

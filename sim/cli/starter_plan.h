@@ -2,6 +2,7 @@
 #ifndef SIM_CLI_STARTER_PLAN_H
 #define SIM_CLI_STARTER_PLAN_H
 
+#include "sim/base/json.h"
 #include "sim/cli/zones.h"
 #include "sim/scenario/leader_changes.h"
 #include "sim/scenario/system_settings.h"
@@ -29,6 +30,7 @@ struct starter {
     struct text rtt, fsync;        /* buckets from `metrics` */
     struct leader_changes changes; /* from `metrics`; with any, the scenario is a long run */
     struct system_setup setup;     /* the preset's options, with the system's own flags */
+    const cJSON *topic, *elector;  /* Kafka: the keys that --settings gives them, or NULL */
 };
 
 /* The caller closes the texts. */

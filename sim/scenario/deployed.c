@@ -353,6 +353,12 @@ static bool read_file(struct deployment *deployment, struct text *found, struct 
 
 bool deployed_read(struct json *json, struct text *found, struct error *error)
 {
+    return deployed_read_values(json, NULL, found, error);
+}
+
+bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
+                          struct text *found, struct error *error)
+{
     cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     cJSON *settings = json_member(raft, "settings"), *preset = json_member(raft, "preset");
     struct reader reader = {json, NULL, error};
@@ -376,6 +382,9 @@ bool deployed_read(struct json *json, struct text *found, struct error *error)
     bool ok = read_file(deployment, found, error);
     if (ok)
         cJSON_DeleteItemFromObjectCaseSensitive(raft, "settings");
+    for (size_t i = 0; ok && values && i < system_setting_count(); i++)
+        if (!values[i].given)
+            values[i] = deployment->values[i];
     lookup_close(&deployment->lookup);
     free(deployment->topics);
     text_close(&deployment->overridden);

@@ -8,12 +8,18 @@
 #define SIM_SCENARIO_DEPLOYED_H
 
 #include "sim/base/json.h"
-#include "sim/base/text.h"
+#include "sim/scenario/system_settings.h"
+
+/* How the change begins that --settings FILE makes. */
+#define SETTING_DEPLOYED "cluster.raft.settings="
 
 /* Replaces cluster.raft.settings by the raft options that it stands for, so that the scenario's
  * text says all. `found` (or NULL) gets what was read and
  * where: "etcd.yaml: election-timeout = 5000 (line 3)". False: `error` says what is wrong there. */
 bool deployed_read(struct json *json, struct text *found, struct error *error);
+/* The same. `values` (or NULL) gets the file's value of each setting that it does not have yet. */
+bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
+                          struct text *found, struct error *error);
 
 /* Is the change NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a system's own name of a
  * setting and no raft option? */

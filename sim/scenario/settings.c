@@ -276,7 +276,7 @@ static bool apply_backend(const struct change *change)
 static bool meets_settings(const char *item)
 {
     item += starts_with(item, "$.") ? 2 : 0;
-    return (starts_with(item, "cluster.raft") && !starts_with(item, "cluster.raft.settings=")) ||
+    return (starts_with(item, "cluster.raft") && !starts_with(item, SETTING_DEPLOYED)) ||
            starts_with(item, "cluster=") || starts_with(item, "elector") ||
            starts_with(item, "topics");
 }

@@ -54,7 +54,7 @@ static bool take_deployed(void *field, const char *argument, struct error *error
     struct text text = {0};
     if (flag->count == countof(flag->items))
         return refuse(error, "at most 2: what is deployed, and what would be");
-    text_add(&text, "cluster.raft.settings=%s", argument);
+    text_add(&text, SETTING_DEPLOYED "%s", argument);
     flag->items[flag->count++] = text.data;
     return true;
 }

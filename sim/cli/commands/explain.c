@@ -30,6 +30,7 @@ static const struct flag flags[] = {
      take_at, offsetof(struct explain_flags, options)},
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct explain_flags, settings)},
+    FLAG_SETTINGS(struct explain_flags, settings),
     FLAG_BACKEND(struct explain_flags, settings),
     FLAG_MAX_EVENTS(struct explain_flags, settings),
     FLAG_STRICT(struct explain_flags, settings),

@@ -40,6 +40,7 @@ static const struct flag flags[] = {
      offsetof(struct live_flags, seed)},
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct live_flags, settings)},
+    FLAG_SETTINGS(struct live_flags, settings),
     FLAG_MAX_EVENTS(struct live_flags, settings),
     FLAG_STRICT(struct live_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, offsetof(struct live_flags, json)},

@@ -7,6 +7,7 @@
 #include "sim/cli/flags.h"
 #include "sim/cli/starter.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/deployed.h"
 #include "sim/scenario/histogram.h"
 
 enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
@@ -16,6 +17,9 @@ struct new_flags {
     const char *fault, *zones, *rtt;                 /* as given; NULL: not given */
     struct system_value values[SYSTEM_SETTINGS_MAX]; /* of the system's own flags */
     bool has_values;
+    struct settings_flag settings; /* only --settings */
+    struct json deployed;          /* a small scenario with that file's settings */
+    struct text found;             /* what was read from the file */
 };
 
 static bool take_preset(void *field, const char *argument, struct error *error)
@@ -49,6 +53,7 @@ static const struct flag flags[] = {
     {"metrics", "FILE",
      "take round trips, disk times and leader changes from etcd's /metrics, saved as FILE",
      take_text, AT(starter.metrics)},
+    FLAG_SETTINGS(struct new_flags, settings),
     {"name", "NAME", "of the scenario; default: preset and fault, such as etcd-3.7-crash",
      take_text, AT(starter.name)},
     {0},
@@ -86,6 +91,8 @@ static bool take_own(struct new_flags *given, const char *preset, int *argc, cha
     int left = 1;
     for (int i = 1; i < *argc; i++) {
         size_t position = find_setting(preset, argv[i]);
+        if (strcmp(argv[i], "--set") == 0) /* getopt would take it for --settings */
+            return refuse(error, "unknown flag --set: edit the scenario, or give it to `run`");
         if (position == system_setting_count()) {
             argv[left++] = argv[i];
             continue;
@@ -150,6 +157,26 @@ static bool check(const struct starter *given, struct error *error)
         return refuse(error, "--fault: a partition needs at least 2 --nodes");
     if (given->name && strspn(given->name, plain) != strlen(given->name))
         return refuse(error, "--name: expected letters, digits, '.', '_' and '-'");
+    return true;
+}
+
+/* Reads the file of --settings. The system's own flags override it. */
+static bool take_deployed(struct new_flags *given, struct error *error)
+{
+    struct starter *starter = &given->starter;
+    if (!given->settings.settings.count)
+        return true;
+    cJSON *root = cJSON_Parse(starter->brokers ? "{\"topics\": [{\"name\": \"orders\"}]}" : "{}");
+    cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
+    cJSON_AddStringToObject(raft, "preset", starter->preset->name);
+    cJSON_AddStringToObject(raft, "settings", given->settings.items[0] + strlen(SETTING_DEPLOYED));
+    given->deployed = (struct json){.file = "new", .root = root};
+    json_adopt(&given->deployed, root, &(struct json_mark){0});
+    given->has_values = true;
+    if (!deployed_read_values(&given->deployed, given->values, &given->found, error))
+        return false;
+    starter->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
+    starter->elector = json_member(root, "elector");
     return true;
 }
 
@@ -259,13 +286,18 @@ static int make_new(int argc, char **argv)
     starter->setup.options = preset_options(starter->preset);
     bool ok = take_fault(&given, &error) && take_sizes(starter, given.zones, &error) &&
               check(starter, &error) && take_times(&given, &error) &&
+              take_deployed(&given, &error) &&
               (!given.has_values ||
                system_set_up(starter->preset->name, given.values, &starter->setup, &error)) &&
               print_new(starter, &error);
+    if (ok && given.found.count)
+        fprintf(stderr, "raftsim new: settings from %s\n", text_of(&given.found));
     if (ok)
         print_notes(starter);
     else
         fprintf(stderr, "raftsim new: %s\n", error.text);
+    json_close(&given.deployed);
+    text_close(&given.found);
     text_close(&starter->rtt);
     text_close(&starter->fsync);
     return ok ? STATUS_HELD : STATUS_USAGE;

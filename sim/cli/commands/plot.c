@@ -20,6 +20,7 @@ static const struct flag flags[] = {
      offsetof(struct plot_flags, seed)},
     {"set", "PATH=VALUE", "change a key of the scenario", take_setting,
      offsetof(struct plot_flags, settings)},
+    FLAG_SETTINGS(struct plot_flags, settings),
     FLAG_BACKEND(struct plot_flags, settings),
     FLAG_MAX_EVENTS(struct plot_flags, settings),
     FLAG_STRICT(struct plot_flags, settings),

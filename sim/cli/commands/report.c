@@ -46,6 +46,7 @@ static const struct flag flags[] = {
      offsetof(struct report_flags, settings)},
     FLAG_MATRIX(struct report_flags, matrix),
     FLAG_STRICT(struct report_flags, settings),
+    FLAG_SETTINGS(struct report_flags, settings),
     FLAG_BACKEND(struct report_flags, settings),
     FLAG_MAX_EVENTS(struct report_flags, settings),
     {"with", "OTHER.db", "draw the runs of this store beside them; up to 5", take_with, 0},

@@ -22,6 +22,7 @@ static const struct flag flags[] = {
      offsetof(struct run_flags, seed)},
     {"set", "PATH=VALUE", "change a key of the scenario, such as cluster.raft.pre_vote=true",
      take_setting, offsetof(struct run_flags, settings)},
+    FLAG_SETTINGS(struct run_flags, settings),
     FLAG_BACKEND(struct run_flags, settings),
     FLAG_MAX_EVENTS(struct run_flags, settings),
     FLAG_STRICT(struct run_flags, settings),

@@ -36,6 +36,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of the scenario first", take_setting,
      offsetof(struct shrink_flags, settings)},
     FLAG_STRICT(struct shrink_flags, settings),
+    FLAG_SETTINGS(struct shrink_flags, settings),
     FLAG_BACKEND(struct shrink_flags, settings),
     FLAG_MAX_EVENTS(struct shrink_flags, settings),
     {"budget", "TIME", "end the search after this time (60s)", take_duration,

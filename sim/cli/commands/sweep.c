@@ -57,6 +57,7 @@ static const struct flag flags[] = {
      offsetof(struct sweep_flags, settings)},
     FLAG_STRICT(struct sweep_flags, settings),
     FLAG_UNTIL_FAILOVER(struct sweep_flags, settings),
+    FLAG_SETTINGS(struct sweep_flags, settings),
     FLAG_BACKEND(struct sweep_flags, settings),
     FLAG_MAX_EVENTS(struct sweep_flags, settings),
     {"format", "NAME", "text (the default), json, or csv: a row for each run", take_sweep_format,

@@ -43,6 +43,7 @@ static const struct flag flags[] = {
     {"out", "DIR", "write a page there, index.html, and its charts as SVG, PNG and PDF", take_text,
      AT(folder)},
     {"set", "PATH=VALUE", "changes a key of the scenario", take_setting, AT(settings)},
+    FLAG_SETTINGS(struct tune_flags, settings),
     FLAG_BACKEND(struct tune_flags, settings),
     FLAG_MAX_EVENTS(struct tune_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, AT(json)},
