@@ -18,7 +18,7 @@
     X(EXPONENTIAL, "exponential", "mean")                                                          \
     X(PARETO, "pareto", "[min, shape]")                                                            \
     X(MIXTURE, "mixture", "[[weight, distribution], ...]")                                         \
-    X(EMPIRICAL, "empirical", "a file of durations, one a line; interpolated between them")        \
+    X(EMPIRICAL, "empirical", "a file of samples (a list, CSV or ping's output); interpolated")    \
     X(HISTOGRAM, "histogram",                                                                      \
       "Prometheus buckets: a file with metrics, [file, metric], or {bound: count}")
 

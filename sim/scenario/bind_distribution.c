@@ -4,6 +4,7 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/histogram.h"
+#include "sim/scenario/measurement.h"
 #include "sim/scenario/samples.h"
 
 enum { PARTS_MAX = 1000 };
@@ -145,6 +146,45 @@ static bool read_law(struct reader *reader, const cJSON *value, struct distribut
                       text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
 }
 
+static void count_buckets(const struct distribution *law, struct measurement *one)
+{
+    const struct distribution *last = &law->parts[law->count - 1];
+    bool whole = true;
+    for (size_t i = 0; i < law->count; i++) {
+        whole &= law->upto[i] % BUCKET_COUNT_ONE == 0;
+        one->count += law->upto[i] / BUCKET_COUNT_ONE;
+    }
+    one->count = whole ? one->count : 0;
+    one->open_ended = last->kind == DISTRIBUTION_CONSTANT;
+    one->longest_ns = max_u64(last->a, last->b);
+}
+
+/* Lists the samples and histograms in a distribution that was read from `value`, and is not yet
+ * halved or prepared. */
+static void list_measured(const struct reader *reader, const char *what, const cJSON *value,
+                          const struct distribution *law)
+{
+    enum shape shape = laws[law->kind].shape;
+    const struct distribution *part = law->parts;
+    struct measurement one = {0};
+    if (shape == BUCKETS)
+        count_buckets(law, &one);
+    for (; shape == SAMPLES && one.count < law->count; one.count++)
+        one.longest_ns = max_u64(one.longest_ns, law->samples[one.count]);
+    if (reader->scenario && (shape == SAMPLES || shape == BUCKETS))
+        measurement_add(reader->scenario, what, value->child, one);
+    for (const cJSON *pair = shape == PARTS ? value->child->child : NULL; pair; pair = pair->next)
+        list_measured(reader, what, pair->child->next, part++);
+}
+
+static bool read_whole(struct reader *reader, const cJSON *value, struct distribution *law)
+{
+    if (!read_law(reader, value, law))
+        return false;
+    list_measured(reader, value->string, value, law);
+    return true;
+}
+
 static bool prepare(struct reader *reader, const cJSON *value, struct distribution *law)
 {
     struct error error;
@@ -153,7 +193,7 @@ static bool prepare(struct reader *reader, const cJSON *value, struct distributi
 
 bool bind_distribution(struct reader *reader, const cJSON *value, struct distribution *member)
 {
-    return read_law(reader, value, member) && prepare(reader, value, member);
+    return read_whole(reader, value, member) && prepare(reader, value, member);
 }
 
 /* Half of every time. Samples were measured, so half a nanosecond is dropped; what was chosen
@@ -175,7 +215,7 @@ static bool halve(struct distribution *law)
 
 bool bind_rtt(struct reader *reader, const cJSON *value, struct distribution *member)
 {
-    if (!read_law(reader, value, member))
+    if (!read_whole(reader, value, member))
         return false;
     if (!halve(member))
         return refuse_value(reader, value,

@@ -7,7 +7,7 @@
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
 #include "sim/config/syntax/saved.h"
-#include "sim/scenario/bind.h"
+#include "sim/scenario/measurement.h"
 
 enum { FILE_SIZE_MAX = 16 << 20, BUCKETS_MAX = 1000 };
 
@@ -263,6 +263,7 @@ static bool replace(struct json *json, cJSON *law, const char *key, struct error
         bool written = json_open(&inner, "", text_of(&buckets), buckets.count, &why);
         must(written);
         struct json_mark mark = json->marks[value->valueint];
+        measurement_label(inner.root, file->valuestring, "");
         cJSON_ReplaceItemInObjectCaseSensitive(law, "histogram", inner.root);
         json_adopt(json, inner.root, &mark);
         inner.root = NULL;

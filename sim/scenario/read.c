@@ -8,6 +8,7 @@
 
 #include "sim/base/input.h"
 #include "sim/scenario/find.h"
+#include "sim/scenario/measurement.h"
 #include "sim/scenario/settings.h"
 
 static bool read_schema(struct reader *reader, const cJSON *value, void *member)
@@ -351,6 +352,7 @@ void scenario_close(struct scenario *scenario)
     topics_close(scenario);
     items_close(scenario);
     close_rest(scenario);
+    measurements_close(scenario);
     free(scenario->text);
     free(scenario->file);
     free(scenario->name);

@@ -4,11 +4,12 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "sim/base/input.h"
 #include "sim/base/quantity.h"
+#include "sim/config/syntax/saved.h"
+#include "sim/scenario/measurement.h"
+#include "sim/scenario/sample_file.h"
 
 enum {
-    SAMPLES_MAX = 1000000,
     FILE_SIZE_MAX = 16 << 20,
     /* Stores and baselines hold the scenario as JSON, which must stay within SCAN_SIZE_MAX. */
     EMBEDDED_SIZE_MAX = 15 << 20
@@ -16,15 +17,15 @@ enum {
 
 /* ---- reading ---- */
 
-/* Splits `text` at each `separator`, in place. */
-static bool take_samples(struct reader *reader, const cJSON *value, char *text, char separator,
+/* Splits `text` at each comma, in place. */
+static bool take_samples(struct reader *reader, const cJSON *value, char *text,
                          struct distribution *law)
 {
     size_t room = 0;
     uint32_t number = 0;
     struct error error;
     for (char *next = text; next;) {
-        char *begin = next, *end = strchr(begin, separator);
+        char *begin = next, *end = strchr(begin, ',');
         next = end ? end + 1 : NULL;
         if (end)
             *end = '\0';
@@ -36,50 +37,69 @@ static bool take_samples(struct reader *reader, const cJSON *value, char *text, 
             return refuse_value(reader, value, "expected at most %d samples", SAMPLES_MAX);
         law->samples = make_room(law->samples, &room, law->count + 1, sizeof *law->samples);
         if (!duration_read(begin, &law->samples[law->count++], &error))
-            return refuse_value(reader, value,
-                                separator == '\n' ? "line %u of the file: %s" : "sample %u: %s",
-                                number, error.text);
+            return refuse_value(reader, value, "sample %u: %s", number, error.text);
     }
     return true;
 }
 
-/* Only a regular file: a pipe or a device would give other samples the next time. */
-static bool read_file(struct reader *reader, const cJSON *value, struct distribution *law)
+/* Only a regular file: a pipe or a device would give other samples the next time. A file that
+ * --set names is looked for beside the scenario first, then in the working directory. */
+static bool read_file(struct reader *reader, const cJSON *value, struct distribution *law,
+                      struct sample_file *file)
 {
     struct stat status;
     struct text text = {0};
     struct error error;
     char *path = path_beside(reader->json->file, value->valuestring);
+    if (stat(path, &status) != 0) {
+        free(path);
+        path = path_given(reader->json, value);
+    }
     bool ok = stat(path, &status) == 0 && S_ISREG(status.st_mode);
     if (!ok)
-        refuse_value(reader, value, "expected a file of durations; there is no file %s",
-                     text_shown(path).text);
-    else if (!(ok = input_read(path, FILE_SIZE_MAX, &text, &error)))
-        refuse_value(reader, value, "%s", error.text);
-    else if (text.count && memchr(text.data, '\0', text.count))
-        ok =
-            refuse_value(reader, value, "expected a file of durations, got bytes that are no text");
-    if (ok && text.count)
-        ok = take_samples(reader, value, text.data, '\n', law);
+        refuse(&error, "expected a file of durations; there is no file %s", text_shown(path).text);
+    text_add(&text, "%s", ""); /* an empty file needs a text too */
+    ok = ok && saved_read(path, FILE_SIZE_MAX, &text, &error) &&
+         sample_file_parse(path, text.data, file, &error);
+    law->samples = file->samples;
+    law->count = file->count;
     text_close(&text);
     free(path);
-    return ok;
+    return ok || refuse_value(reader, value, "%s", error.text);
 }
 
 bool bind_samples(struct reader *reader, const cJSON *value, struct distribution *law)
 {
     if (cJSON_IsString(value) && *value->valuestring)
-        return read_file(reader, value, law);
+        return read_file(reader, value, law, &(struct sample_file){0});
     const cJSON *samples = cJSON_IsObject(value) ? json_member(value, "samples") : NULL;
     if (!samples || !cJSON_IsString(samples) || value->child->next)
         return refuse_got(reader, value, "a file of durations");
     char *text = copy_text(samples->valuestring);
-    bool ok = take_samples(reader, samples, text, ',', law);
+    bool ok = take_samples(reader, samples, text, law);
     free(text);
     return ok;
 }
 
 /* ---- embedding ---- */
+
+/* Sentences about what the samples leave out, each after a space. `key` is the delay's key. */
+static void add_remarks(const struct sample_file *file, const char *key, struct text *text)
+{
+    if (file->empty)
+        text_add(text, " Skipped %s.", short_counted(file->empty, "empty cell").text);
+    if (file->duplicates)
+        text_add(text, " Skipped %s.", short_counted(file->duplicates, "duplicate").text);
+    if (file->lost)
+        text_add(text, " Lost %s of %s sent; set network.loss to simulate loss.",
+                 short_counted(file->lost, "packet").text,
+                 short_count(file->lost + file->count).text);
+    if (file->bounds)
+        text_add(text, " Used the upper bound for %s such as \"time<1ms\".",
+                 short_counted(file->bounds, "time").text);
+    if (file->is_ping && key && strcmp(key, "latency") == 0)
+        text_add(text, " ping measures round trips, but \"latency\" is one way: use \"rtt\".");
+}
 
 /* Sorted and in one notation: the order, units and comments of a file change no run, so they
  * change no digest. Returns the bytes that were added. */
@@ -87,19 +107,23 @@ static size_t embed(struct json *json, cJSON *law)
 {
     struct error ignored;
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
-    struct text text = {0};
-    if (bind_samples(&(struct reader){json, NULL, &ignored}, law->child, &read) &&
+    struct text text = {0}, remark = {0};
+    struct sample_file file = {0};
+    if (read_file(&(struct reader){json, NULL, &ignored}, law->child, &read, &file) &&
         distribution_prepare(&read, &ignored)) {
         for (size_t i = 0; i < read.count; i++)
             text_add(&text, "%s%s", i ? "," : "", duration_write(read.samples[i]).text);
         struct json_mark mark = json->marks[law->child->valueint];
         cJSON *value = cJSON_CreateObject();
         cJSON_AddStringToObject(value, "samples", text_of(&text));
+        add_remarks(&file, law->string, &remark);
+        measurement_label(value, law->child->valuestring, text_of(&remark) + (remark.count > 0));
         cJSON_ReplaceItemInObjectCaseSensitive(law, "empirical", value);
         json_adopt(json, value, &mark);
     }
     size_t size = text.count;
     text_close(&text);
+    text_close(&remark);
     distribution_close(&read);
     return size;
 }

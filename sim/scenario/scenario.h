@@ -176,6 +176,16 @@ struct real_changes {
     bool given;
 };
 
+/* A distribution, or a part of a mixture, that is given by samples or by a histogram. */
+struct measurement {
+    char *what;          /* its key: "latency", "rtt", "fsync", ... */
+    char *file;          /* escaped; NULL: the data is in the scenario's text, as in a store */
+    char *remark;        /* sentences about what the file's samples leave out; may be empty */
+    uint64_t count;      /* of samples; 0: unknown, since the histogram holds rates */
+    uint64_t longest_ns; /* as measured: of "rtt" a round trip; of a histogram a bucket's bound */
+    bool open_ended;     /* the bucket +Inf has samples, so some were longer than that */
+};
+
 struct scenario {
     char *file;               /* its path */
     char *name, *description; /* escaped, as all pages show them */
@@ -204,6 +214,8 @@ struct scenario {
     uint64_t command_bytes_max;     /* 0: no command has a size */
     bool invented_delays; /* of network and disks: they cannot show that a timeout is long enough */
     struct real_changes measured;
+    uint32_t measurement_count;
+    struct measurement *measurements;
     struct distribution fsync;
     uint32_t fsync_blocks; /* enum sync_blocks, of all nodes, if given; else each node's own */
     bool fsync_blocks_given;

@@ -28,6 +28,16 @@ static void topics_of_another_system(const struct scenario *scenario, struct tex
                  scenario->preset, unit, unit);
 }
 
+static void samples_left_out(const struct scenario *scenario, struct text *text)
+{
+    for (uint32_t i = 0; i < scenario->measurement_count; i++) {
+        const struct measurement *one = &scenario->measurements[i];
+        if (*one->remark)
+            text_add(text, "%s%s gave %s. %s", text->count ? " " : "", one->file,
+                     short_counted(one->count, "sample").text, one->remark);
+    }
+}
+
 /* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
 static const struct note {
     const char *name;
@@ -35,6 +45,7 @@ static const struct note {
 } notes[] = {
     {"nodes-without-zone", nodes_without_zone},
     {"topics-not-of-system", topics_of_another_system},
+    {"samples-left-out", samples_left_out},
 };
 
 /* The next note that applies, or NULL, after which `text` is closed. Begin with NULL. */

@@ -92,6 +92,28 @@ static void write_file(const char *path, const char *text)
     ck_assert_int_eq(fclose(file), 0);
 }
 
+START_TEST(a_scenario_lists_its_measured_distributions)
+{
+    static const char text[] =
+        "{\"cluster\": {\"nodes\": 3},"
+        " \"network\": {\"rtt\": {\"empirical\": {\"samples\": \"8ms,2ms\"}}},"
+        " \"disk\": {\"fsync\": {\"mixture\": [[1, \"1s\"],"
+        " [1, {\"histogram\": {\"1ms\": 5, \"4ms\": 6, \"+Inf\": 7}}],"
+        " [1, {\"histogram\": {\"1ms\": 0.5, \"2ms\": 2.5, \"+Inf\": 2.5}}]]}}}";
+    struct scenario scenario;
+    struct error error = {""};
+    ck_assert_msg(scenario_parse(&scenario, "x", text, strlen(text), &error), "%s", error.text);
+    ck_assert_uint_eq(scenario.measurement_count, 3);
+    const struct measurement *rtt = scenario.measurements, *counts = rtt + 1, *rates = rtt + 2;
+    ck_assert_str_eq(rtt->what, "rtt");
+    ck_assert_str_eq(counts->what, "fsync");
+    ck_assert(!rtt->file && rtt->count == 2 && rtt->longest_ns == 8 * NS_PER_MS);
+    ck_assert(counts->count == 7 && counts->longest_ns == 4 * NS_PER_MS && counts->open_ended);
+    ck_assert(rates->count == 0 && rates->longest_ns == 2 * NS_PER_MS && !rates->open_ended);
+    scenario_close(&scenario);
+}
+END_TEST
+
 START_TEST(samples_are_read_beside_the_scenario)
 {
     char folder[] = "/tmp/raftsim-XXXXXX", plan[64], samples[64];
@@ -106,12 +128,14 @@ START_TEST(samples_are_read_beside_the_scenario)
     ck_assert_msg(scenario_read(&scenario, plan, NULL, &error), "%s", error.text);
     const struct distribution *latency = &scenario.classes[0].latency;
     ck_assert_uint_eq(latency->count, 3);
+    ck_assert_uint_eq(scenario.measurement_count, 1);
+    ck_assert_str_eq(scenario.measurements->file, "rtt.txt");
     ck_assert_uint_eq(distribution_min(latency), NS_PER_MS);
     ck_assert_uint_eq(distribution_high(latency), 3 * NS_PER_MS);
     scenario_close(&scenario);
     write_file(samples, "1ms\n2\n");
     ck_assert(!scenario_read(&scenario, plan, NULL, &error));
-    ck_assert_ptr_nonnull(strstr(error.text, "line 2 of the file: missing unit"));
+    ck_assert_ptr_nonnull(strstr(error.text, "rtt.txt:2:1: missing unit"));
     scenario_close(&scenario);
     ck_assert(remove(samples) == 0 && remove(plan) == 0 && remove(folder) == 0);
 }
@@ -142,6 +166,7 @@ Suite *suite_refusal(void)
     tcase_add_test(tests, a_cluster_that_cannot_be_is_refused);
     tcase_add_test(tests, partitions_that_cannot_be_are_refused);
     tcase_add_test(tests, a_plan_needs_a_cluster_and_a_duration_above_zero);
+    tcase_add_test(tests, a_scenario_lists_its_measured_distributions);
     tcase_add_test(tests, samples_are_read_beside_the_scenario);
     tcase_add_test(tests, what_cannot_be_read_is_refused);
     return suite;

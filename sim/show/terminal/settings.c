@@ -209,6 +209,12 @@ void settings_words(const struct scenario *scenario, struct text *text)
     add_raft(text, scenario);
     add_network(text, scenario);
     add_topics(text, scenario);
+    for (uint32_t i = 0; i < scenario->measurement_count; i++) {
+        const struct measurement *one = &scenario->measurements[i];
+        if (one->file)
+            text_add(text, ", %s from %s (%s)", one->what, one->file,
+                     one->count ? short_counted(one->count, "sample").text : "rates, no count");
+    }
     if (scenario->deployed)
         text_add(text, ", settings from %s", scenario->deployed);
 }

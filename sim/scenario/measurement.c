@@ -1,0 +1,49 @@
+#include "sim/scenario/measurement.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* cJSON copies and frees the valuestring of an object, but does not print it. */
+void measurement_label(cJSON *value, const char *file, const char *remark)
+{
+    struct text label = {0};
+    must(cJSON_IsObject(value) && !value->valuestring);
+    text_add(&label, "%s\n", remark);
+    text_escape(&label, file);
+    value->valuestring = label.data;
+}
+
+static bool is_same(const struct measurement *a, const struct measurement *b)
+{
+    return a->count == b->count && a->longest_ns == b->longest_ns && !strcmp(a->what, b->what) &&
+           (a->file && b->file ? !strcmp(a->file, b->file) : a->file == b->file);
+}
+
+void measurement_add(struct scenario *scenario, const char *what, const cJSON *value,
+                     struct measurement one)
+{
+    char *label = cJSON_IsObject(value) ? value->valuestring : NULL;
+    one.what = copy_text(what ? what : "delay");
+    one.file = label ? strchr(label, '\n') + 1 : NULL;
+    size_t count = scenario->measurement_count, room = count;
+    for (size_t i = 0; i < count; i++)
+        if (is_same(&one, &scenario->measurements[i])) {
+            free(one.what);
+            return;
+        }
+    one.file = label ? copy_text(one.file) : NULL;
+    one.remark = copy_text(label ? label : "");
+    one.remark[strcspn(one.remark, "\n")] = '\0';
+    scenario->measurements = make_room(scenario->measurements, &room, count + 1, sizeof one);
+    scenario->measurements[scenario->measurement_count++] = one;
+}
+
+void measurements_close(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->measurement_count; i++) {
+        free(scenario->measurements[i].what);
+        free(scenario->measurements[i].file);
+        free(scenario->measurements[i].remark);
+    }
+    free(scenario->measurements);
+}
