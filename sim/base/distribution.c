@@ -188,7 +188,8 @@ __attribute__((noinline)) static uint64_t sample_of(const struct distribution *d
         return pareto_of(distribution, bits);
     case DISTRIBUTION_MIXTURE:
     case DISTRIBUTION_HISTOGRAM:
-        return mixture_of(distribution, bits);
+        return distribution->hook ? distribution->hook->draw(distribution->hook, bits)
+                                  : mixture_of(distribution, bits);
     case DISTRIBUTION_EMPIRICAL:
         return empirical_of(distribution, bits);
     }
@@ -397,6 +398,17 @@ uint64_t distribution_median(const struct distribution *distribution)
 {
     return distribution->parts ? distribution->median
                                : distribution_sample(distribution, UINT64_C(1) << 63);
+}
+
+void distribution_add_hook(struct distribution *distribution, struct distribution_hook *hook)
+{
+    struct distribution *former = allocate(1, sizeof *former);
+    *former = *distribution;
+    *distribution = (struct distribution){.kind = DISTRIBUTION_MIXTURE,
+                                          .median = distribution_median(former),
+                                          .count = 1,
+                                          .parts = former,
+                                          .hook = hook};
 }
 
 void distribution_close(struct distribution *distribution)

@@ -28,6 +28,11 @@ enum distribution_kind {
 #undef X
 };
 
+/* Takes over the draws of a distribution; see distribution_add_hook. */
+struct distribution_hook {
+    uint64_t (*draw)(struct distribution_hook *self, uint64_t bits);
+};
+
 /* {0} is the constant 0. Plain numbers are ns; shape and sigma are fixed point, 2^32 = 1. */
 struct distribution {
     enum distribution_kind kind;
@@ -39,6 +44,7 @@ struct distribution {
     struct distribution *parts; /* mixture; histogram: its buckets, each uniform; owned */
     uint64_t *upto;             /* mixture: cumulative share of 2^64 a part; owned */
     uint64_t *samples;          /* empirical: sorted; owned */
+    struct distribution_hook *hook;
 };
 
 /* Completes a distribution whose parameters are set: shares, sorting. False: they make no sense
@@ -65,6 +71,14 @@ uint64_t distribution_high(const struct distribution *distribution);
 uint64_t distribution_share_above(const struct distribution *distribution, uint64_t ns);
 /* The median, for display. */
 uint64_t distribution_median(const struct distribution *distribution);
+
+/* Makes it a mixture of its former self alone, whose samples come from the hook. Its bounds and
+ * median stay, and runs without a hook pay nothing for this. */
+void distribution_add_hook(struct distribution *distribution, struct distribution_hook *hook);
+static inline const struct distribution *distribution_unhooked(const struct distribution *hooked)
+{
+    return hooked->parts;
+}
 
 /* Frees what the distribution owns. */
 void distribution_close(struct distribution *distribution);

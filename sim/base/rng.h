@@ -34,6 +34,7 @@ enum rng_purpose {
     RNG_HOLD = 21,        /* number of the command and its client */
     RNG_UPTIME = 22,      /* node */
     RNG_FIRST_TIMEOUT = 23, /* node, incarnation */
+    RNG_TILT = 24,          /* which draws of a tilted run are moved */
 };
 
 /* All streams of a purpose. */

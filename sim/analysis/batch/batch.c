@@ -20,6 +20,14 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
+/* Packets step no node but take time, and so do the opening and the judging of a run. */
+uint64_t run_cost(const struct run *run)
+{
+    enum { EVENTS_A_NODE = 50 };
+    uint64_t events = run->scenario->tcp ? run->cluster->popped : run->events;
+    return events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count;
+}
+
 struct running {
     const struct batch *batch;
     struct run *worlds[SIDES_MAX]; /* each worker has its own copy */

@@ -12,6 +12,9 @@ enum { SIDES_MAX = 64, BATCH_SEEDS_MAX = 100000000 };
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error);
 
+/* What a finished run took to simulate, in events. */
+uint64_t run_cost(const struct run *run);
+
 struct batch {
     const char *what; /* the jobs, in the line of progress: "seeds" */
     uint64_t count;   /* jobs, numbered from 0 */

@@ -8,9 +8,6 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
-/* Only a disk whose syncs can take this long is worth a client that makes it write. */
-#define SLOW_SYNC_NS (20 * NS_PER_MS)
-
 static void drop(cJSON *object, const char *name)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
@@ -99,20 +96,35 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
 
 /* ---- clients and topics ---- */
 
+/* Can a sync take 20 ms once in a million, or 100 ms ever? */
+static bool disk_is_slow(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (action_does(item->action, EFFECTS_DELAYING_WRITES) &&
+            (item->chaos || item_is_standing(scenario, item)))
+            return true;
+    }
+    const struct distribution *fsync = &scenario->fsync;
+    return distribution_share_above(fsync, 20 * NS_PER_MS) > UINT64_MAX / 1000000 ||
+           distribution_share_above(fsync, 100 * NS_PER_MS) > UINT64_MAX / 1000000000000 ||
+           distribution_high(fsync) > 100 * NS_PER_MS;
+}
+
 static void keep_clients(const struct scenario *scenario, bool topics, cJSON *root)
 {
     cJSON *clients = json_member(root, "clients");
     bool proposes = false;
     for (int i = cJSON_GetArraySize(clients); i-- > 0;) {
         cJSON *client = cJSON_GetArrayItem(clients, i);
-        proposes |= json_member(client, "propose") != NULL;
+        proposes |= json_member(client, "propose") &&
+ distribution_median(&scenario->clients[i].every) <= QUIET_WRITE_GAP_NS;
         if (!topics && json_member(client, "produce"))
             cJSON_DeleteItemFromArray(clients, i);
         else
             drop_times(scenario, client);
     }
-    if (proposes || topics || scenario_is_kraft(scenario) ||
-        distribution_sample(&scenario->fsync, UINT64_MAX - UINT64_MAX / 1000000) < SLOW_SYNC_NS)
+    if (proposes || topics || scenario_is_kraft(scenario) || !disk_is_slow(scenario))
         return;
     cJSON_AddItemToArray(clients ? clients : cJSON_AddArrayToObject(root, "clients"),
                          cJSON_Parse("{\"propose\": {\"every\": \"100ms\"}}"));
@@ -144,13 +156,20 @@ static void stop_observers(struct scenario *quiet)
 
 /* ---- the scenario ---- */
 
+uint64_t quiet_started_ns(const struct scenario *scenario)
+{
+    uint64_t latest_ns = 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        latest_ns = max_u64(latest_ns, scenario->nodes[id].start_ns);
+    return latest_ns;
+}
+
 static bool read_with(const struct scenario *scenario, const struct quiet_plan *plan, bool topics,
                       struct scenario *quiet)
 {
     static const char *const parts[] = {"until", "windows", "expect", "sweep", STRICT_KEY};
     struct json json;
     struct error error;
-    uint64_t latest_ns = 0;
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
     must(ok);
     for (size_t i = 0; i < countof(parts); i++)
@@ -161,10 +180,8 @@ static bool read_with(const struct scenario *scenario, const struct quiet_plan *
     }
     keep_slowdowns(scenario, plan->standing, json.root);
     keep_clients(scenario, topics, json.root);
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        latest_ns = max_u64(latest_ns, scenario->nodes[id].start_ns);
     put(json.root, "duration",
-        cJSON_CreateString(duration_write(latest_ns + plan->duration_ns).text));
+        cJSON_CreateString(duration_write(quiet_started_ns(scenario) + plan->duration_ns).text));
     char *text = json_text(json.root);
     ok = variant_read(quiet, scenario->file, text, &plan->changes, &error);
     free(text);

@@ -6,6 +6,9 @@
 
 #include "sim/scenario/scenario.h"
 
+/* A slow disk gets a client that writes, unless the scenario has one that writes this often. */
+#define QUIET_WRITE_GAP_NS (60 * NS_PER_S)
+
 struct quiet_plan {
     uint64_t duration_ns; /* after the last node has started */
     bool standing;        /* slowdowns of the timeline that never end stay too */
@@ -15,6 +18,8 @@ struct quiet_plan {
 
 /* Is it a slowdown of the timeline that never ends, such as one node's slow disk? */
 bool item_is_standing(const struct scenario *scenario, const struct item *item);
+/* When the last node starts. */
+uint64_t quiet_started_ns(const struct scenario *scenario);
 /* False: the changes are refused. The caller closes `quiet` either way. */
 bool quiet_read(const struct scenario *scenario, const struct quiet_plan *plan,
                 struct scenario *quiet);

@@ -2,12 +2,10 @@
 
 #include <string.h>
 
+#include "sim/analysis/batch/needless.h"
 #include "sim/analysis/batch/quiet.h"
-#include "sim/analysis/batch/silence.h"
-#include "sim/analysis/batch/tails.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
-#include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/preset.h"
 
@@ -54,6 +52,18 @@ void placeholders_text(const struct scenario *scenario, struct text *text)
 
 /* ---- the timeouts that get shorter ---- */
 
+struct cut {
+    uint64_t timeout_ns; /* the least that is drawn; 0: no timeout gets shorter */
+    uint64_t heartbeat_ns;
+    uint64_t was_ns, was_longest_ns; /* the range that it had */
+};
+
+/* A longer delay, at the end of a heartbeat's interval, outlasts the timeout. */
+static uint64_t cut_silence_ns(const struct cut *cut)
+{
+    return cut->timeout_ns - min_u64(cut->heartbeat_ns, cut->timeout_ns / 2);
+}
+
 static void keep_shortest(struct cut *shortest, struct cut cut)
 {
     uint64_t ns = cut_silence_ns(&cut), least_ns = cut_silence_ns(shortest);
@@ -89,6 +99,11 @@ static struct cut shortest_cut(const struct scenario *was, const struct scenario
     return cut;
 }
 
+static bool shortens_elector(const struct scenario *was, const struct scenario *is)
+{
+    return is->elector && is->elector_options.timeout_ns < was->elector_options.timeout_ns;
+}
+
 bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
 {
     return shortest_cut(was, is).timeout_ns > 0;
@@ -121,24 +136,78 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
     return true;
 }
 
-double needless_a_day(const struct scenario *scenario, const struct raft_options *timers)
+/* ---- faults of the timeline ---- */
+
+/* A fault that stops a node or its messages, and that the present timeouts may outlast. One that
+ * they cannot outlast is a failure, after which an election is wanted. */
+static bool is_outlasted_only_now(const struct item *item, const struct cut *cut)
 {
-    return unplanned_calculated(scenario, timers) + stalls_a_day(scenario, timers);
+    const uint64_t silences = EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(PARTITIONS) |
+                              EFFECTS_ON_SOME_LINKS | EFFECT(FLAPS_LINKS);
+    const struct distribution *down = item_param(item, "down", FIELD_DISTRIBUTION);
+    const struct distribution *length = down ? down : &item->length;
+    return !(item->chaos && item->action->traits & ACTION_BACKGROUND) &&
+           action_does(item->action, silences) &&
+           distribution_share_above(length, cut_silence_ns(cut)) -
+                   distribution_share_above(length, cut->was_longest_ns) >
+               UINT64_MAX / 10;
+}
+
+static bool faults_forbid(const struct scenario *scenario, const struct cut *cut, struct text *why)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (!is_outlasted_only_now(item, cut))
+            continue;
+        if (why)
+            text_add(why, "The \"%s\" of the scenario's %s forbids a timeout of %s: it lasts over %s.",
+                     item->action->name, item->chaos ? "chaos" : "timeline",
+                     short_duration(cut->timeout_ns).text, short_duration(cut_silence_ns(cut)).text);
+        return true;
+    }
+    return false;
+}
+
+/* ---- needless elections ---- */
+
+/* The seed is fixed, so that all commands get the same answer. */
+static struct needless estimate(const struct scenario *scenario, bool of_elector, double a_day)
+{
+    enum { EVENTS = 10000000 };
+    return needless_estimate(
+        &(struct needless_request){scenario, of_elector, a_day, .events = EVENTS, .seed = 1});
+}
+
+static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, struct text *why)
+{
+    if (why) {
+        text_add(why, "A timeout of %s ", short_duration(timeout_ns).text);
+        needless_text(needless, true, why);
+    }
+    return true;
+}
+
+static uint64_t voter_timeout_ns(const struct scenario *scenario)
+{
+    const struct raft_options *timers =
+        &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
+    return timers->election_base * timer_unit_ns(timers);
 }
 
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
 {
-    const struct raft_options *timers =
-        &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
-    uint64_t timeout_ns = timers->election_base * timer_unit_ns(timers);
-    if (timeout_is_below_floor(scenario, timeout_ns, why))
+    if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    if (needless_a_day(scenario, timers) <= NEEDLESS_A_DAY)
-        return false;
-    text_add(why,
-             "By calculation, a timeout of %s causes more than one needless election a month here.",
-             short_duration(timeout_ns).text);
-    return true;
+    const struct needless found = estimate(scenario, false, NEEDLESS_A_DAY);
+    return found.method != NEEDLESS_UNKNOWN && found.bounds.high > NEEDLESS_A_DAY &&
+           blame_timeout(voter_timeout_ns(scenario), &found, why);
+}
+
+bool needless_exceed(const struct scenario *scenario, double a_day, struct text *why)
+{
+    const struct needless found = estimate(scenario, false, a_day);
+    return needless_is_measured(&found) && found.bounds.low > a_day &&
+           blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 
 /* ---- a long run ---- */
@@ -149,21 +218,9 @@ enum { PILOT_EVENTS = 30000, PILOTS = 10, LONG_EVENTS = 400000, LONG_SEED = 1 };
 
 struct day {
     uint64_t simulated_ns;
-    uint64_t elections; /* of the cluster's leader and of partitions, after the first */
     uint32_t harms;
     double amounts[HARM_COUNT];
 };
-
-static void count_elections(const struct run *run, struct day *day)
-{
-    const struct episode *episodes;
-    const struct partition_gap *gaps;
-    uint32_t count = measures_episodes(run->measures, &episodes);
-    for (uint32_t i = 1; i < count; i++)
-        day->elections += episodes[i].outcome != OUTCOME_RESUMED;
-    if (run->cluster->brokers)
-        day->elections += measures_partition_gaps(run->measures, &gaps);
-}
 
 static struct day run_day(const struct scenario *scenario, const struct quiet_plan *plan,
                           uint64_t events)
@@ -178,7 +235,6 @@ static struct day run_day(const struct scenario *scenario, const struct quiet_pl
         day.harms = run->account.harms & ~HARM_BIT(fault_not_fired);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             day.amounts[id] = run_metric(run, harm_at(id)->metric);
-        count_elections(run, &day);
         run_free(run);
     }
     scenario_close(&quiet);
@@ -200,45 +256,46 @@ static bool fails_long_run(const struct scenario *was, const struct scenario *is
 {
     struct quiet_plan plan = {.duration_ns = 86400 * NS_PER_S,
                               .standing = true,
-                              .topics = is->elector && is->elector_options.timeout_ns <
-                                                           was->elector_options.timeout_ns};
+.topics = shortens_elector(was, is)};
     uint64_t pilot_ns = run_day(is, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
     const struct day after = run_day(is, &plan, LONG_EVENTS);
-    if (!after.elections && !after.harms)
+    if (!after.harms)
         return false;
     plan.duration_ns = min_u64(plan.duration_ns, after.simulated_ns + 1);
     const struct day before = run_day(was, &plan, LONG_EVENTS);
     enum harm_id harm = added_harm(&before, &after);
-    if (harm == HARM_COUNT && after.elections <= before.elections)
-        return false;
-    if (!why)
-        return true;
-    text_add(
-        why,
-        "The scenario's network, disks and hosts forbid a timeout of %s: %s without a crash had ",
-        short_duration(shortest_cut(was, is).timeout_ns).text, harm_time(plan.duration_ns).text);
-    if (after.elections > before.elections)
-        text_add(why, "%s unnecessary election%s instead of %s.", short_count(after.elections).text,
-                 after.elections == 1 ? "" : "s", short_count(before.elections).text);
-    else
-        text_add(why, "a new harm, %s.", harm_at(harm)->title);
-    return true;
+    if (harm != HARM_COUNT && why)
+        text_add(why, "With a timeout of %s, %s without a crash had a new harm: %s.",
+                 short_duration(shortest_cut(was, is).timeout_ns).text,
+                 harm_time(plan.duration_ns).text, harm_at(harm)->title);
+    return harm != HARM_COUNT;
 }
 
 /* ---- the veto ---- */
 
-bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why)
+bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why)
 {
     const struct cut cut = shortest_cut(was, is);
     if (!cut.timeout_ns)
         return false;
     if (!delays_are_placeholders(was))
-        return timeout_is_below_floor(is, cut.timeout_ns, why) || tails_forbid(is, &cut, why);
+        return timeout_is_below_floor(is, cut.timeout_ns, why) || faults_forbid(is, &cut, why);
     if (why)
         placeholders_text(was, why);
     return true;
+}
+
+bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why)
+{
+    if (!shortens_timeouts(was, is))
+        return false;
+    if (shorter_is_forbidden(was, is, why))
+        return true;
+    const struct needless found = estimate(is, shortens_elector(was, is), NEEDLESS_A_DAY);
+    return found.bounds.high > NEEDLESS_A_DAY &&
+           blame_timeout(shortest_cut(was, is).timeout_ns, &found, why);
 }
 
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why)

@@ -18,15 +18,16 @@ bool shortens_timeouts(const struct scenario *was, const struct scenario *is);
  * forbids it. The answer depends on no seed. */
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why);
 
-/* The same without its last check, a long run, which takes up to 0.2 s. */
+/* The same without its last check, a long run for new harms. */
 bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
-/* At most one needless election a month is acceptable, unless `tune` is told otherwise. */
-#define NEEDLESS_A_DAY (1.0 / 30)
-/* Needless elections a day under these timers, calculated from the scenario's delays. */
-double needless_a_day(const struct scenario *scenario, const struct raft_options *timers);
-/* Are the scenario's election timeouts too short for its own links and disks? `why` gets a
+/* The same without any run. */
+bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
+
+/* Are the scenario's election timeouts known to be too short for its own delays? `why` gets a
  * sentence. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
+/* Do they cause more than so many needless elections per day, for certain? */
+bool needless_exceed(const struct scenario *scenario, double a_day, struct text *why);
 /* Is this election timeout shorter than the scenario's system asks for on its links? */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
 

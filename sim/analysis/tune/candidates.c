@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/batch/silence.h"
+#include "sim/analysis/batch/loss.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
@@ -22,42 +22,12 @@ enum { DOUBLINGS_MAX = 3 };
 /* Of times that a person is to copy. */
 enum { DIGITS = 4, TICK_DIGITS = 2 };
 
-static uint64_t most(uint64_t a, uint64_t b)
+uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
 {
-    return a > b ? a : b;
-}
-
-/* ---- how fast the plan's cluster is ---- */
-
-uint64_t answer_ns(const struct scenario *scenario)
-{
-    const struct raft_set *voters = &scenario->members.voters;
-    uint64_t longest = 0;
-    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
-        longest = most(longest, quorum_trip_ns(scenario, voters, id));
-    return longest + distribution_median(&scenario->fsync);
-}
-
-/* For how long a write may hold its node; one in a thousand takes longer. */
-static uint64_t slow_write_ns(const struct scenario *scenario)
-{
-    return sync_blocks_of(scenario, &scenario->nodes[1].host) != SYNC_BLOCKS_WRITES
-               ? distribution_sample(&scenario->fsync, UINT64_MAX / 1000 * 999)
-               : 0;
-}
-
-uint64_t stall_ns(const struct scenario *scenario, double a_day)
-{
-    uint64_t longest = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        bool stalls = action_does(item->action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES));
-        double turns_a_day = 86400e9 / ((double)distribution_median(&item->every) + 1);
-        if (item->chaos && stalls && item->for_given && turns_a_day > a_day &&
-            distribution_high(&item->length) > longest)
-            longest = distribution_high(&item->length);
-    }
-    return longest;
+    /* A timer of n ticks begins within one, so it lasts at least n - 1 of them. */
+    uint64_t unit_ns = timer_unit_ns(timers);
+    uint64_t least_ns = timers->election_min * unit_ns - timers->tick_ns;
+    return least_ns - min_u64(least_ns, timers->heartbeat * unit_ns + slow_message_ns(scenario));
 }
 
 /* ---- timers ---- */
@@ -174,7 +144,7 @@ static bool find_timers(const struct scenario *scenario, const struct raft_optio
 {
     for (uint64_t times = 1; times <= 1u << DOUBLINGS_MAX; times *= 2)
         if (set_timeout(scenario, options, timeout_ns, times, timers) &&
-            unplanned_calculated(scenario, timers) <= demands->a_day)
+            loss_bound_a_day(scenario, timers) <= demands->a_day)
             return true;
     return set_timeout(scenario, options, timeout_ns, 1, timers);
 }
@@ -259,9 +229,9 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
 {
     const struct raft_options *present = &scenario->nodes[1].options;
     uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(present);
-    uint64_t stall = most(demands->stall_ns, slow_write_ns(scenario)) + slow_message_ns(scenario);
-    const uint64_t range[] = {most(answer, NS_PER_MS),
-                              most(most(answer * ANSWERS, now_ns * PRESENTS), stall * STALLS)};
+    uint64_t stall = demands->stall_ns + slow_message_ns(scenario);
+    const uint64_t range[] = {max_u64(answer, NS_PER_MS),
+                              max_u64(max_u64(answer * ANSWERS, now_ns * PRESENTS), stall * STALLS)};
     uint32_t count = add_between(scenario, demands, range, candidates, 0);
     insert(candidates, count,
            &(struct candidate){.timers = *present,
@@ -283,7 +253,7 @@ bool is_system_limit(const struct scenario *scenario, const struct raft_options 
 {
     const struct raft_options shape = shape_of(scenario);
     uint64_t own_ns = least_timeout_ns(timers);
-    for (uint64_t ns = next_round(longer ? own_ns : most(own_ns / 10, NS_PER_MS));
+    for (uint64_t ns = next_round(longer ? own_ns : max_u64(own_ns / 10, NS_PER_MS));
          ns < (longer ? 10 * own_ns : own_ns); ns = next_round(ns)) {
         struct raft_options other;
         if (set_timeout(scenario, &shape, ns, 1, &other) &&

@@ -12,33 +12,17 @@ const char *flaw_name(enum flaw flaw)
     return names[flaw];
 }
 
-double unplanned_a_day(const struct candidate *candidate)
-{
-    double seen =
-        candidate->unplanned.hits ? (double)candidate->unplanned.hits / candidate->days : 0;
-    return fmax(seen, candidate->calculated);
-}
-
-double unplanned_bound(const struct candidate *candidate)
-{
-    must(candidate->unplanned.hits == 0);
-    return count_below(0) / candidate->days;
-}
-
-bool is_calculated(const struct candidate *candidate, const struct demands *demands)
-{
-    return candidate->calculated > demands->a_day &&
-           (double)candidate->unplanned.hits <= demands->a_day * candidate->days;
-}
-
 static enum flaw missed_demand(const struct candidate *candidate, const struct demands *demands)
 {
     if (candidate->refused)
         return FLAW_REFUSED;
     if (!candidate->p99.at.known)
         return FLAW_UNENDED;
-    if (unplanned_a_day(candidate) > demands->a_day)
-        return FLAW_UNPLANNED;
+    const struct needless *needless = &candidate->needless;
+    if (needless->bounds.high > demands->a_day)
+        return needless->method == NEEDLESS_UNKNOWN && needless->bounds.low <= demands->a_day
+                   ? FLAW_UNKNOWN
+                   : FLAW_UNPLANNED;
     if (candidate->below_floor)
         return FLAW_FLOOR;
     return candidate->patience_ns < demands->stall_ns ? FLAW_STALL : FLAW_NONE;
@@ -68,8 +52,11 @@ static bool is_preferred(const struct candidate *a, const struct candidate *b)
         return a->flaw > b->flaw;
     if (a->flaw == FLAW_UNENDED) /* timers are not what is in the way */
         return a->present;
-    if (a->flaw == FLAW_UNPLANNED && unplanned_a_day(a) != unplanned_a_day(b))
-        return unplanned_a_day(a) < unplanned_a_day(b);
+    if (a->flaw == FLAW_UNKNOWN && (a->present || b->present))
+        return a->present;
+    if ((a->flaw == FLAW_UNPLANNED || a->flaw == FLAW_UNKNOWN) &&
+        a->needless.bounds.high != b->needless.bounds.high)
+        return a->needless.bounds.high < b->needless.bounds.high;
     if ((a->flaw == FLAW_FLOOR || a->flaw == FLAW_STALL) && a->patience_ns != b->patience_ns)
         return a->patience_ns > b->patience_ns;
     return a->p99.at.known && a->p99.at.number < b->p99.at.number;

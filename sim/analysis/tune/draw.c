@@ -1,4 +1,4 @@
-/* Failover time and needless elections over the election timeout, as two charts. */
+/* Two charts: failover time over the election timeout, and needless elections over failover time. */
 #include <math.h>
 
 #include "sim/analysis/tune/report.h"
@@ -52,34 +52,32 @@ static void add_mark(struct diagram *diagram, const struct candidate *one, enum 
         add_point(diagram_add(diagram, SERIES_POINTS, colour, name), one, &one->p99);
 }
 
-/* All timeouts, and 1, 2 and 5 times each power of ten among them. */
-static void open_axis(struct axis *axis, const struct tune *tune)
+/* 1, 2 and 5 times each power of ten. */
+static void add_round_ticks(struct axis *axis)
 {
     static const double steps[] = {1, 2, 5};
-    *axis = (struct axis){.label = "minimum election timeout (ms)", .from = INFINITY, .log = true};
-    for (uint32_t i = 0; i < tune->count; i++) {
-        axis->from = fmin(axis->from, timeout_ms(&tune->candidates[i]) / 1.1);
-        axis->to = fmax(axis->to, timeout_ms(&tune->candidates[i]) * 1.1);
-    }
     for (double unit = 0.01; unit < axis->to; unit *= 10)
         for (size_t i = 0; i < countof(steps); i++)
             if (unit * steps[i] >= axis->from && unit * steps[i] <= axis->to)
                 text_add(&axis->ticks, "%s%.7g", axis->ticks.count ? ", " : "", unit * steps[i]);
 }
 
-static void open_diagram(struct diagram *diagram, const struct tune *tune, const char *title,
-                         const char *y)
+static void open_timeouts(struct axis *axis, const struct tune *tune)
 {
-    *diagram = (struct diagram){.y = {.label = y, .log = true}};
-    open_axis(&diagram->x, tune);
-    text_add(&diagram->title, "%s: %s", tune->scenario->name, title);
+    *axis = (struct axis){.label = "minimum election timeout (ms)", .from = INFINITY, .log = true};
+    for (uint32_t i = 0; i < tune->count; i++) {
+        axis->from = fmin(axis->from, timeout_ms(&tune->candidates[i]) / 1.1);
+        axis->to = fmax(axis->to, timeout_ms(&tune->candidates[i]) * 1.1);
+    }
+    add_round_ticks(axis);
 }
 
 static enum drawn draw_failover(const struct tune *tune, const char *folder, const char *name,
                                 struct error *error)
 {
-    struct diagram diagram;
-    open_diagram(&diagram, tune, "failover after a leader crash", "failover (ms)");
+    struct diagram diagram = {.y = {.label = "failover (ms)", .log = true}};
+    open_timeouts(&diagram.x, tune);
+    text_add(&diagram.title, "%s: failover after a leader crash", tune->scenario->name);
     text_add(&diagram.note, "up to %s crashes under each setting; bars: 95 %% intervals",
              short_count(tune->last - tune->first + 1).text);
     add_p50(&diagram, tune);
@@ -101,80 +99,81 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
     return drawn;
 }
 
-static void add_seen(struct diagram *diagram, const struct tune *tune)
+/* Lower rates are drawn at this share of the limit. */
+#define RATE_FLOOR 1e-3
+
+static double drawn_rate(const struct tune *tune, double a_day)
+{
+    return fmax(a_day, tune->demands.a_day * RATE_FLOOR) * DAYS_A_MONTH;
+}
+
+static bool is_drawn(const struct candidate *one)
+{
+    return one->p99.at.known && one->needless.method != NEEDLESS_UNKNOWN;
+}
+
+static double drawn_place(const struct tune *tune, const struct needless *needless)
+{
+    return drawn_rate(tune, needless_is_measured(needless) ? needless->rate : needless->bounds.high);
+}
+
+static void add_rates(struct diagram *diagram, const struct tune *tune, bool measured)
 {
     struct series *series = NULL;
-    const char *name = "measured";
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        struct confidence bounds = hits_by_run(&one->unplanned);
-        double days = one->days;
-        if (one->unplanned.hits == 0) {
-            series = NULL; /* no line passes over a setting that had none */
+        const struct needless *needless = &one->needless;
+        if (!is_drawn(one) || needless_is_measured(needless) != measured)
             continue;
-        }
         if (!series)
-            series = diagram_add(diagram, SERIES_POINTS, VERMILION, name);
-        name = NULL;
+            series = measured ? diagram_add(diagram, SERIES_POINTS, VERMILION, "measured")
+                              : diagram_add(diagram, SERIES_RINGS, BLUE, "at most");
         series_row(series,
-                   (double[]){timeout_ms(one), (double)one->unplanned.hits / days,
-                              bounds.low / days, bounds.high / days},
-                   4);
+                   (double[]){one->p99.at.number, drawn_place(tune, needless),
+                              drawn_rate(tune, needless->bounds.low),
+                              drawn_rate(tune, needless->bounds.high)},
+                   measured ? 4 : 2);
     }
 }
 
-/* Runs without a needless election give only an upper bound of the rate. */
-static void add_unseen(struct diagram *diagram, const struct tune *tune)
+/* Only two points get a name, since those of similar timeouts lie close together. */
+static void add_names(struct diagram *diagram, const struct tune *tune)
 {
-    struct series *series = NULL;
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        if (one->unplanned.hits || is_calculated(one, &tune->demands))
+        if (!is_drawn(one) || (i != tune->chosen && !one->present))
             continue;
-        if (!series)
-            series = diagram_add(diagram, SERIES_RINGS, BLUE, "none seen: upper bound");
-        series_row(series, (double[]){timeout_ms(one), unplanned_bound(one)}, 2);
+        char name[64];
+        double at = drawn_place(tune, &one->needless);
+        snprintf(name, sizeof name, "%s: %s", i == tune->chosen ? chosen_label(tune) : "now",
+                 timeout_words(&one->timers).text);
+        series_row(diagram_add(diagram, SERIES_POINTS, i == tune->chosen ? GREEN : BLACK, name),
+                   (double[]){one->p99.at.number, at, at, at}, 4);
     }
 }
 
-/* Only where the calculation rules a setting out. */
-static void add_calculated(struct diagram *diagram, const struct tune *tune)
-{
-    const char *name = "calculated, with a safety margin";
-    for (uint32_t i = 0; i < tune->count; i++) {
-        const struct candidate *one = &tune->candidates[i];
-        double rate = one->calculated;
-        if (!is_calculated(one, &tune->demands))
-            continue;
-        series_row(diagram_add(diagram, SERIES_POINTS, PURPLE, name),
-                   (double[]){timeout_ms(one), rate, rate, rate}, 4);
-        name = NULL;
-    }
-}
-
-/* Whole powers of ten around the limit and all points. */
-static void open_rates(struct axis *axis, const struct tune *tune)
+/* Around the limit and all points; the rates in whole powers of ten. */
+static void open_trade_off(struct diagram *diagram, const struct tune *tune)
 {
     enum { TICKS_MAX = 7 };
-    double least = tune->demands.a_day, most = least;
+    double least = drawn_rate(tune, tune->demands.a_day), most = least;
+    *diagram = (struct diagram){.x = {.label = "failover p99 (ms)", .from = INFINITY, .log = true},
+                                .y = {.label = "needless elections per month", .log = true}};
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        struct confidence bounds = hits_by_run(&one->unplanned);
-        if (one->unplanned.hits) {
-            least = fmin(least, bounds.low / one->days);
-            most = fmax(most, bounds.high / one->days);
-        } else {
-            least = fmin(least, unplanned_bound(one));
-            most = fmax(most, unplanned_bound(one));
-        }
-        most = fmax(most, one->calculated);
+        if (!is_drawn(one))
+            continue;
+        diagram->x.from = fmin(diagram->x.from, one->p99.at.number / 1.1);
+        diagram->x.to = fmax(diagram->x.to, one->p99.at.number * 1.1);
+        least = fmin(least, drawn_place(tune, &one->needless));
+        most = fmax(most, drawn_rate(tune, one->needless.bounds.high));
     }
+    add_round_ticks(&diagram->x);
     int low = (int)floor(log10(least)), high = (int)ceil(log10(most));
-    int step = 1 + (high - low) / TICKS_MAX;
-    axis->from = pow(10, low) / 2;
-    axis->to = pow(10, high) * 2;
-    for (int power = low; power <= high; power += step)
-        text_add(&axis->ticks, "%s'%g' %g", power > low ? ", " : "", pow(10, power),
+    diagram->y.from = pow(10, low) / 2;
+    diagram->y.to = pow(10, high) * 2;
+    for (int power = low; power <= high; power += 1 + (high - low) / TICKS_MAX)
+        text_add(&diagram->y.ticks, "%s'%g' %g", power > low ? ", " : "", pow(10, power),
                  pow(10, power));
 }
 
@@ -182,15 +181,20 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
                                  struct error *error)
 {
     struct diagram diagram;
-    open_diagram(&diagram, tune, "healthy leaders replaced", "needless elections per day");
-    text_add(&diagram.note, "runs without a crash; whiskers: 95 %% confidence");
-    open_rates(&diagram.y, tune);
+    open_trade_off(&diagram, tune);
+    if (diagram.x.to == 0) {
+        diagram_close(&diagram);
+        draw_forget(folder, name);
+        return DRAWN;
+    }
+    text_add(&diagram.title, "%s: failover time against needless elections", tune->scenario->name);
+    text_add(&diagram.note, "a point for each timeout; bars: 95 %% intervals");
     struct series *limit = diagram_add(&diagram, SERIES_LINE, GREEN, "limit (--spurious)");
-    series_row(limit, (double[]){diagram.x.from, tune->demands.a_day}, 2);
-    series_row(limit, (double[]){diagram.x.to, tune->demands.a_day}, 2);
-    add_seen(&diagram, tune);
-    add_unseen(&diagram, tune);
-    add_calculated(&diagram, tune);
+    series_row(limit, (double[]){diagram.x.from, drawn_rate(tune, tune->demands.a_day)}, 2);
+    series_row(limit, (double[]){diagram.x.to, drawn_rate(tune, tune->demands.a_day)}, 2);
+    add_rates(&diagram, tune, true);
+    add_rates(&diagram, tune, false);
+    add_names(&diagram, tune);
     enum drawn drawn = diagram_draw(&diagram, folder, name, error);
     diagram_close(&diagram);
     return drawn;
@@ -204,8 +208,10 @@ enum drawn tune_draw(const struct tune_report *report, const char *folder, const
     enum drawn drawn = draw_failover(report->tune, folder, text_of(&name), error);
     text_clear(&name);
     text_add(&name, "%s-unplanned", prefix);
-    if (drawn != DRAWN_FAILED)
-        drawn = draw_unplanned(report->tune, folder, text_of(&name), error);
+    if (drawn != DRAWN_FAILED) {
+        enum drawn second = draw_unplanned(report->tune, folder, text_of(&name), error);
+        drawn = second == DRAWN ? drawn : second;
+    }
     text_close(&name);
     return drawn;
 }

@@ -34,11 +34,38 @@ static void add_options(cJSON *object, const struct raft_options *timers)
         cJSON_AddItemToObject(raft, options[i].key, cJSON_Parse(options[i].value.text));
 }
 
+/* What the ordinary runs had. */
+static void add_unplanned(cJSON *object, const struct needless *needless)
+{
+    cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
+    struct confidence bounds = hits_by_run(&needless->seen);
+    double days = needless->days;
+    tree_add_count(unplanned, "count", needless->seen.hits);
+    tree_add_number(unplanned, "days", days);
+    tree_add_number(unplanned, "a_day", (double)needless->seen.hits / days);
+    add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
+    tree_add_number(unplanned, "below_a_day", needless->seen.hits ? (double)NAN : count_below(0) / days);
+    tree_add_number(unplanned, "calculated_a_day", needless->loss_bound);
+}
+
+void tree_add_needless(cJSON *object, const struct needless *needless)
+{
+    cJSON *one = cJSON_AddObjectToObject(object, "needless");
+    cJSON_AddStringToObject(one, "method", needless_method_name(needless->method));
+    tree_add_value(one, "per_month",
+                   (struct value){needless_is_measured(needless), needless->rate * DAYS_A_MONTH});
+    add_bounds(one, (struct confidence){needless->bounds.low * DAYS_A_MONTH,
+                                        needless->bounds.high * DAYS_A_MONTH});
+    tree_add_count(one, "tilted_runs", needless->tilted_runs);
+    tree_add_count(one, "events", needless->events);
+    tree_add_text(one, "cause", *needless->cause ? needless->cause : NULL);
+    tree_add_text(one, "why_unknown", needless->obstacle);
+}
+
 static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate *candidate)
 {
     cJSON *object = cJSON_CreateObject();
     const struct raft_options *timers = &candidate->timers;
-    double days = candidate->days;
     add_options(object, timers);
     tree_add_ms(object, "timeout_ms", timers->election_min * timer_unit_ns(timers));
     tree_add_ms(object, "timeout_max_ms", timers->election_max * timer_unit_ns(timers));
@@ -60,15 +87,8 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     tree_add_count(split, "count", candidate->split);
     tree_add_number(split, "share", (double)candidate->split / (double)candidate->crashes);
     add_bounds(split, rate_interval((double)candidate->split, (double)candidate->crashes));
-    cJSON *unplanned = cJSON_AddObjectToObject(object, "unplanned");
-    struct confidence bounds = hits_by_run(&candidate->unplanned);
-    tree_add_count(unplanned, "count", candidate->unplanned.hits);
-    tree_add_number(unplanned, "days", days);
-    tree_add_number(unplanned, "a_day", (double)candidate->unplanned.hits / days);
-    add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
-    tree_add_number(unplanned, "below_a_day",
-                    candidate->unplanned.hits ? (double)NAN : unplanned_bound(candidate));
-    tree_add_number(unplanned, "calculated_a_day", candidate->calculated);
+    add_unplanned(object, &candidate->needless);
+    tree_add_needless(object, &candidate->needless);
     tree_add_ms(object, "stall_outlasted_ms", candidate->patience_ns);
     return object;
 }
@@ -156,6 +176,9 @@ cJSON *tune_tree(const struct tune_report *report)
     add_words(object, "rests_on", &text);
     add_too_good(tune, &text);
     tree_add_text(object, "too_good", text.count ? text_of(&text) : NULL);
+    text_clear(&text);
+    add_few_samples(tune, &text);
+    tree_add_text(object, "few_samples", text.count ? text_of(&text) : NULL);
     text_clear(&text);
     system_caveat(tune->scenario, &text);
     tree_add_text(object, "system_caveat", text.count ? text_of(&text) : NULL);

@@ -10,7 +10,7 @@
 #include "sim/show/transport.h"
 
 /* Where the columns of the table begin. */
-enum { LABEL = 13, BEAT = 16, P50 = 22 };
+enum { LABEL = 13, BEAT = 20, P50 = 27, P99 = 35, SPLIT = 43, NEEDLESS = 49 };
 
 /* Settings to copy, under their label. HTML has no labels: there it is a sentence. */
 static void print_setting(const char *label, const char *sentence, struct text *setting,
@@ -88,6 +88,10 @@ void add_advice(const struct tune *tune, struct text *text)
                  short_duration(tune->demands.stall_ns).text);
     text_add(text, ".");
     add_p99(chosen, now, text);
+    if (chosen != now || chosen->flaw == FLAW_NONE) {
+        text_add(text, " It ");
+        needless_text(&chosen->needless, false, text);
+    }
     if (now && now->flaw != FLAW_NONE) {
         text_add(text, " ");
         add_flaw(tune, now, text);
@@ -96,47 +100,14 @@ void add_advice(const struct tune *tune, struct text *text)
 
 /* ---- the curve ---- */
 
-static void add_estimate(struct text *text, const struct estimate *estimate, bool narrow)
+/* Without the interval where that is too wide for the page. */
+static void add_needless(struct text *text, const struct needless *needless, int room)
 {
-    text_add(text, "%s", estimate->at.known ? sweep_number(estimate->at.number).text : "never");
-    if (estimate->bounded && !narrow)
-        text_add(text, " [%s, %s]", sweep_number(estimate->low).text,
-                 isfinite(estimate->high) ? sweep_number(estimate->high).text : "-");
-}
-
-/* "0 in 2.3 d", never wider than that. */
-static void add_none_in(struct text *text, double days)
-{
-    double hours = days * 24, seconds = hours * 3600;
-    if (seconds < 1000)
-        text_add(text, "0 in %.0f s", seconds);
-    else if (hours < 24)
-        text_add(text, "0 in %s h", short_number(hours, hours < 10).text);
-    else
-        text_add(text, "0 in %s d", short_number(days, days < 10).text);
-}
-
-/* "9.3 [4.3, 17.7]", without the interval where that is too wide for the page. */
-static void add_unplanned(struct text *text, const struct candidate *candidate,
-                          const struct demands *demands, int room)
-{
-    struct confidence bounds = hits_by_run(&candidate->unplanned);
-    double days = candidate->days;
-    struct text interval = {0};
-    if (is_calculated(candidate, demands)) {
-        double rate = candidate->calculated;
-        text_add(text, "~ %s", short_number(rate, rate < 10 ? 2 : 0).text);
-        text_add(&interval, " (%s seen)", short_count(candidate->unplanned.hits).text);
-    } else if (candidate->unplanned.hits) {
-        text_add(text, "%s", sweep_number((double)candidate->unplanned.hits / days).text);
-        text_add(&interval, " [%s, ", sweep_number(bounds.low / days).text);
-        text_add(&interval, "%s]", sweep_number(bounds.high / days).text);
-    } else {
-        add_none_in(text, days); /* settings are not simulated for equally long */
-    }
-    if ((int)(text->count + interval.count) <= room)
-        text_add(text, "%s", text_of(&interval));
-    text_close(&interval);
+    needless_figure(needless, text);
+    if ((int)text->count <= room || !needless_is_measured(needless))
+        return;
+    text_clear(text);
+    text_add(text, "%s", per_month(needless->rate).text);
 }
 
 /* A letter in the terminal, and words in HTML. */
@@ -152,7 +123,8 @@ static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
                                         [FLAW_REFUSED] = "invalid",
                                         [FLAW_UNENDED] = "no leader",
                                         [FLAW_UNPLANNED] = "unstable",
-                                        [FLAW_FLOOR] = "below minimum",
+                                        [FLAW_UNKNOWN] = "cannot tell",
+[FLAW_FLOOR] = "below minimum",
                                         [FLAW_STALL] = "sensitive to pauses",
                                         [FLAW_WORSE] = "worse",
                                         [FLAW_NONE] = ""};
@@ -191,38 +163,22 @@ static double ms_of(const struct raft_options *timers, uint64_t units)
     return (double)(units * timer_unit_ns(timers)) / (double)NS_PER_MS;
 }
 
-static int widen(int least, const struct estimate *estimate)
+/* The terminal has room for one interval, that of the needless elections. Returns the room of that
+ * column. */
+static int open_text_table(struct doc *doc)
 {
-    struct text text = {0};
-    add_estimate(&text, estimate, false);
-    int width = (int)text.count + 1;
-    text_close(&text);
-    return width > least ? width : least;
-}
-
-/* Wide estimates move the columns after them. A narrow page has no intervals. Returns the room
- * of the last column. */
-static int open_text_table(const struct tune *tune, struct doc *doc)
-{
-    bool narrow = doc_is_narrow(doc);
-    int p50 = narrow ? 11 : 18, p99 = narrow ? 12 : 19;
-    for (uint32_t i = 0; i < tune->count && !narrow; i++) {
-        p50 = widen(p50, &tune->candidates[i].p50);
-        p99 = widen(p99, &tune->candidates[i].p99);
-    }
-    int split = P50 + p50 + p99, unplanned = split + 5;
-    const struct doc_column columns[] = {{"", .at = 0},
-                                         {"timeout, ms", .at = 4},
-                                         {"ms", .at = BEAT},
-                                         {narrow ? "p50" : "p50 [95 %]", .at = P50},
-                                         {narrow ? "p99" : "p99 [95 %]", .at = P50 + p50},
-                                         {"%", .at = split},
-                                         {"a day", .at = unplanned},
-                                         {0}};
-    doc_print(doc, "\n    election    beat, %-*ssplit  needless\n", p50 + p99 - 5,
-              "failover after a crash ");
+    static const struct doc_column columns[] = {{"", .at = 0},
+                                                {"timeout, ms", .at = 4},
+                                                {"ms", .at = BEAT},
+                                                {"p50", .at = P50},
+                                                {"p99", .at = P99},
+                                                {"%", .at = SPLIT},
+                                                {"per month", .at = NEEDLESS},
+                                                {0}};
+    doc_print(doc, "\n    %-*s%-*s%-*s%-*sneedless%s\n", BEAT - 4, "election", P50 - BEAT, "beat,",
+              SPLIT - P50, "failover, ms", NEEDLESS - SPLIT, "split", doc_is_narrow(doc) ? "" : " elections");
     doc_table(doc, columns);
-    return (int)doc->columns - unplanned;
+    return (int)doc->columns - NEEDLESS;
 }
 
 /* HTML has one line of titles, and room for all. */
@@ -233,7 +189,7 @@ static int open_html_table(struct doc *doc)
                                                 {"failover p50 (ms)", .right = true},
                                                 {"failover p99 (ms)", .right = true},
                                                 {"split votes (%)", .right = true},
-                                                {"needless a day", .right = true},
+                                                {"needless per month", .right = true},
                                                 {0}};
     doc_table(doc, columns);
     return INT_MAX;
@@ -241,16 +197,15 @@ static int open_html_table(struct doc *doc)
 
 static void estimate_cell(const struct estimate *estimate, struct doc *doc)
 {
-    bool below = doc->format == DOC_HTML && estimate->bounded;
-    add_estimate(doc_cell(doc, ""), estimate, below || doc_is_narrow(doc));
-    if (below)
+    doc_cell(doc, estimate->at.known ? sweep_number(estimate->at.number).text : "never");
+    if (doc->format == DOC_HTML && estimate->bounded)
         doc_interval(doc, sweep_number(estimate->low).text,
                      isfinite(estimate->high) ? sweep_number(estimate->high).text : "never");
 }
 
 static void print_table(const struct tune *tune, struct doc *doc)
 {
-    int room = doc->format == DOC_TEXT ? open_text_table(tune, doc) : open_html_table(doc);
+    int room = doc->format == DOC_TEXT ? open_text_table(doc) : open_html_table(doc);
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
         const struct raft_options *timers = &one->timers;
@@ -269,7 +224,7 @@ static void print_table(const struct tune *tune, struct doc *doc)
         estimate_cell(&one->p50, doc);
         estimate_cell(&one->p99, doc);
         doc_cell(doc, split_percent(one).text);
-        add_unplanned(doc_cell(doc, ""), one, &tune->demands, room);
+        add_needless(doc_cell(doc, ""), &one->needless, room);
     }
 }
 
@@ -283,11 +238,10 @@ static struct text *legend_line(struct doc *doc, const char *mark)
 /* Only the marks that the table has. */
 static void print_legend(const struct tune *tune, struct doc *doc)
 {
-    uint32_t flaws[FLAW_NONE + 1] = {0}, dominated = 0, calculated = 0;
+    uint32_t flaws[FLAW_NONE + 1] = {0}, dominated = 0;
     for (uint32_t i = 0; i < tune->count; i++) {
         flaws[tune->candidates[i].flaw]++;
         dominated += tune->candidates[i].dominated;
-        calculated += is_calculated(&tune->candidates[i], &tune->demands);
     }
     if (doc->format == DOC_TEXT)
         text_add(legend_line(doc, ">"), "%s",
@@ -307,7 +261,10 @@ static void print_legend(const struct tune *tune, struct doc *doc)
                  "often no leader within %d timeouts", CRASH_TIMEOUTS);
     if (flaws[FLAW_UNPLANNED])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_UNPLANNED)),
-                 "more needless elections than --spurious allows");
+                 "may cause more needless elections than --spurious allows");
+    if (flaws[FLAW_UNKNOWN])
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_UNKNOWN)),
+                 "its needless elections could not be measured; a larger --budget may help");
     if (flaws[FLAW_FLOOR])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_FLOOR)), "fewer round trips than %s asks for",
                  tune->scenario->preset);
@@ -320,9 +277,6 @@ static void print_legend(const struct tune *tune, struct doc *doc)
                  "`compare` calls it worse than the current setting");
     if (dominated)
         text_add(legend_line(doc, dominated_mark(doc)), "a longer timeout is no slower");
-    if (calculated)
-        text_add(legend_line(doc, "~"),
-                 "calculated from latency, loss and disk times, with a safety margin");
 }
 
 void tune_table(const struct tune *tune, struct doc *doc)
@@ -345,6 +299,7 @@ void tune_warnings(const struct tune *tune, struct doc *doc)
 {
     add_harm(tune, doc_paragraph(doc, "\nHARM", LABEL));
     doc_paint(doc, PAINT_WARN);
+    add_few_samples(tune, doc_paragraph(doc, "\nFEW SAMPLES", LABEL));
     if (tune->placeholders) /* said first */
         return;
     struct text *words = doc_paragraph(doc, "\nTOO GOOD", LABEL);
@@ -381,5 +336,6 @@ void tune_page(const struct tune_report *report, FILE *out)
     add_basis(tune, doc_paragraph(&doc, "BASED ON", LABEL));
     add_again(report, doc_command(&doc, "again", LABEL));
     add_check(report, doc_command(&doc, "check", LABEL));
+    add_replay(report, doc_command(&doc, "see one", LABEL));
     doc_write(&doc, out);
 }

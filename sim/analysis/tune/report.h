@@ -16,8 +16,12 @@ struct tune_report {
 };
 
 void tune_page(const struct tune_report *report, FILE *out);
+/* Measures only the scenario's own timeouts, without tune_run, and prints the result. */
+struct needless tune_current(const struct tune_report *report, bool json, FILE *out);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);
+/* Adds the key "needless". */
+void tree_add_needless(cJSON *object, const struct needless *needless);
 enum light tune_light(const struct tune *tune);
 /* Of the scenario as it is. */
 uint32_t tune_harms(const struct tune *tune);
@@ -64,6 +68,8 @@ void add_why_not_shorter(const struct tune *tune, struct text *text);
 void add_why_not_longer(const struct tune *tune, struct text *text);
 /* Adds that the delays are placeholders, if they are. */
 void add_placeholders(const struct tune *tune, struct text *text);
+/* Adds a sentence for each measured delay that has too few samples for a rate per month. */
+void add_few_samples(const struct tune *tune, struct text *text);
 /* Adds why the figures may be better than the real cluster's: constant or placeholder delays. */
 void add_too_good(const struct tune *tune, struct text *text);
 /* Adds --set for a network whose latency varies, if all links are alike. */
@@ -74,5 +80,8 @@ void add_basis(const struct tune *tune, struct text *text);
  * seeds, if it is a change. */
 void add_again(const struct tune_report *report, struct text *text);
 void add_check(const struct tune_report *report, struct text *text);
+/* Adds the command that replays a needless election under the present timers, or else the
+ * longest ones, that have too many; nothing if none was sampled. */
+void add_replay(const struct tune_report *report, struct text *text);
 
 #endif

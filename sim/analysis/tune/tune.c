@@ -1,4 +1,5 @@
-/* The runs: crashes under every setting, then long quiet times, most of them for the best. */
+/* The runs: needless elections and crashes under each setting, then the whole scenario under the
+ * best. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,27 +8,25 @@
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/batch/shorter.h"
-#include "sim/analysis/batch/silence.h"
 #include "sim/analysis/tune/tune.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 
 /* What two processors do in a second, about. */
 #define EVENTS_A_SECOND 10e6
-/* Shares of the budget: the crashes; the quiet time that all settings share, each alike; that of
- * the settings that lead; and the whole scenario under one setting. */
+/* Shares of the budget: the crashes, and the whole scenario under one setting. */
 #define CRASH_SHARE 0.45
-#define SHARED 0.1
-#define LEADING_SHARE 0.15
 #define WHOLE_SHARE 0.05
-enum { QUIET_SEEDS = 16, LEADING_ROUNDS = 3 };
-/* A run that finds out what others will cost lasts so many heartbeats; quiet ones so many timeouts
- * at least. */
-enum { PILOT_BEATS = 300, QUIET_TIMEOUTS = 10 };
+/* Needless elections take next to nothing, unless delays have long tails. Then one setting may take
+ * this share, and no longer timeouts are added once all have taken the second. */
+#define NEEDLESS_SHARE 0.5
+#define NEEDLESS_SHARES 2.0
+enum { NEEDLESS_EVENTS_LEAST = 1000000 };
+/* The rate of the present setting is measured more precisely, by one election for so many events of
+ * the budget. */
+#define EVENTS_A_HIT 500e3
 /* Crashes under each setting, where the user does not say how many. */
 enum { CRASHES_LEAST = 200, CRASHES_MOST = 2000 };
-/* Opening and judging a run takes as long as so many events for each node. */
-enum { EVENTS_A_NODE = 50 };
 
 /* Positions among a sweep's quantiles. */
 enum { P50 = 0, P99 = 2 };
@@ -40,13 +39,6 @@ static double events_of(const struct tune *tune)
 static double longest_ns(const struct raft_options *timers)
 {
     return (double)timers->election_max * (double)timer_unit_ns(timers);
-}
-
-/* Packets step no node, but take time to simulate. */
-static double events_in(const struct run *run)
-{
-    uint64_t events = run->scenario->tcp ? run->cluster->popped : run->events;
-    return (double)(events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count);
 }
 
 /* ---- one experiment: a plan for each candidate, a run for each seed ---- */
@@ -96,7 +88,7 @@ static uint64_t crash_seeds(const struct tune *tune, const struct scenario *plan
     double events = 0;
     for (uint32_t i = 0; i < count; i++) {
         run_execute(run, &plans[i], tune->first, &(struct run_options){.stops_at_duration = true});
-        events += events_in(run);
+        events += (double)run_cost(run);
     }
     run_free(run);
     double crashes =
@@ -148,7 +140,7 @@ static uint64_t whole_seeds(const struct tune *tune, const struct scenario *plan
     run_execute(run, plan, tune->first,
                 &(struct run_options){.event_limit = 1 + (uint64_t)(events / WHOLE_LEAST),
                                       .stops_at_duration = true});
-    double seeds = events / events_in(run);
+    double seeds = events / (double)run_cost(run);
     run_free(run);
     return (uint64_t)fmin(fmax(seeds, WHOLE_LEAST), WHOLE_MOST);
 }
@@ -231,184 +223,115 @@ static uint32_t choose_harmless(struct tune *tune)
     }
 }
 
-/* ---- quiet times ---- */
-
-/* Every leader elected after the first is one too many. One that only stood still has no time of
- * election, and who would have led after the run's end is not known. */
-static void count_unplanned(const struct runs *runs, uint32_t side, struct candidate *candidate)
-{
-    for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
-        if (!runs_has(runs, seed))
-            continue;
-        uint64_t simulated_ns = runs->sides[side].facts[seed - runs->first].simulated_ns;
-        candidate->days += (double)simulated_ns / 86400e9;
-        uint64_t elected = 0;
-        for (uint32_t row = 0; row < runs_rows(runs, side, TOTAL, seed); row++)
-            elected += isfinite(runs_value(runs, side, TOTAL, seed, row)) ? 1 : 0;
-        run_hits_add(&candidate->unplanned, elected, 1);
-    }
-}
-
-struct quiet {
-    struct scenario *plans; /* [tune->count] */
-    double *events;         /* [tune->count], of a run */
-    uint64_t seed;          /* the next that has not run */
-};
-
-/* Runs so many seeds more under some of the candidates. */
-static void run_quiet(struct tune *tune, struct quiet *quiet, const uint32_t *which, uint32_t count,
-                      uint64_t seeds)
-{
-    struct runs runs;
-    runs_open(&runs, quiet->seed, quiet->seed + seeds - 1);
-    runs_ask(&runs, "failover.elected_ms");
-    for (uint32_t i = 0; i < count; i++)
-        runs_add_side(&runs, &quiet->plans[which[i]]);
-    execute(tune, &runs, count == 1 ? "quiet runs of the best" : "quiet runs");
-    for (uint32_t i = 0; i < count; i++)
-        count_unplanned(&runs, i, &tune->candidates[which[i]]);
-    runs_close(&runs);
-    quiet->seed += seeds;
-}
-
-/* Runs as long as their share of the budget allows, but for some timeouts at least. */
-static void open_quiet(struct quiet *quiet, const struct tune *tune)
-{
-    double events = events_of(tune) * SHARED / QUIET_SEEDS / tune->count;
-    *quiet = (struct quiet){.plans = allocate(tune->count, sizeof *quiet->plans),
-                            .events = allocate(tune->count, sizeof *quiet->events),
-                            .seed = tune->first + tune->quiet_seeds};
-    for (uint32_t i = 0; i < tune->count; i++) {
-        const struct candidate *candidate = &tune->candidates[i];
-        double least_ns = QUIET_TIMEOUTS * longest_ns(&candidate->timers);
-        double ns = fmin(fmax(events / candidate->events_a_ns, least_ns), (double)NS_MAX / 16);
-        bool ok = experiment_plan(tune->scenario, candidate, QUIET, (uint64_t)ns, &quiet->plans[i]);
-        must(ok);
-        quiet->events[i] = ns * candidate->events_a_ns;
-    }
-}
-
-/* First all from this position on alike; then the best must prove itself, and may fall. */
-static void run_all_quiet(struct tune *tune, uint32_t from)
-{
-    uint32_t all[CANDIDATES_MAX];
-    struct quiet quiet;
-    open_quiet(&quiet, tune);
-    for (uint32_t i = from; i < tune->count; i++)
-        all[i - from] = i;
-    run_quiet(tune, &quiet, all, tune->count - from, QUIET_SEEDS);
-    for (int round = 0; round < LEADING_ROUNDS && !interrupt_signal(); round++) {
-        uint32_t best = choose_harmless(tune);
-        double events = events_of(tune) * LEADING_SHARE / LEADING_ROUNDS;
-        run_quiet(tune, &quiet, &best, 1, 1 + (uint64_t)(events / quiet.events[best]));
-    }
-    for (uint32_t i = 0; i < tune->count; i++)
-        scenario_close(&quiet.plans[i]);
-    tune->quiet_seeds = quiet.seed - tune->first;
-    free(quiet.plans);
-    free(quiet.events);
-}
-
-/* ---- what is known without a run ---- */
+/* ---- which settings are worth their crashes ---- */
 
 /* Options that the file gives, to some nodes alone or beside the timers, may forbid some timers. */
 static bool can_be_read(const struct tune *tune, const struct candidate *candidate)
 {
     struct scenario plan, whole = {0};
-    bool ok = experiment_plan(tune->scenario, candidate, QUIET, NS_PER_S, &plan) &&
+    bool ok = experiment_plan(tune->scenario, candidate, CRASH_OF_LEADER, NS_PER_S, &plan) &&
               experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &whole);
     scenario_close(&plan);
     scenario_close(&whole);
     return ok;
 }
 
-static void calculate(const struct tune *tune, struct candidate *candidate)
+static double needless_events(const struct tune *tune)
 {
-    const struct scenario *scenario = tune->scenario;
-    const struct raft_options *timers = &candidate->timers;
-    candidate->calculated = needless_a_day(scenario, timers);
-    candidate->patience_ns = patience_ns(scenario, timers);
-    candidate->below_floor = timeout_is_below_floor(scenario, least_timeout_ns(timers), NULL);
-    ask_veto(tune, candidate, shorter_is_ruled_out);
+    return fmax(events_of(tune) * NEEDLESS_SHARE, NEEDLESS_EVENTS_LEAST);
+}
+
+struct needless_request tune_request(const struct tune *tune)
+{
+    return (struct needless_request){.scenario = tune->scenario,
+                                     .limit = tune->demands.a_day,
+                                     .hits = (uint32_t)fmin(events_of(tune) / EVENTS_A_HIT, UINT16_MAX),
+                                     .events = (uint64_t)needless_events(tune),
+                                     .seed = tune->first,
+                                     .jobs = tune->jobs};
+}
+
+static void measure_needless(struct tune *tune, struct candidate *candidate)
+{
+    struct scenario plan;
+    struct needless_request request = tune_request(tune);
+    bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
+    must(ok);
+    request.scenario = &plan;
+    request.hits = candidate->present ? request.hits : 0;
+    candidate->needless = needless_estimate(&request);
+    tune->sampled_events += candidate->needless.events;
+    tune->lost += candidate->needless.lost;
+    scenario_close(&plan);
 }
 
 static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
 {
+    const struct needless *needless = &candidate->needless;
     return *candidate->veto || candidate->below_floor ||
            candidate->patience_ns < tune->demands.stall_ns ||
-           candidate->calculated > tune->demands.a_day;
+           (needless->bounds.high > tune->demands.a_day &&
+            (needless->method != NEEDLESS_UNKNOWN || needless->bounds.low > tune->demands.a_day));
 }
 
-/* Calculates the candidates from this position on, and adds longer ones until two are worth
- * running. */
-static void calculate_all(struct tune *tune, uint32_t from)
+/* Goes from the longest timeout down. The first that is ruled out stays, to show where the search
+ * ends, and those below it are dropped; so does the second whose rate is unknown. On placeholder
+ * delays no shorter one stays: its figures would tempt. Returns how many may do. */
+static uint32_t screen(struct tune *tune, uint32_t from)
 {
-    uint32_t open = 0;
-    for (uint32_t i = from; i < tune->count; i++) {
-        struct candidate *one = &tune->candidates[i];
-        one->unreadable = !one->present && !can_be_read(tune, one);
-        if (!one->unreadable)
-            calculate(tune, one);
-        open += !one->unreadable && !is_ruled_out(tune, one);
-        if (i + 1 == tune->count && open < 2)
-            tune->count =
-                candidates_extend(tune->scenario, &tune->demands, tune->candidates, i + 1);
-    }
-}
-
-/* Of the candidates that are ruled out, the longest on either side of the present one stays, to
- * show where the search ends. On placeholder delays no shorter one stays: its figures would tempt.
- */
-static void screen(struct tune *tune, uint32_t from)
-{
-    uint32_t kept = tune->count;
+    uint32_t kept = tune->count, open = 0, unknown = 0;
     bool ended = false;
-    for (uint32_t i = tune->count; i-- > from;) {
-        const struct candidate *one = &tune->candidates[i];
-        bool out = !one->present && is_ruled_out(tune, one);
-        if (one->unreadable || (out && ended) || (tune->placeholders && *one->veto))
+    for (uint32_t i = tune->count; i-- > from && !interrupt_signal();) {
+        struct candidate *one = &tune->candidates[i];
+        if (!one->present && (ended || !can_be_read(tune, one)))
             continue;
-        ended = out || (ended && !one->present);
+        if (ask_veto(tune, one, shorter_is_forbidden) && tune->placeholders)
+            continue;
+        one->patience_ns = patience_ns(tune->scenario, &one->timers);
+        one->below_floor = timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), NULL);
+        measure_needless(tune, one);
+        bool out = is_ruled_out(tune, one), meets = one->needless.bounds.high <= tune->demands.a_day;
+        open += !out && meets;
+        unknown += !out && !meets && !one->present;
+        ended |= !one->present && (out || unknown == 2);
         tune->candidates[--kept] = *one;
     }
     memmove(tune->candidates + from, tune->candidates + kept,
             (tune->count - kept) * sizeof *tune->candidates);
     tune->count -= kept - from;
+    return open;
+}
+
+static bool may_extend(const struct tune *tune)
+{
+    return (double)tune->sampled_events < needless_events(tune) / NEEDLESS_SHARE * NEEDLESS_SHARES &&
+           !interrupt_signal();
+}
+
+/* Screens the candidates from this position on, and adds longer ones until one may do. */
+static void screen_all(struct tune *tune, uint32_t from)
+{
+    while (from < tune->count) {
+        bool any = screen(tune, from) > 0;
+        if (any || from == tune->count || !may_extend(tune))
+            return;
+        from = tune->count;
+        tune->count = candidates_extend(tune->scenario, &tune->demands, tune->candidates, from);
+    }
 }
 
 /* ---- all of it ---- */
 
-/* Events a simulated ns, found out by a short run. */
-static double cost_of(const struct tune *tune, const struct candidate *candidate)
-{
-    const struct raft_options *timers = &candidate->timers;
-    struct run *run = run_new();
-    struct scenario plan;
-    bool ok = experiment_plan(tune->scenario, candidate, QUIET,
-                              PILOT_BEATS * timers->heartbeat * timer_unit_ns(timers), &plan);
-    must(ok);
-    run_execute(run, &plan, tune->first, &(struct run_options){.stops_at_duration = true});
-    double cost = events_in(run) / (double)run->simulated_ns;
-    run_free(run);
-    scenario_close(&plan);
-    return cost;
-}
-
 /* Measures the candidates from this position on, and chooses among all. False: there are none. */
 static bool search(struct tune *tune, uint32_t from)
 {
-    calculate_all(tune, from);
-    screen(tune, from);
-    if (tune->count == from)
+    screen_all(tune, from);
+    if (tune->count == from || interrupt_signal())
         return false;
-    for (uint32_t i = from; i < tune->count; i++) {
-        tune->candidates[i].events_a_ns = cost_of(tune, &tune->candidates[i]);
+    for (uint32_t i = from; i < tune->count; i++)
         if (tune->candidates[i].present)
             run_whole(tune, &tune->candidates[i]);
-    }
     run_crashes(tune, from);
-    if (!interrupt_signal())
-        run_all_quiet(tune, from);
     tune->chosen = choose_harmless(tune);
     return true;
 }
@@ -425,11 +348,8 @@ static bool longer_may_help(const struct tune *tune)
 
 bool tune_run(struct tune *tune)
 {
-    uint64_t stall = stall_ns(tune->scenario, tune->demands.a_day);
-    tune->demands.stall_ns = max_u64(tune->demands.stall_ns, stall);
-    tune->placeholders = delays_are_placeholders(tune->scenario);
     tune->count = candidates_list(tune->scenario, &tune->demands, tune->candidates);
-    for (uint32_t from = 0; search(tune, from) && longer_may_help(tune) && !interrupt_signal();) {
+    for (uint32_t from = 0; search(tune, from) && longer_may_help(tune) && may_extend(tune);) {
         from = tune->count;
         tune->count = candidates_extend(tune->scenario, &tune->demands, tune->candidates, from);
     }

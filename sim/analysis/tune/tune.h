@@ -3,6 +3,7 @@
 #ifndef SIM_ANALYSIS_TUNE_TUNE_H
 #define SIM_ANALYSIS_TUNE_TUNE_H
 
+#include "sim/analysis/batch/needless.h"
 #include "sim/analysis/change/change.h"
 #include "sim/analysis/sweep/sweep.h"
 
@@ -17,7 +18,8 @@ enum { CRASH_TIMEOUTS = 50 };
     X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
-    X(UNPLANNED, "unplanned", "u") /* more needless elections than are allowed */                  \
+    X(UNPLANNED, "unplanned", "u") /* there may be more needless elections than are allowed */                  \
+    X(UNKNOWN, "unknown", "?")     /* their rate could not be measured */ \
     X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
     X(WORSE, "worse", "w")         /* than the present timers, which meet the demands */           \
@@ -35,7 +37,6 @@ struct candidate {
     struct raft_options timers; /* the plan's options, and these timers */
     bool present;               /* the plan as it is */
     bool refused;               /* by the preset's system; only the present timers can be */
-    bool unreadable;            /* the scenario refuses these timers */
     bool below_floor;           /* of that system */
     char veto[400];             /* the sentence that forbids it; "": none does */
     /* The leader crashed: how long it took to serve again, in ms. */
@@ -43,10 +44,7 @@ struct candidate {
     uint64_t split;            /* crashes after which a term failed by a split vote */
     struct estimate p50, p99;
     /* Nobody crashed, and another leader was elected all the same. */
-    struct run_hits unplanned;
-    double days;          /* simulated */
-    double calculated;    /* such elections a day, from the distributions (silence.h, tails.h) */
-    double events_a_ns;   /* what simulating it costs */
+    struct needless needless;
     uint64_t patience_ns; /* a leader that stands still for so long is not replaced */
     /* The whole scenario, with its timeline: run only for those that would be recommended. */
     bool tried;
@@ -71,12 +69,6 @@ struct demands {
 
 /* The least time after which a follower campaigns, and voters no longer refuse. */
 uint64_t least_timeout_ns(const struct raft_options *timers);
-/* Needless elections a day: what the runs say, or the calculation if that is more. */
-double unplanned_a_day(const struct candidate *candidate);
-/* If the runs had none: the rate a day that they rule out with 95 % confidence. */
-double unplanned_bound(const struct candidate *candidate);
-/* Does the calculation alone, and not the runs, put it above what is allowed? */
-bool is_calculated(const struct candidate *candidate, const struct demands *demands);
 /* Would it do, if the whole scenario had nothing against it? */
 bool meets_demands(const struct candidate *candidate, const struct demands *demands);
 /* Judges all and returns the position of the one to recommend.
@@ -84,20 +76,17 @@ bool meets_demands(const struct candidate *candidate, const struct demands *dema
  * Of those that meet the demands the least p99 counts. All whose p99 is less than a quarter above
  * it are as good, unless they are slower than the present one. Of them the longest timeout has the
  * most margin, should the network be slower than the plan says; but the present one is kept if it
- * is among them. When none meets the demands, the one with the fewest needless elections. */
+ * is among them. When none meets the demands, the one with the fewest needless elections,
+ * or the present one if these are unknown. */
 uint32_t choose(struct candidate *candidates, uint32_t count, const struct demands *demands);
 
 /* ---- what is tried (candidates.c) ---- */
 
-/* How long a node waits for the answers of a quorum: a round trip and a write, medians; of the
- * voter that waits longest. ns. */
-uint64_t answer_ns(const struct scenario *scenario);
-/* The longest time for which the plan's chaos makes a node stand still, more often than so many
- * times a day. ns; 0: for none. */
-uint64_t stall_ns(const struct scenario *scenario, double a_day);
+/* The longest time for which a leader may pause, so that a slow message after it still comes before
+ * any follower gives up; 0: none. */
+uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers);
 /* Fills in timers from the answer's time to beyond the present ones, ascending; returns how many.
- * Heartbeats are made frequent enough for the demands, where lost or late ones are what is in the
- * way. */
+ * Heartbeats are made frequent enough for the demands, where lost ones are in the way. */
 uint32_t candidates_list(const struct scenario *scenario, const struct demands *demands,
                          struct candidate candidates[CANDIDATES_MAX]);
 
@@ -113,7 +102,7 @@ void add_timer_flags(struct text *text, const struct raft_options *timers);
 
 /* ---- the plans that are run (plans.c) ---- */
 
-enum experiment { CRASH_OF_LEADER, QUIET, WHOLE_SCENARIO };
+enum experiment { CRASH_OF_LEADER, WHOLE_SCENARIO };
 /* The plan with a candidate's timers, and nothing happening but that experiment and what network,
  * disks and hosts do by themselves; at most so long. WHOLE_SCENARIO changes only the timers. False:
  * its options refuse such timers. The caller closes it. */
@@ -127,13 +116,13 @@ struct tune {
     uint64_t first, last; /* seeds of the crashes; not given: `last` is told */
     bool seeds_given;
     uint64_t budget_ns;     /* how much is simulated: see tune_run */
-    struct demands demands; /* told: with the stalls of the plan's chaos */
+    struct demands demands;
     uint32_t jobs;          /* 0: one for each processor */
+    bool placeholders;    /* the delays are, so no shorter timeout is tried */
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;
-    uint64_t quiet_seeds; /* used so far */
-    bool placeholders;    /* the delays are, so no shorter timeout is tried */
+    uint64_t sampled_events; /* spent on needless elections so far */
     /* The whole scenario under the present timers: */
     uint64_t whole_runs;
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
@@ -145,5 +134,7 @@ struct tune {
 /* The budget stands for a number of events, what two processors do in about that time: so the
  * outcome depends neither on the machine nor on `jobs`. False: interrupted. */
 bool tune_run(struct tune *tune);
+/* What it asks about the scenario's own timers. */
+struct needless_request tune_request(const struct tune *tune);
 
 #endif

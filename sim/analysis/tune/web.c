@@ -18,9 +18,13 @@ static struct short_text failover_figure(const struct candidate *one)
 
 static struct short_text unplanned_figure(const struct candidate *one)
 {
-    double a_day = (double)one->unplanned.hits / one->days;
-    return one->unplanned.hits ? short_number(a_day, a_day < 10 ? 2 : 0)
-                               : (struct short_text){"none seen"};
+    struct short_text figure = per_month(one->needless.rate);
+    struct text text = {0};
+    needless_figure(&one->needless, &text);
+    if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
+        snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
+    text_close(&text);
+    return figure;
 }
 
 static const struct {
@@ -29,7 +33,7 @@ static const struct {
 } tiles[] = {
     {"Election timeout", "A node draws its timeout from this range.", timeout_figure},
     {"Failover p99", "From the leader's crash to the next leader's first commit.", failover_figure},
-    {"Needless elections a day", "As measured in runs without a crash.", unplanned_figure},
+    {"Needless elections per month", "A healthy leader is replaced.", unplanned_figure},
 };
 
 /* The chosen setting beside the one in use. */
@@ -56,11 +60,9 @@ static void add_figures(const char *folder, const char *prefix, struct doc *doc)
          .alt = "Failover time over the election timeout",
          .caption = "Failover grows with the timeout. Very short timeouts split votes instead."},
         {.name = "unplanned",
-         .alt = "Needless elections a day over the election timeout",
-         .caption =
-             "A ring is the 95 % upper bound for a setting that had none: longer runs lower it. "
-             "Whether such a setting meets the limit is calculated from latency, loss and disk "
-             "times."}};
+         .alt = "Needless elections per month over the failover time of each setting",
+         .caption = "Each point is one timeout: a faster failover costs more needless elections. "
+                    "A ring is an upper bound. Settings whose rate is unknown are left out."}};
     doc_print(doc, "<div class=\"figures\">\n");
     for (size_t i = 0; i < countof(figures); i++) {
         struct text name = {0};
@@ -101,6 +103,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     add_basis(tune, doc_paragraph(&doc, "", 0));
     add_again(report, doc_command(&doc, "", 0));
     add_check(report, doc_command(&doc, "", 0));
+    add_replay(report, doc_command(&doc, "", 0));
     text_clear(&words);
     text_add(&words, "%s/index.html", folder);
     bool ok = web_write(&(struct web_page){.path = text_of(&words),

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/analysis/batch/shorter.h"
-#include "sim/analysis/batch/tails.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/base/quantity.h"
@@ -34,7 +33,8 @@ static const struct candidate *chosen_of(const struct tune *tune)
 const char *advice_word(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);
-    return chosen->flaw != FLAW_NONE ? "NOTHING MEETS THE DEMANDS; NEAREST"
+    return chosen->flaw == FLAW_UNKNOWN ? "CANNOT TELL WHICH TIMEOUT IS SAFE; NEAREST"
+           : chosen->flaw != FLAW_NONE ? "NOTHING MEETS THE DEMANDS; NEAREST"
            : chosen->present         ? "KEEP"
                                      : "RECOMMENDED";
 }
@@ -52,42 +52,6 @@ struct short_text split_percent(const struct candidate *candidate)
     return short_number(100 * (double)candidate->split / (double)candidate->crashes, 1);
 }
 
-static bool stalls_by_plan(const struct tune *tune)
-{
-    return stall_ns(tune->scenario, tune->demands.a_day) == tune->demands.stall_ns;
-}
-
-/* What makes followers give up a leader that lives. */
-static void add_cause(const struct tune *tune, const struct candidate *candidate, struct text *text)
-{
-    const struct link_class *links = &tune->scenario->classes[0];
-    text_add(text, ": ");
-    if (stalls_by_plan(tune))
-        text_add(text, "the scenario pauses hosts for up to %s",
-                 short_duration(tune->demands.stall_ns).text);
-    else if (scenario_is_kraft(tune->scenario))
-        text_add(text, "fetches are %s",
-                 links->loss ? "lost, or answered too late" : "answered too late");
-    else if (candidate->calculated > tune->demands.a_day && links->loss)
-        text_add(text, "%s %% of the %s",
-                 short_number(probability_number(links->loss) * 100, 3).text,
-                 tune->scenario->tcp
-                     ? "packets are lost, and heartbeats wait until TCP resends them"
-                     : "messages are lost, so followers miss several heartbeats in a row");
-    else
-        text_add(text, "heartbeats arrive too late");
-}
-
-static void add_stall(const struct tune *tune, struct text *text)
-{
-    text_add(text, "a leader that pauses for %s is replaced: ",
-             short_duration(tune->demands.stall_ns).text);
-    if (stalls_by_plan(tune))
-        text_add(text, "hosts pause that long in this scenario");
-    else
-        text_add(text, "garbage collection or a busy host is enough (--stall)");
-}
-
 void add_flaw(const struct tune *tune, const struct candidate *one, struct text *text)
 {
     if (one->flaw == FLAW_NONE)
@@ -98,6 +62,11 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     }
     if (one->flaw == FLAW_FLOOR) {
         timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), text);
+        return;
+    }
+    if (one->flaw == FLAW_UNPLANNED || one->flaw == FLAW_UNKNOWN) {
+        text_add(text, "A timeout of %s ", timeout_words(&one->timers).text);
+        needless_text(&one->needless, true, text);
         return;
     }
     text_add(text, "At %s ", timeout_words(&one->timers).text);
@@ -114,20 +83,9 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
         text_add(text, "%s would not start", tune->scenario->preset);
     } else if (one->flaw == FLAW_UNENDED) {
         text_add(text, "some crashes leave no leader for %d timeouts", CRASH_TIMEOUTS);
-    } else if (one->flaw == FLAW_STALL) {
-        add_stall(tune, text);
     } else {
-        bool calculated = is_calculated(one, &tune->demands);
-        double a_day = calculated ? one->calculated : (double)one->unplanned.hits / one->days;
-        text_add(text, "%s %s needless elections a day",
-                 calculated ? "a cautious calculation gives" : "the runs had",
-                 (a_day < 1 ? short_number(a_day, 3) : sweep_rate(a_day)).text);
-        if (tails_outlast(tune->scenario, &one->timers, tune->demands.a_day, NULL)) {
-            text_add(text, ". ");
-            tails_outlast(tune->scenario, &one->timers, tune->demands.a_day, text);
-            return;
-        }
-        add_cause(tune, one, text);
+        text_add(text, "a leader that pauses for %s is replaced: garbage collection or a busy host is enough (--stall)",
+                 short_duration(tune->demands.stall_ns).text);
     }
     text_add(text, ".");
 }
@@ -224,8 +182,7 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
              one < end && one->p99.at.known ? "all" : "All");
 }
 
-/* Returns whether the plan's chaos has a part in the runs. */
-static bool add_left_out(const struct tune *tune, struct text *text)
+static void add_left_out(const struct tune *tune, struct text *text)
 {
     const struct scenario *scenario = tune->scenario;
     uint32_t timeline = 0, stays = 0, goes = 0;
@@ -242,7 +199,6 @@ static bool add_left_out(const struct tune *tune, struct text *text)
         text_add(text, " Left out: its %s%s%s, except to check for new harms.",
                  timeline ? "timeline" : "", timeline && goes ? ", and " : "",
                  goes ? "chaos that stops nodes or cuts links" : "");
-    return stays > 0;
 }
 
 /* Does the latency between voters vary? */
@@ -269,6 +225,25 @@ void add_placeholders(const struct tune *tune, struct text *text)
                    "timeout suits the real cluster.");
 }
 
+/* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of them. */
+void add_few_samples(const struct tune *tune, struct text *text)
+{
+    const struct scenario *scenario = tune->scenario;
+    const struct raft_options *timers = &scenario->nodes[1].options;
+    uint64_t heartbeat_ns = timers->heartbeat * timer_unit_ns(timers);
+    double needed = (double)DAY_NS / tune->demands.a_day / (double)heartbeat_ns;
+    for (size_t i = 0; i < scenario->measurement_count; i++) {
+        const struct measurement *one = &scenario->measurements[i];
+        if (one->open_ended)
+            text_add(text, "%sSome samples of \"%s\" are above the last bucket, %s, and may be of any length.",
+                     text->count ? " " : "", one->what, short_duration(one->longest_ns).text);
+        else if (one->count && (double)one->count < needed)
+            text_add(text, "%s\"%s\" has %s, too few for a rate per month: the longest is %s, and the real cluster may have longer ones.",
+                     text->count ? " " : "", one->what, short_counted(one->count, "sample").text,
+                     short_duration(round_near(one->longest_ns, 3)).text);
+    }
+}
+
 void add_too_good(const struct tune *tune, struct text *text)
 {
     if (tune->placeholders)
@@ -290,23 +265,15 @@ void add_jitter_flag(const struct tune *tune, struct text *text)
 void add_basis(const struct tune *tune, struct text *text)
 {
     const struct candidate *chosen = chosen_of(tune);
-    double below = chosen->unplanned.hits ? 0 : unplanned_bound(chosen);
-    text_add(text,
-             "The scenario's network and disks: for the chosen setting, %s leader crashes and %s "
-             "simulated hours without a crash.",
-             short_count(chosen->crashes ? chosen->crashes : tune->last - tune->first + 1).text,
-             short_number(chosen->days * 24, chosen->days < 1 ? 2 : 0).text);
-    bool stays = add_left_out(tune, text);
+    text_add(text, "The scenario's network and disks: for the chosen setting, %s leader crashes",
+             short_count(chosen->crashes ? chosen->crashes : tune->last - tune->first + 1).text);
+    if (chosen->needless.tilted_runs)
+        text_add(text, " and %s with long delays", short_counted(chosen->needless.tilted_runs, "run").text);
+    text_add(text, ". %s", NEEDLESS_ASSUMPTIONS);
+    add_left_out(tune, text);
     if (tune->scenario->elector)
         text_add(text,
                  " Only the election of the controller is tuned, not that of partition leaders.");
-    if (chosen->flaw == FLAW_NONE && below > tune->demands.a_day)
-        text_add(text,
-                 " Those hours had no needless election, which bounds the rate at %s a day (95 %% "
-                 "confidence). That it is below the limit of %s is calculated from latency, "
-                 "loss and disk times%s.",
-                 sweep_number(below).text, short_number(tune->demands.a_day, 3).text,
-                 stays ? ", without those slowdowns" : "");
 }
 
 void add_again(const struct tune_report *report, struct text *text)
@@ -329,4 +296,20 @@ void add_check(const struct tune_report *report, struct text *text)
     }
     add_timer_flags(text, &chosen_of(tune)->timers);
     text_add(text, " --seeds %" PRIu64 "..%" PRIu64, tune->last + 1, tune->last + 2000);
+}
+
+void add_replay(const struct tune_report *report, struct text *text)
+{
+    const struct tune *tune = report->tune;
+    const struct candidate *shown = NULL;
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count; one++)
+        if (*one->needless.cause && one->needless.bounds.high > tune->demands.a_day &&
+            !(shown && shown->present))
+            shown = one;
+    if (!shown)
+        return;
+    add_again(report, text);
+    if (!shown->present)
+        add_timer_flags(text, &shown->timers);
+    text_add(text, " --needless");
 }

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/compare/report.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/base/file.h"
@@ -17,7 +18,7 @@ struct tune_flags {
     struct seeds_flag seeds;
     uint64_t budget_ns, once_in_ns, stall_ns, jobs;
     const char *folder;
-    bool json;
+    bool json, needless;
     struct settings_flag settings;
 };
 
@@ -34,6 +35,8 @@ static const struct flag flags[] = {
     {"stall", "TIME",
      "a leader may pause for this long, as in garbage collection, without being replaced (100ms)",
      take_duration, AT(stall_ns)},
+    {"needless", NULL, "measure only the needless elections of the current timeouts, and replay one",
+ take_switch, AT(needless)},
     {"seeds", "A..B", "crashes under each setting (1..2000, or fewer where runs are long)",
      take_seeds, AT(seeds)},
     FLAG_RUNS(struct tune_flags, seeds),
@@ -116,6 +119,16 @@ static int print_result(const struct tune_report *report, const struct tune_flag
     return status_with_files(status_of(report->tune), drawn);
 }
 
+static int print_needless(const struct tune_report *report, const struct tune_flags *given)
+{
+    const struct needless needless = tune_current(report, given->json, stdout);
+    if (interrupt_signal())
+        return STATUS_SIGNAL + interrupt_signal();
+    if (needless.lost)
+        return STATUS_OWN_FAULT;
+    return needless.bounds.high <= report->tune->demands.a_day ? STATUS_HELD : verdict_status(VERDICT_EXPECTATION);
+}
+
 /* ---- the command ---- */
 
 static bool check_scenario(const struct scenario *scenario, struct error *error)
@@ -139,21 +152,25 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
         .seeds_given = given->seeds.given,
         .budget_ns = given->budget_ns,
         .demands = {(double)(24 * HOUR_NS) / (double)given->once_in_ns, given->stall_ns},
+        .placeholders = delays_are_placeholders(scenario),
         .jobs = (uint32_t)given->jobs};
     if (!check_scenario(scenario, &error)) {
         fprintf(stderr, "%s\n", error.text);
         return STATUS_USAGE;
     }
+    if (given->needless && given->folder) {
+        fprintf(stderr, "raftsim tune: --needless writes no page: leave out --out\n");
+        return STATUS_USAGE;
+    }
     interrupt_watch();
-    if (!tune_run(&tune))
-        return STATUS_SIGNAL + interrupt_signal();
     add_flags(given, &more);
     struct tune_report report = {.tune = &tune,
                                  .program = program,
                                  .file = scenario->file,
                                  .settings = &given->settings.settings,
                                  .flags = text_of(&more)};
-    int status = print_result(&report, given);
+    int status = given->needless ? print_needless(&report, given)
+                 : tune_run(&tune) ? print_result(&report, given) : STATUS_SIGNAL + interrupt_signal();
     text_close(&more);
     return status;
 }

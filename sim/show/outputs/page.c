@@ -36,6 +36,31 @@ static void choose_shown(struct page *page)
     }
 }
 
+static void add_all_parts(const struct page *page)
+{
+    const struct report *report = page->report;
+    page_title(page);
+    page_verdict(page);
+    page_lateness(page);
+    if (report->run->cluster->stream->judge.broken)
+        doc_print(page->doc, "\n");
+    page_violation(page);
+    page_settings(page);
+    page_live(page);
+    page_partitions(page);
+    bool partitions_drawn = page_partition_picture(page);
+    page_elections(page);
+    page_terms(page);
+    page_members(page);
+    page_snapshots(page);
+    page_panics(page);
+    page_processes(page);
+    if (!partitions_drawn || page->episode_count > 1)
+        page_picture(page);
+    page_expected(page);
+    (report->live ? page_live_foot : page_foot)(page);
+}
+
 static void write_page(const struct report *report, FILE *out)
 {
     struct doc doc = {.columns = report->columns,
@@ -47,26 +72,12 @@ static void write_page(const struct report *report, FILE *out)
     page.zoom = most_telling(page.episodes, page.episode_count);
     page.name_width = widest_name(page.scenario);
     choose_shown(&page);
-    page_title(&page);
-    page_verdict(&page);
-    page_lateness(&page);
-    if (report->run->cluster->stream->judge.broken)
-        doc_print(&doc, "\n");
-    page_violation(&page);
-    page_settings(&page);
-    page_live(&page);
-    page_partitions(&page);
-    bool partitions_drawn = page_partition_picture(&page);
-    page_elections(&page);
-    page_terms(&page);
-    page_members(&page);
-    page_snapshots(&page);
-    page_panics(&page);
-    page_processes(&page);
-    if (!partitions_drawn || page.episode_count > 1)
+    if (report->only_elections) {
+        page_elections(&page);
         page_picture(&page);
-    page_expected(&page);
-    (report->live ? page_live_foot : page_foot)(&page);
+    } else {
+        add_all_parts(&page);
+    }
     doc_write(&doc, out);
 }
 

@@ -1,7 +1,7 @@
 /* The cause and the advice, in sentences. */
 #include <string.h>
 
-#include "sim/analysis/batch/tails.h"
+#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/scenario/system_settings.h"
 
@@ -217,8 +217,7 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
 static bool risk_line(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
-    bool at_risk =
-        tails_outlast(&advice->scenario, &usual_node(&advice->scenario)->options, 1, &why);
+    bool at_risk = needless_exceed(&advice->scenario, 1, &why);
     if (at_risk)
         text_add(lines_add(lines, "risk"),
                  "This failover was ordinary, but rare delays can replace a healthy leader. %s "

@@ -1,8 +1,9 @@
-#include "sim/analysis/batch/silence.h"
+#include "sim/analysis/batch/loss.h"
 
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/analysis/batch/quiet.h"
 #include "sim/base/quantity.h"
 
 /* Points at which a distribution is looked at, and below what share nothing counts. */
@@ -10,30 +11,32 @@ enum { ARRIVALS = 4, TIMEOUTS = 32 };
 /* Over TCP the calculation is rough: at losses of 1 to 3 %, runs show about as many elections as it
  * gives, and at higher losses fewer. This factor keeps it above them. */
 enum { TCP_MARGIN = 4 };
+#define HEAVY_LOSS 0.25
 #define NEGLIGIBLE 1e-40
 #define DAY_NS 86400e9
 #define RESEND_MARGIN_NS 244e6 /* Linux: tcp_rto_min_us, a delayed acknowledgement and a jiffy */
 
 /* The probability of a latency above `ns`. */
-static double above(const struct distribution *latency, double ns)
+static double above(const struct heartbeat_path *path, double ns)
 {
-    return ns < 0 ? 1 : probability_number(distribution_share_above(latency, (uint64_t)ns));
+    if (ns >= path->longest_ns)
+        return 0;
+    return ns < 0 ? 1 : probability_number(distribution_share_above(path->latency, (uint64_t)ns));
 }
 
 /* None of the heartbeats sent after one that arrived after `first_ns` arrives within length_ns of
  * it. In order, they all wait for the first that is not lost. */
-static double silence_after(const struct link_class *link, double heartbeat_ns, double first_ns,
+static double silence_after(const struct heartbeat_path *path, double heartbeat_ns, double first_ns,
                             double length_ns)
 {
-    double lost = probability_number(link->loss);
-    double none = 1, late = 0;
+    double lost = path->lost, none = 1, late = 0;
     for (double left_ns = first_ns + length_ns - heartbeat_ns; left_ns >= 0 && none > NEGLIGIBLE;
          left_ns -= heartbeat_ns) {
-        double share = (1 - lost) * above(&link->latency, left_ns);
+        double share = (1 - lost) * above(path, left_ns);
         late += none * share;
-        none *= link->fifo ? lost : lost + share;
+        none *= path->ordered ? lost : lost + share;
     }
-    return link->fifo ? none + late : none;
+    return path->ordered ? none + late : none;
 }
 
 /* Over TCP all heartbeats wait for the next one, which is sent again after a time that doubles.
@@ -43,7 +46,7 @@ static double stall_after(const struct heartbeat_path *path, double left_ns)
 {
     double none = 1, late = 0, wait_ns = path->repair_ns;
     while (left_ns >= 0 && none > NEGLIGIBLE) {
-        late += none * (1 - path->unanswered) * above(&path->link->latency, left_ns);
+        late += none * (1 - path->unanswered) * above(path, left_ns);
         none *= path->unanswered;
         left_ns -= wait_ns;
         wait_ns = wait_ns < path->resend_ns ? path->resend_ns : 2 * wait_ns;
@@ -51,21 +54,22 @@ static double stall_after(const struct heartbeat_path *path, double left_ns)
     return none + late;
 }
 
-double silence_share(const struct heartbeat_path *path, double heartbeat_ns, double length_ns)
+/* The share of the heartbeats received after which the next is received later than `length_ns`. */
+static double silence_share(const struct heartbeat_path *path, double heartbeat_ns, double length_ns)
 {
     double sum = 0;
     for (uint64_t i = 0; i < ARRIVALS; i++) {
         uint64_t bits = (2 * i + 1) * (UINT64_MAX / (2 * ARRIVALS));
-        double first_ns = (double)distribution_sample(&path->link->latency, bits);
+        double first_ns = (double)distribution_sample(path->latency, bits);
         sum += path->resend_ns > 0 ? stall_after(path, first_ns + length_ns - heartbeat_ns)
-                                   : silence_after(path->link, heartbeat_ns, first_ns, length_ns);
+                                   : silence_after(path, heartbeat_ns, first_ns, length_ns);
     }
     return sum / ARRIVALS;
 }
 
 static double heartbeats_a_day(const struct heartbeat_path *path, double heartbeat_ns)
 {
-    return DAY_NS / heartbeat_ns * (1 - probability_number(path->link->loss));
+    return DAY_NS / heartbeat_ns * (1 - path->lost);
 }
 
 /* A timer of n ticks begins within one, so it lasts n - 1 to n of them. */
@@ -123,6 +127,7 @@ struct known {
 struct calculation {
     const struct scenario *scenario;
     const struct raft_options *timers;
+    double added_loss;   /* by items */
     struct known *known; /* [class_count] */
 };
 
@@ -138,11 +143,10 @@ static uint64_t slow_ns(const struct link_class *link)
 
 /* TCP's timeout is a slow round trip and a margin. The acknowledgement of the next heartbeat shows
  * a loss sooner, unless heartbeats are calls, of which each waits for the one before. */
-static void set_resends(const struct calculation *about, const struct link_class *back,
+static void set_resends(const struct calculation *about, const struct link_class *link, const struct link_class *back,
                         struct heartbeat_path *path)
 {
     const struct connections *all = &about->scenario->connections;
-    const struct link_class *link = path->link;
     bool calls = all->channels[all->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
     double heartbeat_ns = (double)(about->timers->heartbeat * timer_unit_ns(about->timers));
     uint64_t usual_ns = distribution_median(&link->latency) + distribution_median(&back->latency);
@@ -168,16 +172,28 @@ static const struct known *know(const struct calculation *about, uint32_t leader
     struct known *one = &about->known[link - about->scenario->classes];
     if (one->back == back)
         return one;
-    struct heartbeat_path path = {.link = link,
-                                  .unanswered = 1 - (1 - probability_number(link->loss)) *
-                                                        (1 - probability_number(back->loss))};
+    double arrives = (1 - probability_number(link->loss)) * (1 - about->added_loss);
+    double returns = (1 - probability_number(back->loss)) * (1 - about->added_loss);
+    struct heartbeat_path path = {&link->latency, link->fifo, 1 - arrives, 1 - arrives * returns,
+                                  .longest_ns = INFINITY};
+    if (link->fifo || about->scenario->tcp)
+        path.longest_ns = (double)distribution_median(&link->latency) +
+                          (least_ns(timers, timers->election_min) -
+                           (double)(timers->heartbeat * timer_unit_ns(timers))) / 4;
+    bool in_time = path.ordered && path.unanswered == 0;
     if (about->scenario->tcp)
-        set_resends(about, back, &path);
+        set_resends(about, link, back, &path);
     one->back = back;
-    one->timeouts = timeouts_a_day(&path, timers);
+    one->timeouts = in_time ? 0 : timeouts_a_day(&path, timers);
     one->willing = one->timeouts > 0 ? silent_share(&path, timers, timers->election_base) : 0;
-    one->missed = missed_share(&path, timers);
+    one->missed = in_time ? 0 : missed_share(&path, timers);
     return one;
+}
+
+bool refuses_pre_votes(const struct raft_options *options)
+{
+    return options->pre_vote &&
+           (options->check_quorum || options->sticky || options->flavor == RAFT_PAPER);
 }
 
 /* Elections a day because this leader and its followers do not hear each other. */
@@ -195,10 +211,8 @@ static double unplanned_of(const struct calculation *about, uint32_t leader)
         willing = fmax(willing, one->willing);
         missed = fmax(missed, one->missed);
     }
-    bool refused = timers->pre_vote &&
-                   (timers->check_quorum || timers->sticky || timers->flavor == RAFT_PAPER);
     /* Beside the candidate and the leader, who refuses: half of all must be willing. */
-    if (refused && count > 2)
+    if (refuses_pre_votes(timers) && count > 2)
         timeouts *= at_least(count / 2, count - 2, willing);
     /* A leader with a timeout of its own for the quorum notices any stall that outlasts it. */
     uint64_t period =
@@ -209,11 +223,25 @@ static double unplanned_of(const struct calculation *about, uint32_t leader)
     return timeouts;
 }
 
-double unplanned_calculated(const struct scenario *scenario, const struct raft_options *timers)
+static double item_loss(const struct item *item)
+{
+    return probability_number(item->action->link_effect(item->params).loss);
+}
+
+bool loss_is_bounded(const struct scenario *scenario, const struct item *item)
+{
+    return action_does(item->action, EFFECT(LOSES_PACKETS)) &&
+           (item->chaos ? item_loss(item) < HEAVY_LOSS : item_is_standing(scenario, item));
+}
+
+double loss_bound_a_day(const struct scenario *scenario, const struct raft_options *timers)
 {
     struct calculation about = {scenario, timers,
-                                allocate(scenario->class_count, sizeof(struct known))};
+                                .known = allocate(scenario->class_count, sizeof(struct known))};
     double most = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (loss_is_bounded(scenario, &scenario->items[i]))
+            about.added_loss += (1 - about.added_loss) * item_loss(&scenario->items[i]);
     for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
         most = fmax(most, unplanned_of(&about, leader));
     free(about.known);
@@ -230,11 +258,4 @@ uint64_t slow_message_ns(const struct scenario *scenario)
             slowest = from != to && ns > slowest ? ns : slowest;
         }
     return slowest;
-}
-
-uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
-{
-    uint64_t heartbeat_ns = timers->heartbeat * timer_unit_ns(timers);
-    double silence_ns = (double)(heartbeat_ns + slow_message_ns(scenario));
-    return (uint64_t)fmax(0, least_ns(timers, timers->election_min) - silence_ns);
 }

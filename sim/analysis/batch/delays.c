@@ -1,0 +1,263 @@
+#include "sim/analysis/batch/delays.h"
+
+#include <stdlib.h>
+
+#include "sim/analysis/batch/loss.h"
+
+/* Ranges that are drawn less often than once in 10^15 are left to chance. */
+#define RANGE_LEAST (UINT64_MAX / 1000000000000000)
+/* TCP resends after at least this time, and then after twice the time that has passed. */
+#define RESEND_NS (250 * NS_PER_MS)
+
+/* ---- timers ---- */
+
+uint64_t answer_ns(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t longest = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));)
+        longest = max_u64(longest, quorum_trip_ns(scenario, voters, id));
+    return longest + distribution_median(&scenario->fsync);
+}
+
+static bool syncs_hold_heartbeats(const struct scenario *scenario)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
+        if (sync_blocks_of(scenario, &scenario->nodes[id].host) != SYNC_BLOCKS_WRITES)
+            return true;
+    return false;
+}
+
+/* The most that a snapshot adds to a sync. Short runs make no snapshot, so any sync might have it.
+ */
+static uint64_t snapshot_delay_ns(const struct scenario *scenario)
+{
+    uint64_t most_ns = 0;
+    for (uint32_t id = 1; syncs_hold_heartbeats(scenario) && id <= scenario->node_count; id++) {
+        const struct snapshot_options *own = &scenario->nodes[id].host.snapshot;
+        most_ns = max_u64(most_ns, min_u64(own->sync_ns, max_u64(own->make_ns, own->restore_ns)));
+    }
+    return most_ns;
+}
+
+static void add_timer(struct margins *margins, uint64_t least_ns, uint64_t longest_ns,
+                      uint64_t heartbeat_ns)
+{
+    margins->least_ns = min_u64(margins->least_ns, least_ns);
+    margins->longest_ns = max_u64(margins->longest_ns, longest_ns);
+    margins->slack_ns = min_u64(margins->slack_ns, least_ns - min_u64(least_ns, heartbeat_ns));
+    margins->heartbeat_ns = max_u64(margins->heartbeat_ns, heartbeat_ns);
+}
+
+static void find_margins(struct delays *delays, const struct scenario *quiet, bool of_elector)
+{
+    struct margins *margins = &delays->margins;
+    *margins = (struct margins){.least_ns = NS_MAX, .slack_ns = NS_MAX,
+.spare_link = !of_elector && raft_set_count(&quiet->members.voters) > 2};
+    for (uint32_t id = 0; (id = raft_set_next(&quiet->members.voters, id));) {
+        const struct raft_options *own = &quiet->nodes[id].options;
+        uint64_t unit_ns = timer_unit_ns(own), beat_ns = own->heartbeat * unit_ns;
+        uint64_t longest_ns = max_u64(own->election_max, own->candidate_max) * unit_ns;
+        add_timer(margins, own->election_min * unit_ns - own->tick_ns, longest_ns, beat_ns);
+        margins->spare_link &= refuses_pre_votes(own);
+        if (own->check_quorum && own->quorum_timeout)
+            add_timer(margins, own->quorum_timeout * unit_ns, own->quorum_timeout * unit_ns,
+                      beat_ns);
+    }
+    const struct elector_options *elector = &quiet->elector_options;
+    if (of_elector)
+        add_timer(margins, elector->timeout_ns, elector->timeout_ns + elector->check_ns,
+                  elector->heartbeat_ns);
+    margins->slack_ns -= min_u64(margins->slack_ns, answer_ns(quiet));
+    if (!margins->slack_ns)
+        delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
+    margins->slack_ns -= min_u64(margins->slack_ns, snapshot_delay_ns(quiet));
+    if (!margins->slack_ns && !delays->obstacle)
+        delays->obstacle = "a sync during a snapshot can outlast the timeout";
+}
+
+/* ---- ranges of draws ---- */
+
+/* The first draw of `within` that gives at least `ns`, or its end. Samples must ascend in it. */
+static uint64_t first_draw(const struct distribution *distribution, struct delay_range within,
+                           uint64_t ns)
+{
+    uint64_t low = within.from, high = within.from + within.width;
+    while (low < high) {
+        uint64_t middle = low + (high - low) / 2;
+        if (distribution_sample(distribution, middle) >= ns)
+            high = middle;
+        else
+            low = middle + 1;
+    }
+    return low;
+}
+
+/* Splits the long delays by length: finely near the timeouts, and coarsely up to a month. Returns
+ * the least length of the last range. */
+static uint64_t add_ranges(struct delays *delays, const struct delay_source *source,
+                           const struct distribution *part, struct delay_range within)
+{
+    uint64_t longest_ns = 0;
+    if (part->kind == DISTRIBUTION_MIXTURE) {
+        for (size_t i = 0; i < part->count; i++) {
+            uint64_t before = i ? chance_high(part->upto[i - 1], within.width) : 0;
+            struct delay_range own = {within.from + before,
+                                      chance_high(part->upto[i], within.width) - before};
+            longest_ns = max_u64(longest_ns, add_ranges(delays, source, &part->parts[i], own));
+        }
+        return longest_ns;
+    }
+    uint64_t excess_ns = source->long_ns - source->usual_ns, end = within.from + within.width;
+    for (uint64_t from = first_draw(source->distribution, within, source->long_ns); from < end;) {
+        bool near = excess_ns < DELAY_TIMEOUTS_MAX * delays->margins.longest_ns;
+        excess_ns = near ? excess_ns + excess_ns / 2 + 1 : excess_ns * 8;
+        uint64_t to = excess_ns > DAYS_A_MONTH * DAY_NS
+                          ? end
+                          : first_draw(source->distribution, within, source->usual_ns + excess_ns);
+        if (to - from >= RANGE_LEAST) {
+            delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
+                                       sizeof *delays->ranges);
+            delays->ranges[delays->range_count++] = (struct delay_range){from, to - from};
+            longest_ns = distribution_sample(source->distribution, to - RANGE_LEAST / 2);
+        }
+        from = to;
+    }
+    return longest_ns;
+}
+
+/* ---- sources ---- */
+
+static void keep_source(struct delays *delays, struct delay_source source)
+{
+    source.range_count = delays->range_count - source.first_range;
+    delays->sources = make_room(delays->sources, &delays->source_room, delays->source_count + 1,
+                                sizeof *delays->sources);
+    delays->sources[delays->source_count++] = source;
+}
+
+/* A delay is long if it exceeds the usual one by a quarter of the slack. A distribution that never
+ * reaches half of the slack is no source. */
+static void add_source(struct delays *delays, struct delay_source source, uint64_t slack_ns)
+{
+    source.usual_ns = source.item ? 0 : distribution_median(source.distribution);
+    source.long_ns = source.usual_ns + slack_ns / 4 + 1;
+    source.first_range = delays->range_count;
+    uint64_t longest_ns =
+        add_ranges(delays, &source, source.distribution, (struct delay_range){0, UINT64_MAX});
+    if (source.role == DELAY_LENGTH || longest_ns > source.usual_ns + slack_ns / 2)
+        keep_source(delays, source);
+    else
+        delays->range_count = source.first_range;
+}
+
+/* A gap has one range, which depends on the run: the gaps that let two faults overlap. */
+static void add_gap(struct delays *delays, struct item *item)
+{
+    delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
+                               sizeof *delays->ranges);
+    delays->ranges[delays->range_count] = (struct delay_range){0};
+    keep_source(delays, (struct delay_source){DELAY_GAP, &item->every, item,
+                                              .first_range = delays->range_count++});
+}
+
+static void add_item(struct delays *delays, struct item *item)
+{
+    uint64_t slack_ns = delays->margins.slack_ns;
+    if (item->chaos && item->action->ends_by && !item->for_given)
+        delays->obstacle = "faults of its chaos never end";
+    if (item->chaos) {
+        add_gap(delays, item);
+        add_source(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item},
+                   slack_ns);
+    }
+    for (const struct field *field = item->action->fields; field->name; field++) {
+        void *param = (char *)item->params + field->offset;
+        if (field->kind == FIELD_DISTRIBUTION)
+            add_source(delays, (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX}, slack_ns);
+    }
+}
+
+/* The most by which an item multiplies the time of steps, rounded up. */
+static uint64_t step_factor(const struct scenario *quiet)
+{
+    uint64_t most = 1;
+    for (uint32_t i = 0; i < quiet->item_count; i++) {
+        const uint64_t *factor = item_param(&quiet->items[i], "factor", FIELD_FACTOR);
+        most = factor ? max_u64(most, (*factor >> 32) + 1) : most;
+    }
+    return most;
+}
+
+void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
+{
+    *delays = (struct delays){0};
+    find_margins(delays, quiet, of_elector);
+    if (delays->obstacle)
+        return;
+    uint64_t slack_ns = delays->margins.slack_ns;
+    for (uint32_t i = 0; i < quiet->class_count; i++) {
+        /* The next heartbeat overtakes a late one. KRaft's followers wait for their fetch. */
+        bool overtaken = !quiet->classes[i].fifo && !quiet->tcp && !scenario_is_kraft(quiet);
+        add_source(delays,
+                   (struct delay_source){.distribution = &quiet->classes[i].latency, .of_link = true,
+                                         .silence_max_ns = overtaken ? delays->margins.heartbeat_ns : NS_MAX},
+                   slack_ns);
+    }
+    add_source(delays,
+               (struct delay_source){.distribution = &quiet->fsync,
+                                     .silence_max_ns = syncs_hold_heartbeats(quiet) ? NS_MAX : 0},
+               slack_ns);
+    add_source(delays, (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
+               slack_ns / step_factor(quiet));
+    for (uint32_t i = 0; i < quiet->item_count; i++)
+        add_item(delays, &quiet->items[i]);
+}
+
+void delays_close(struct delays *delays)
+{
+    free(delays->sources);
+    free(delays->ranges);
+}
+
+uint64_t item_silence_ns(const struct delays *delays, const struct scenario *quiet,
+                         const struct item *item, uint64_t length_ns)
+{
+    const struct action *action = item->action;
+    if (action_does(action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(HOLDS_MESSAGES)))
+        return length_ns;
+    if (action_does(action, EFFECT(LOSES_PACKETS)) && !loss_is_bounded(quiet, item))
+        return quiet->tcp ? 2 * length_ns + RESEND_NS : length_ns;
+    /* Nothing is known of these, so they count as the worst. */
+    if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))
+        return delays->margins.longest_ns;
+    return 0; /* its own draws delay messages, if anything does */
+}
+
+static void link_text(const struct scenario *quiet, const struct distribution *latency,
+                      struct text *text)
+{
+    uint32_t stride = quiet->node_count + 1;
+    text_add(text, "slow messages");
+    for (uint32_t from = 1; latency != &quiet->classes[0].latency && from < stride; from++)
+        for (uint32_t to = 1; to < stride; to++)
+            if (from != to &&
+                latency == &quiet->classes[quiet->link_classes[from * stride + to]].latency) {
+                text_add(text, " from %s to %s", quiet->nodes[from].name, quiet->nodes[to].name);
+                return;
+            }
+}
+
+void delay_source_text(const struct scenario *quiet, const struct delay_source *source,
+                       struct text *text)
+{
+    if (source->item)
+        text_add(text, "the \"%s\" of its %s", source->item->action->name,
+                 source->item->chaos ? "chaos" : "timeline");
+    else if (source->distribution == &quiet->fsync)
+        text_add(text, "slow syncs");
+    else if (source->distribution == &quiet->step_time)
+        text_add(text, "slow steps");
+    else
+        link_text(quiet, source->distribution, text);
+}

@@ -1,0 +1,67 @@
+/* The random delays of a quiet scenario that can be long enough to cost a leader: those of links,
+ * disks and steps, and the faults of its chaos. tilt.h draws them more often. */
+#ifndef SIM_ANALYSIS_BATCH_DELAYS_H
+#define SIM_ANALYSIS_BATCH_DELAYS_H
+
+#include "sim/base/text.h"
+#include "sim/scenario/scenario.h"
+
+#define DAY_NS (86400 * NS_PER_S)
+enum { DAYS_A_MONTH = 30 };
+/* No delay is simulated for longer than so many of the longest timeout. */
+enum { DELAY_TIMEOUTS_MAX = 4 };
+
+/* The timers that a delay must outlast, over all voters. */
+struct margins {
+    uint64_t least_ns, longest_ns, heartbeat_ns;
+    /* What is left of least_ns after a heartbeat interval, a usual answer and the slowest snapshot.
+     * Delays that add up to less cause no election. */
+    uint64_t slack_ns;
+    bool spare_link; /* one silent link causes no election either */
+};
+
+/* Draws [from, from + width) of 64 bits give delays of about the same length. */
+struct delay_range {
+    uint64_t from, width;
+};
+
+enum delay_role {
+    DELAY_DRAWN,  /* for each message, sync or step */
+    DELAY_LENGTH, /* the "for" of an item of chaos */
+    DELAY_GAP     /* its "every"; the next source is its length */
+};
+
+struct delay_source {
+    enum delay_role role;
+    struct distribution *distribution; /* in the scenario */
+    const struct item *item;           /* or NULL */
+    uint64_t usual_ns, long_ns;        /* a delay of at least long_ns is a long one */
+    uint64_t silence_max_ns;           /* for so long at most, heartbeats wait for one delay */
+    bool of_link;
+    uint32_t first_range, range_count;
+};
+
+struct delays {
+    struct margins margins;
+    struct delay_source *sources;
+    struct delay_range *ranges;
+    uint32_t source_count, range_count;
+    size_t source_room, range_room;
+    const char *obstacle; /* why they cannot be sampled; NULL: they can */
+};
+
+/* `of_elector`: the timeout of partition leaders counts too. */
+void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector);
+void delays_close(struct delays *delays);
+/* For how long a fault of this length can keep a node from hearing another. */
+uint64_t item_silence_ns(const struct delays *delays, const struct scenario *quiet,
+                         const struct item *item, uint64_t length_ns);
+/* Adds "slow syncs", or "slow messages from n1 to n2". */
+void delay_source_text(const struct scenario *quiet, const struct delay_source *source,
+                       struct text *text);
+
+/* How long a node waits for the answers of a quorum: a round trip and a write, medians; of the
+ * voter that waits longest. */
+uint64_t answer_ns(const struct scenario *scenario);
+
+#endif

@@ -1,0 +1,225 @@
+#include "sim/analysis/batch/needless.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/batch/loss.h"
+#include "sim/analysis/batch/quiet.h"
+#include "sim/analysis/batch/sampler.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/quantity.h"
+
+enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 12000 };
+/* Fewer elections, or fewer equal weights, give no rate: one run could hold most of it. */
+enum { HITS_LEAST = 10 };
+/* So many counted elections say more than a bound does. */
+enum { HITS_FEW = 4 };
+/* Tilted runs: of the first round, and the fewest that may show a rate to be low. */
+enum { FIRST_RUNS = 48, RUNS_LEAST = 250 };
+/* Seeds of estimates whose own seeds differ by one are so far apart. */
+#define SEED_STRIDE (UINT64_C(1) << 32)
+
+static uint32_t wanted_hits(const struct needless_request *request)
+{
+    return (uint32_t)max_u64(request->hits, HITS_LEAST);
+}
+
+/* ---- ordinary runs ---- */
+
+struct plain_run {
+    uint64_t elections, ns, events;
+};
+
+struct plain {
+    struct tilt *tilt;
+    uint64_t seed, lost;
+    struct plain_run runs[PLAIN_RUNS];
+};
+
+static void run_plain(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+{
+    const struct plain *plain = context;
+    struct plain_run one = {0};
+    one.elections =
+        tilt_count_plain(plain->tilt, worlds[0], plain->seed + job, PLAIN_EVENTS, &one.ns);
+    one.events = run_cost(worlds[0]);
+    bytes_add(result, &one, sizeof one);
+}
+
+static bool take_plain(void *context, uint64_t job, const struct bytes *result)
+{
+    struct plain *plain = context;
+    memcpy(&plain->runs[job], result->data, sizeof plain->runs[job]);
+    return true;
+}
+
+static void lose_plain(void *context, uint64_t job, const char *why)
+{
+    struct plain *plain = context;
+    (void)job, (void)why;
+    plain->lost++;
+}
+
+static void count_plain(const struct needless_request *request, struct tilt *tilt,
+                        struct needless *needless)
+{
+    struct plain plain = {.tilt = tilt, .seed = request->seed * SEED_STRIDE};
+    batch_run(&(struct batch){"runs without a crash", PLAIN_RUNS, request->jobs, &plain, run_plain,
+                              take_plain, .lost = lose_plain});
+    for (size_t i = 0; i < PLAIN_RUNS; i++) {
+        run_hits_add(&needless->seen, plain.runs[i].elections, 1);
+        needless->days += (double)plain.runs[i].ns / (double)DAY_NS;
+        needless->events += plain.runs[i].events;
+    }
+    needless->lost = plain.lost;
+}
+
+static struct confidence plain_bounds(const struct needless *needless)
+{
+    struct confidence count = hits_by_run(&needless->seen);
+    return needless->days > 0
+               ? (struct confidence){count.low / needless->days, count.high / needless->days}
+               : (struct confidence){0, INFINITY};
+}
+
+/* ---- tilted runs ---- */
+
+/* `left`: how many times the events so far may still be spent. */
+static bool is_settled(const struct needless_request *request, const struct sampled_rate *found,
+                       double limit, double left)
+{
+    uint32_t hits = wanted_hits(request);
+    if (found->bounds.high <= limit)
+        return found->hits >= hits || found->bounds.high <= limit / 10 || !found->hits;
+    if (found->bounds.low > limit)
+        return found->hits >= hits;
+    return !found->hits && found->unseen > limit * (1 + left) * 4; /* it cannot get below */
+}
+
+static struct sampled_rate sample(const struct needless_request *request, struct sampler *sampler,
+                                  const struct needless *needless)
+{
+    /* If loss alone may exceed the limit, sampling still tells how much the delays add. */
+    double limit = request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
+    const struct tilt_sums *all = &sampler->all;
+    struct sampled_rate found = sampler_rate(sampler);
+    for (uint64_t runs = FIRST_RUNS; !found.obstacle && !interrupt_signal(); runs *= 2) {
+        double left = (double)request->events / all->events - 1;
+        bool enough = sampler->last[0].runs + sampler->last[1].runs >= RUNS_LEAST;
+        if ((enough || found.bounds.low > limit) && is_settled(request, &found, limit, left))
+            break;
+        if (left * all->runs < (double)runs / 2) {
+            if (!enough && found.bounds.low <= limit)
+                found.obstacle = "the runs take too many events for this budget";
+            break;
+        }
+        sampler_round(sampler, min_u64(runs, (uint64_t)(left * all->runs)));
+        found = sampler_rate(sampler);
+    }
+    if (found.obstacle)
+        found = (struct sampled_rate){.bounds.high = INFINITY, .obstacle = found.obstacle};
+    return found;
+}
+
+static void replay(const struct needless_replay *wanted, const struct sampler *sampler)
+{
+    struct text text = {0};
+    const struct incident *incident = tilt_replay(
+        sampler->tilt, wanted->run, sampler->example.chances, sampler->example.seed, &wanted->options);
+    for (uint32_t i = 0; i < incident->delay_count; i++) {
+        const struct long_delay *delay = &incident->delays[i];
+        text_add(&text, "%s%s at %s (", i ? ", " : "", harm_time(delay->length_ns).text,
+                 short_at(delay->at_ns).text);
+        delay_source_text(wanted->run->scenario,
+                          &tilt_delays(sampler->tilt)->sources[delay->source], &text);
+        text_add(&text, ")");
+    }
+    wanted->show(wanted->options.context, text_of(&text));
+    text_close(&text);
+}
+
+static struct sampled_rate run_tilted(const struct needless_request *request, struct tilt *tilt,
+                                      const struct scenario *quiet, struct needless *needless)
+{
+    const struct delays *delays = tilt_delays(tilt);
+    if (delays->obstacle)
+        return (struct sampled_rate){.bounds.high = INFINITY, .obstacle = delays->obstacle};
+    if (!delays->source_count)
+        return (struct sampled_rate){0};
+    struct sampler sampler;
+    sampler_open(&sampler, tilt, request->seed * SEED_STRIDE + PLAIN_RUNS, request->jobs);
+    struct sampled_rate found = sample(request, &sampler, needless);
+    needless->tilted_runs = (uint64_t)sampler.all.runs;
+    needless->events += (uint64_t)sampler.all.events;
+    needless->lost += sampler.lost;
+    if (sampler_cause(&sampler)) {
+        struct text cause = {0};
+        delay_source_text(quiet, sampler_cause(&sampler), &cause);
+        snprintf(needless->cause, sizeof needless->cause, "%s", text_of(&cause));
+        text_close(&cause);
+    }
+    if (request->replay && sampler.example.weight > 0)
+        replay(request->replay, &sampler);
+    sampler_close(&sampler);
+    return found;
+}
+
+/* ---- the estimate ---- */
+
+static void conclude(struct needless *needless, const struct sampled_rate *found, double limit)
+{
+    const struct confidence plain = plain_bounds(needless);
+    double high = found->bounds.high + needless->loss_bound;
+    bool has_rate = found->hits >= HITS_LEAST && needless->loss_bound <= found->rate / 10;
+    /* Ordinary runs have every cause, so they overrule the rest. */
+    if (plain.low > high || (needless->seen.hits >= HITS_FEW && !has_rate) ||
+        (needless->seen.hits >= HITS_LEAST && (double)needless->seen.hits > found->hits)) {
+        needless->method = NEEDLESS_COUNTED;
+        needless->rate = (double)needless->seen.hits / needless->days;
+        needless->bounds = plain;
+        if (found->rate < plain.low / 2)
+            *needless->cause = '\0';
+        return;
+    }
+    needless->bounds = (struct confidence){has_rate ? found->bounds.low : fmax(found->bounds.low, plain.low), fmin(high, plain.high)};
+    needless->bounds.low = fmin(needless->bounds.low, needless->bounds.high);
+    needless->rate = has_rate ? fmin(found->rate, needless->bounds.high) : 0;
+    needless->method = has_rate                                    ? NEEDLESS_SAMPLED
+                       : needless->loss_bound > found->bounds.high ? NEEDLESS_LOSS_BOUND
+                       : needless->bounds.high <= limit            ? NEEDLESS_BOUND
+                                                                   : NEEDLESS_UNKNOWN;
+    if (needless->method == NEEDLESS_UNKNOWN)
+        needless->obstacle = found->obstacle ? found->obstacle
+                             : found->hits > 0
+                                 ? "a few runs hold most of the estimate"
+                                 : "no run had one, but long delays are too frequent to rule them out";
+}
+
+struct needless needless_estimate(const struct needless_request *request)
+{
+    const struct quiet_plan plan = {
+        .duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true, .topics = request->of_elector};
+    struct needless needless = {.bounds.high = INFINITY,
+                                .obstacle = "the scenario cannot run without its faults"};
+    struct scenario quiet;
+    if (!quiet_read(request->scenario, &plan, &quiet)) {
+        scenario_close(&quiet);
+        return needless;
+    }
+    const struct node_plan *voter = &quiet.nodes[raft_set_next(&quiet.members.voters, 0)];
+    needless.loss_bound = loss_bound_a_day(&quiet, &voter->options);
+    needless.obstacle = NULL;
+    struct tilt *tilt = tilt_new(&quiet, request->of_elector);
+    count_plain(request, tilt, &needless);
+    struct sampled_rate found = {.bounds.high = INFINITY};
+    if (needless.days == 0)
+        found.obstacle = "no leader is ever elected";
+    else if (needless.seen.hits < wanted_hits(request) || request->replay)
+        found = run_tilted(request, tilt, &quiet, &needless);
+    conclude(&needless, &found, request->limit);
+    scenario_close(&quiet);
+    tilt_free(tilt);
+    return needless;
+}

@@ -1,0 +1,76 @@
+/* How often a scenario replaces a healthy leader: the one estimate, for `tune` and for the veto on
+ * shorter timeouts. Ordinary runs count frequent elections, tilted runs (tilt.h) measure rare ones,
+ * and loss.h bounds those that neither finds. Rates are per day. */
+#ifndef SIM_ANALYSIS_BATCH_NEEDLESS_H
+#define SIM_ANALYSIS_BATCH_NEEDLESS_H
+
+#include "sim/analysis/batch/tilt.h"
+#include "sim/base/sampling.h"
+
+/* At most one needless election per month is acceptable, unless `tune` is told otherwise. */
+#define NEEDLESS_A_DAY (1.0 / DAYS_A_MONTH)
+
+/* X(id, name) */
+#define NEEDLESS_METHODS(X)                                                                        \
+    X(UNKNOWN, "unknown")       /* only `high` holds, and it is above the limit */                 \
+    X(BOUND, "bound")           /* too few elections for a rate, but `high` is within the limit */ \
+    X(LOSS_BOUND, "loss_bound") /* most of `high` is the bound for packet loss */                  \
+    X(COUNTED, "counted")                                                                          \
+    X(SAMPLED, "sampled")
+
+#define X(id, name) NEEDLESS_##id,
+enum needless_method { NEEDLESS_METHODS(X) };
+#undef X
+
+struct needless {
+    enum needless_method method;
+    double rate;               /* only if it is measured */
+    struct confidence bounds;  /* 95 % */
+    struct run_hits seen;      /* in ordinary runs, */
+    double days;               /* which lasted so long */
+    double loss_bound;         /* included in bounds.high, unless the rate is counted */
+    uint64_t tilted_runs, events;
+    uint64_t lost;             /* runs at which raftsim itself ended */
+    const char *obstacle;      /* why the rate is unknown */
+    char cause[120];           /* of most elections: "slow syncs"; "": not known */
+};
+
+/* One of the elections, in a run that is made again with these observers. */
+struct needless_replay {
+    struct run *run;
+    struct run_options options;
+    /* Is called if there is one. `delays` has a sentence for each long delay that the run has. */
+    void (*show)(void *context, const char *delays);
+};
+
+struct needless_request {
+    const struct scenario *scenario;
+    bool of_elector; /* needless elections of partition leaders count too */
+    double limit;    /* sampling goes on until the rate is known to be above or below it, */
+    uint32_t hits;   /* and is as precise as a count of so many elections, at least ten, */
+    uint64_t events; /* or until about so many events have been simulated */
+    uint64_t seed;
+    uint32_t jobs;                        /* 0: one for each processor; changes no result */
+    const struct needless_replay *replay; /* or NULL */
+};
+
+struct needless needless_estimate(const struct needless_request *request);
+
+static inline bool needless_is_measured(const struct needless *needless)
+{
+    return needless->method >= NEEDLESS_COUNTED;
+}
+
+/* ---- needless_text.c ---- */
+
+#define NEEDLESS_ASSUMPTIONS "Rates of needless elections assume that delays are independent, and that no longer ones occur than the scenario's distributions give."
+
+const char *needless_method_name(enum needless_method method);
+/* A rate per day as a number per month, to two digits: "0.44", "1,200". */
+struct short_text per_month(double a_day);
+/* Adds "4.7 [3.1, 6.8]", "at most 0.3" or "unknown", per month. */
+void needless_figure(const struct needless *needless, struct text *text);
+/* Adds what follows "A timeout of 1 s ", up to the end of the sentence. */
+void needless_text(const struct needless *needless, bool with_cause, struct text *text);
+
+#endif

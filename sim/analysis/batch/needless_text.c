@@ -1,0 +1,62 @@
+#include <math.h>
+#include <stdio.h>
+
+#include "sim/analysis/batch/needless.h"
+#include "sim/base/quantity.h"
+
+const char *needless_method_name(enum needless_method method)
+{
+#define X(id, name) name,
+    static const char *const names[] = {NEEDLESS_METHODS(X)};
+#undef X
+    return names[method];
+}
+
+struct short_text per_month(double a_day)
+{
+    double rate = a_day * DAYS_A_MONTH;
+    if (rate >= 10)
+        return short_count(round_near((uint64_t)fmin(rate + 0.5, 1e18), 2));
+    return short_number(rate, rate >= 1 ? 1 : rate >= 0.1 ? 2 : 3);
+}
+
+/* A bound that rounds to 0 would claim too much. */
+static struct short_text upper_bound(const struct needless *needless)
+{
+    return per_month(fmax(needless->bounds.high, 0.001 / DAYS_A_MONTH));
+}
+
+static bool is_tiny(const struct needless *needless)
+{
+    return needless->bounds.high * DAYS_A_MONTH < 0.01;
+}
+
+void needless_figure(const struct needless *needless, struct text *text)
+{
+    if (needless->method == NEEDLESS_UNKNOWN)
+        text_add(text, "unknown");
+    else if (!needless_is_measured(needless) || is_tiny(needless))
+        text_add(text, "at most %s", upper_bound(needless).text);
+    else
+        text_add(text, "%s [%s, %s]", per_month(needless->rate).text,
+                 per_month(needless->bounds.low).text, upper_bound(needless).text);
+}
+
+void needless_text(const struct needless *needless, bool with_cause, struct text *text)
+{
+    if (needless->method == NEEDLESS_UNKNOWN) {
+        text_add(text, "causes an unknown number of needless elections: %s.", needless->obstacle);
+        return;
+    }
+    if (!needless_is_measured(needless) || is_tiny(needless)) {
+        bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_tiny(needless);
+        text_add(text, "causes at most %s needless elections per month%s.",
+                 upper_bound(needless).text,
+                 of_loss ? ", by a calculated bound for lost packets" : "");
+        return;
+    }
+    const char *cause = with_cause ? needless->cause : "";
+    text_add(text, "causes %s needless elections per month [%s, %s]%s%s.",
+             per_month(needless->rate).text, per_month(needless->bounds.low).text,
+             upper_bound(needless).text, *cause ? ", mostly after " : "", cause);
+}

@@ -1,0 +1,315 @@
+#include "sim/analysis/batch/sampler.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/batch/batch.h"
+
+/* A round has the same jobs on any number of workers, so its sums are the same. */
+enum { ROUND_JOBS = 8 };
+/* Before anything is learned: the long delays that are added to a window, or to a timeout's time of
+ * an incident. */
+static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
+/* No draw is moved more often, and at most these shares of a chance are learned. That limits weights. */
+#define CHANCE_MAX 0.8
+#define FROM_ELECTIONS 0.6
+#define FROM_DANGER 0.25
+
+/* What a job returns: this, and doubles as in struct layout. */
+struct job_head {
+    struct tilt_sums sums;
+    double largest;
+    uint64_t largest_seed;
+};
+
+/* Sums of the incidents' `draws` and then their `taken`, once weighted by elections and once by
+ * danger; and of the elections by source. */
+struct layout {
+    size_t draw_count, range_count;
+    size_t by_elections, by_danger, causes, count;
+};
+
+static struct layout layout_of(const struct tilt *tilt)
+{
+    const struct delays *delays = tilt_delays(tilt);
+    size_t draws = (size_t)TILT_STAGES * delays->source_count;
+    size_t ranges = (size_t)TILT_STAGES * delays->range_count, both = draws + ranges;
+    return (struct layout){draws, ranges, 0, both, 2 * both, 2 * both + delays->source_count};
+}
+
+static void add_sums(struct tilt_sums *sums, const struct tilt_sums *more)
+{
+    sums->runs += more->runs;
+    sums->events += more->events;
+    sums->cut_short += more->cut_short;
+    sums->found_busy += more->found_busy;
+    sums->sum += more->sum;
+    sums->squares += more->squares;
+    sums->danger += more->danger;
+    sums->danger_squares += more->danger_squares;
+}
+
+/* ---- a round ---- */
+
+struct round {
+    struct sampler *sampler;
+    uint64_t job_runs;
+    struct job_head heads[ROUND_JOBS];
+    double *weighted; /* [ROUND_JOBS * layout.count] */
+};
+
+/* The first round has no tilt. It sums the draws of each source, and the runs that had any. */
+static void add_draws(const struct sampler *sampler, const struct incident *incident, double *sums)
+{
+    const struct layout at = layout_of(sampler->tilt);
+    uint32_t count = tilt_delays(sampler->tilt)->source_count;
+    for (uint32_t id = 0; id < count; id++) {
+        double draws = incident->draws[id] > 0 ? incident->draws[id] : incident->draws[count + id];
+        sums[id] += draws;
+        sums[at.causes + id] += draws > 0;
+    }
+}
+
+static void add_weighted(const struct layout *at, const struct incident *incident, double weight,
+                         double *sums)
+{
+    for (size_t i = 0; i < at->draw_count; i++)
+        sums[i] += weight * incident->draws[i];
+    for (size_t i = 0; i < at->range_count; i++)
+        sums[at->draw_count + i] += weight * incident->taken[i];
+}
+
+static void add_incident(const struct sampler *sampler, const struct incident *incident,
+                          double *sums)
+{
+    const struct layout at = layout_of(sampler->tilt);
+    const struct long_delay *longest = incident->delays;
+    add_weighted(&at, incident, incident->elections, sums + at.by_elections);
+    add_weighted(&at, incident, incident->danger, sums + at.by_danger);
+    for (uint32_t i = 1; i < incident->delay_count; i++)
+        if (incident->delays[i].length_ns > longest->length_ns)
+            longest = &incident->delays[i];
+    sums[at.causes + longest->source] += incident->elections;
+}
+
+static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+{
+    const struct round *round = context;
+    const struct sampler *sampler = round->sampler;
+    size_t count = layout_of(sampler->tilt).count;
+    double *weighted = allocate(count, sizeof *weighted);
+    struct job_head head = {0};
+    for (uint64_t i = 0; i < round->job_runs && !head.sums.cut_short; i++) {
+        uint64_t seed = sampler->seed + job * round->job_runs + i;
+        const struct incident *one = tilt_run(sampler->tilt, worlds[0], sampler->chances, seed);
+        add_sums(&head.sums, &(struct tilt_sums){1, (double)run_cost(worlds[0]), one->cut_short,
+                                                 one->found_busy, one->elections,
+                                                 one->elections * one->elections, one->danger,
+                                                 one->danger * one->danger});
+        if (!sampler->rounds)
+            add_draws(sampler, one, weighted);
+        else if (one->elections > 0 || one->danger > 0)
+            add_incident(sampler, one, weighted);
+        if (one->elections > head.largest) {
+            head.largest = one->elections;
+            head.largest_seed = seed;
+        }
+    }
+    bytes_add(result, &head, sizeof head);
+    bytes_add(result, weighted, count * sizeof *weighted);
+    free(weighted);
+}
+
+static bool take(void *context, uint64_t job, const struct bytes *result)
+{
+    struct round *round = context;
+    size_t count = layout_of(round->sampler->tilt).count;
+    memcpy(&round->heads[job], result->data, sizeof round->heads[job]);
+    memcpy(round->weighted + job * count, (const char *)result->data + sizeof round->heads[job],
+           count * sizeof(double));
+    return true;
+}
+
+static void lose(void *context, uint64_t job, const char *why)
+{
+    struct round *round = context;
+    (void)why;
+    round->heads[job].sums.cut_short = 1;
+    round->sampler->lost++;
+}
+
+static void run_round(struct sampler *sampler, uint64_t runs)
+{
+    const struct layout at = layout_of(sampler->tilt);
+    struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
+                          .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
+    batch_run(&(struct batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs, &round,
+                              work, take, .lost = lose});
+    struct tilt_sums sums = {0};
+    const struct job_head *largest = round.heads;
+    for (size_t job = 0; job < ROUND_JOBS; job++) {
+        add_sums(&sums, &round.heads[job].sums);
+        largest = round.heads[job].largest > largest->largest ? &round.heads[job] : largest;
+        for (size_t i = 0; i < at.count; i++)
+            sampler->learned[i] += round.weighted[job * at.count + i];
+    }
+    free(round.weighted);
+    if (largest->largest > 0) {
+        sampler->example.weight = largest->largest;
+        sampler->example.seed = largest->largest_seed;
+        memcpy(sampler->example.chances, sampler->chances,
+               at.range_count * sizeof(double));
+    }
+    sampler->last[0] = sampler->last[1];
+    sampler->last[1] = sums;
+    add_sums(&sampler->all, &sums);
+    sampler->seed += round.job_runs * ROUND_JOBS;
+    sampler->rounds++;
+}
+
+/* ---- chances ---- */
+
+static void limit_chances(double *chances, uint32_t count)
+{
+    double total = 0;
+    for (uint32_t i = 0; i < count; i++)
+        total += chances[i];
+    for (uint32_t i = 0; total > CHANCE_MAX && i < count; i++)
+        chances[i] *= CHANCE_MAX / total;
+}
+
+/* Each source that is drawn gets the same share of the added delays, and each of its ranges too. */
+static void set_first_chances(struct sampler *sampler)
+{
+    const struct delays *delays = tilt_delays(sampler->tilt);
+    const struct layout at = layout_of(sampler->tilt);
+    double drawn = 0;
+    for (uint32_t id = 0; id < delays->source_count; id++)
+        drawn += delays->sources[id].role == DELAY_DRAWN;
+    for (size_t stage = 0; stage < TILT_STAGES; stage++)
+        for (uint32_t id = 0; id < delays->source_count; id++) {
+            const struct delay_source *source = &delays->sources[id];
+            double *chances =
+                sampler->first_chances + stage * delays->range_count + source->first_range;
+            double draws = sampler->learned[id] / fmax(sampler->learned[at.causes + id], 1);
+            draws = fmax(draws / (stage ? tilt_window_ratio(sampler->tilt) : 1), 1);
+            double total = first_delays[stage] / (source->role == DELAY_DRAWN ? drawn * draws : 1);
+            for (uint32_t i = 0; i < source->range_count; i++)
+                chances[i] = total / source->range_count;
+            limit_chances(chances, source->range_count);
+        }
+}
+
+static double hits_of(double sum, double squares)
+{
+    return sum > 0 ? sum * sum / squares : 0;
+}
+
+/* The best chance of a range is its share of the draws in the runs that count. The sums of a few
+ * runs are trusted less. */
+static void move_chances(struct sampler *sampler, const double *sums, double hits, double share)
+{
+    enum { HITS_HALF_TRUSTED = 4 };
+    const struct delays *delays = tilt_delays(sampler->tilt);
+    const double *taken = sums + layout_of(sampler->tilt).draw_count;
+    double trust = share * hits / (hits + HITS_HALF_TRUSTED);
+    for (size_t stage = 0; stage < TILT_STAGES; stage++)
+        for (uint32_t id = 0; id < delays->source_count; id++) {
+            const struct delay_source *source = &delays->sources[id];
+            size_t first = stage * delays->range_count + source->first_range;
+            double draws = sums[stage * delays->source_count + id];
+            for (size_t i = first; draws > 0 && i < first + source->range_count; i++)
+                sampler->chances[i] += trust * (taken[i] / draws - sampler->first_chances[i]);
+        }
+}
+
+static void learn_chances(struct sampler *sampler)
+{
+    const struct layout at = layout_of(sampler->tilt);
+    const struct tilt_sums *all = &sampler->all;
+    const struct delays *delays = tilt_delays(sampler->tilt);
+    memcpy(sampler->chances, sampler->first_chances, at.range_count * sizeof(double));
+    move_chances(sampler, sampler->learned + at.by_elections, hits_of(all->sum, all->squares), FROM_ELECTIONS);
+    move_chances(sampler, sampler->learned + at.by_danger, hits_of(all->danger, all->danger_squares), FROM_DANGER);
+    for (size_t stage = 0; stage < TILT_STAGES; stage++)
+        for (uint32_t id = 0; id < delays->source_count; id++)
+            limit_chances(sampler->chances + stage * delays->range_count + delays->sources[id].first_range, delays->sources[id].range_count);
+}
+
+/* ---- the sampler ---- */
+
+void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uint32_t jobs)
+{
+    const struct layout at = layout_of(tilt);
+    size_t count = at.range_count;
+    *sampler = (struct sampler){.tilt = tilt,
+                                .seed = seed,
+                                .jobs = jobs,
+                                .first_chances = allocate(count, sizeof(double)),
+                                .chances = allocate(count, sizeof(double)),
+                                .learned = allocate(at.count, sizeof(double)),
+                                .example.chances = allocate(count, sizeof(double))};
+    run_round(sampler, ROUND_JOBS + (uint64_t)2 * tilt_delays(tilt)->source_count);
+    set_first_chances(sampler);
+    memset(sampler->learned, 0, at.count * sizeof(double));
+    sampler->last[1] = (struct tilt_sums){0};
+}
+
+void sampler_close(struct sampler *sampler)
+{
+    free(sampler->first_chances);
+    free(sampler->chances);
+    free(sampler->learned);
+    free(sampler->example.chances);
+}
+
+void sampler_round(struct sampler *sampler, uint64_t runs)
+{
+    learn_chances(sampler);
+    run_round(sampler, runs);
+}
+
+/* A sum of weights as if it were a Poisson count of equal ones. */
+static struct confidence gamma_interval(double sum, double squares)
+{
+    if (sum <= 0)
+        return (struct confidence){0, 0};
+    double hits = fmax(floor(hits_of(sum, squares) + 1e-9), 1);
+    return (struct confidence){count_interval((uint64_t)hits).low * sum / hits,
+                               count_interval((uint64_t)hits - 1).high * sum / hits};
+}
+
+/* The upper bound allows for one election more (Fay and Feuer 1997), with the weight of a run whose
+ * delays were long enough for one. So heavy runs that happened to have none cannot hide a rate. */
+struct sampled_rate sampler_rate(const struct sampler *sampler)
+{
+    struct tilt_sums sums = sampler->last[0];
+    add_sums(&sums, &sampler->last[1]);
+    struct sampled_rate found = {.bounds.high = INFINITY};
+    if (sampler->all.cut_short > 0)
+        found.obstacle = "runs with long delays found no leader, failed or took too many events";
+    else if (2 * sampler->all.found_busy > sampler->all.runs)
+        found.obstacle = "long delays or faults are in effect most of the time";
+    if (found.obstacle || sums.runs == 0)
+        return found;
+    double more = fmax(sums.danger > 0 ? sums.danger_squares / sums.danger : 0,
+                       sums.sum > 0 ? sums.squares / sums.sum : 0);
+    found.rate = sums.sum / sums.runs;
+    found.hits = hits_of(sums.sum, sums.squares);
+    found.bounds.low = gamma_interval(sums.sum, sums.squares).low / sums.runs;
+    found.bounds.high =
+        gamma_interval(sums.sum + more, sums.squares + more * more).high / sums.runs;
+    found.unseen = count_interval(0).high * more / sums.runs;
+    return found;
+}
+
+const struct delay_source *sampler_cause(const struct sampler *sampler)
+{
+    const struct delays *delays = tilt_delays(sampler->tilt);
+    const double *sums = sampler->learned + layout_of(sampler->tilt).causes;
+    uint32_t most = 0;
+    for (uint32_t id = 1; id < delays->source_count; id++)
+        most = sums[id] > sums[most] ? id : most;
+    return sums[most] > 0 ? &delays->sources[most] : NULL;
+}

@@ -1,0 +1,421 @@
+#include "sim/analysis/batch/tilt.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/batch/quiet.h"
+#include "sim/base/rng.h"
+#include "sim/cluster/stream.h"
+
+#define TWO_TO_64 18446744073709551616.0
+#define RUN_EVENTS_MAX 2000000
+/* In the longest timeout: when an item's fault is made to occur; from when a stall is in a steady
+ * state; how long a run waits for its first leader, or for the end of an incident. */
+enum { FAULT_TIMEOUTS = 3, STEADY_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
+/* In heartbeats: from the first leader to the first tilted draw. */
+enum { WARM_BEATS = 3 };
+enum { PLAIN_TIMEOUTS = 10 };
+
+struct hook {
+    struct distribution_hook hook;
+    struct tilt *tilt;
+    uint32_t source;
+    uint64_t length_ns; /* DELAY_LENGTH: of the fault that begins, drawn with its gap */
+};
+
+/* The state of the run under way. */
+struct tilted_run {
+    const struct cluster_state *cluster;
+    const double *chances; /* NULL: an ordinary run */
+    uint64_t key, rolls;   /* of the draws that the tilt adds */
+    uint32_t starter;      /* the gap of the item that begins the incident, or source_count */
+    uint64_t served_ns;    /* by the first leader; NS_MAX: not yet */
+    uint64_t from_ns;      /* the incident may begin from here, for one window */
+    uint64_t delayed_ns;   /* when the last long delay began */
+    uint64_t busy_ns, electing_ns; /* until when */
+    uint64_t silence_ns;           /* the incident's delays together */
+    uint64_t spare_ns;             /* the longest of them on a link, if one link is spare */
+    uint64_t began_ns;             /* 0: not yet */
+    bool over;
+    double weight;
+    /* The first delay was cut to DELAY_TIMEOUTS_MAX. An election in the part that is steady stands
+     * for so many in the whole. */
+    double stretch;
+    uint64_t elections, counted_ns;
+};
+
+struct tilt {
+    struct scenario *quiet;
+    bool of_elector;
+    struct delays delays;
+    struct hook *hooks; /* [source_count] */
+    uint32_t *starters; /* an incident begins with one of these */
+    uint32_t starter_count;
+    uint64_t window_ns;
+    const struct run_options *observers; /* of a replay */
+    struct tilted_run now;
+    struct incident incident;
+};
+
+static double uniform(struct tilted_run *now)
+{
+    return (double)(chance_draw(now->key, now->rolls++) >> 11) / (double)(UINT64_C(1) << 53);
+}
+
+static uint64_t calm_from_ns(const struct tilted_run *now)
+{
+    return max_u64(now->busy_ns, now->electing_ns);
+}
+
+static bool is_in_incident(struct tilted_run *now)
+{
+    now->over |= now->began_ns && now->cluster->now_ns >= calm_from_ns(now);
+    return now->began_ns && !now->over;
+}
+
+/* Would a long delay of this source begin the incident? */
+static bool may_begin(const struct tilt *tilt, uint32_t source)
+{
+    const struct tilted_run *now = &tilt->now;
+    uint64_t ns = now->cluster->now_ns;
+    bool drawn = tilt->delays.sources[source].role == DELAY_DRAWN;
+    if (now->began_ns || ns < calm_from_ns(now) || ns < now->from_ns)
+        return false;
+    return now->starter == tilt->delays.source_count
+               ? drawn && ns < now->from_ns + tilt->window_ns
+               : source == now->starter + 1 && ns == now->from_ns && ns > now->served_ns;
+}
+
+/* ---- draws ---- */
+
+/* Moves the draw into one of the ranges by their chances, and keeps the weight exact. */
+static uint64_t tilt_bits(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
+                          uint64_t bits)
+{
+    struct tilted_run *now = &tilt->now;
+    const struct delay_source *source = &tilt->delays.sources[id];
+    uint32_t stage = (uint32_t)min_u64(tilt->incident.delay_count, TILT_STAGES - 1);
+    size_t first = (size_t)stage * tilt->delays.range_count + source->first_range;
+    /* A long stall has more draws, and each gets less chance. */
+    uint64_t least_ns = tilt->delays.margins.least_ns;
+    double scale = stage && source->role == DELAY_DRAWN
+                       ? (double)least_ns / (double)max_u64(least_ns, now->busy_ns - now->delayed_ns)
+                       : 1;
+    double left = uniform(now), density = 1;
+    for (uint32_t i = 0; i < source->range_count; i++) {
+        double chance = now->chances[first + i] * scale;
+        if (left >= 0 && left < chance)
+            bits = ranges[i].from + chance_high(bits, ranges[i].width);
+        left -= chance;
+        density -= chance;
+    }
+    for (uint32_t i = 0; i < source->range_count; i++)
+        if (bits - ranges[i].from < ranges[i].width) {
+            density += now->chances[first + i] * scale * TWO_TO_64 / (double)ranges[i].width;
+            tilt->incident.taken[first + i]++;
+        }
+    tilt->incident.draws[stage * tilt->delays.source_count + id] += scale;
+    now->weight /= density;
+    return bits;
+}
+
+static bool is_tilted(struct tilt *tilt, uint32_t source)
+{
+    struct tilted_run *now = &tilt->now;
+    if (!is_in_incident(now))
+        return may_begin(tilt, source);
+    return now->cluster->now_ns < now->busy_ns && !now->elections &&
+           tilt->incident.delay_count < INCIDENT_DELAYS_MAX;
+}
+
+/* Notes a long delay or a fault, and returns the length that is simulated. */
+static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
+{
+    struct tilted_run *now = &tilt->now;
+    const struct margins *margins = &tilt->delays.margins;
+    const struct delay_source *source = &tilt->delays.sources[id];
+    uint64_t at_ns = now->cluster->now_ns, most_ns = DELAY_TIMEOUTS_MAX * margins->longest_ns;
+    uint64_t cut_ns = min_u64(length_ns, most_ns), steady_ns = STEADY_TIMEOUTS * margins->longest_ns;
+    uint64_t silence_ns = source->role == DELAY_DRAWN
+                              ? min_u64(source->silence_max_ns, cut_ns - min_u64(cut_ns, source->usual_ns))
+                              : item_silence_ns(&tilt->delays, tilt->quiet, source->item, cut_ns);
+    bool first = may_begin(tilt, id);
+    if (first)
+        now->began_ns = at_ns;
+    if (first && length_ns > most_ns)
+        now->stretch = (double)(min_u64(length_ns, DAYS_A_MONTH * DAY_NS) - steady_ns) /
+                       (double)(most_ns - steady_ns);
+    if (first || is_in_incident(now)) {
+        now->silence_ns += silence_ns;
+        if (source->of_link && margins->spare_link)
+            now->spare_ns = max_u64(now->spare_ns, silence_ns);
+        if (tilt->incident.delay_count < INCIDENT_DELAYS_MAX)
+            tilt->incident.delays[tilt->incident.delay_count++] =
+                (struct long_delay){id, at_ns, cut_ns};
+    }
+    /* Connections and queues need some time to recover. */
+    uint64_t until_ns = at_ns + max_u64(cut_ns, silence_ns) +
+                        min_u64(cut_ns, margins->least_ns) / 2 + margins->heartbeat_ns;
+    if (until_ns > now->busy_ns && !now->over) {
+        now->busy_ns = until_ns;
+        now->delayed_ns = at_ns;
+    }
+    return cut_ns;
+}
+
+static uint64_t draw_delay(struct tilt *tilt, uint32_t id, uint64_t bits)
+{
+    const struct delay_source *source = &tilt->delays.sources[id];
+    if (is_tilted(tilt, id))
+        bits = tilt_bits(tilt, id, tilt->delays.ranges + source->first_range, bits);
+    uint64_t ns = distribution_sample(distribution_unhooked(source->distribution), bits);
+    return ns >= source->long_ns || source->role == DELAY_LENGTH ? begin_delay(tilt, id, ns) : ns;
+}
+
+/* The world draws a gap at time 0, and when a fault begins, before it draws that fault's length. */
+static uint64_t draw_gap(struct tilt *tilt, uint32_t id, uint64_t bits)
+{
+    struct tilted_run *now = &tilt->now;
+    const struct distribution *every = distribution_unhooked(tilt->delays.sources[id].distribution);
+    if (now->cluster->now_ns == 0) /* the run begins anywhere between two faults */
+        return id == now->starter
+                   ? now->from_ns
+                   : (uint64_t)(uniform(now) * (double)distribution_sample(every, bits));
+    tilt->hooks[id + 1].length_ns = draw_delay(tilt, id + 1, chance_draw(now->key, now->rolls++));
+    if (is_in_incident(now) && is_tilted(tilt, id)) {
+        uint64_t late = distribution_share_above(every, now->busy_ns - now->cluster->now_ns);
+        if (late < UINT64_MAX - UINT32_MAX)
+            bits = tilt_bits(tilt, id, &(struct delay_range){0, UINT64_MAX - late}, bits);
+    }
+    return distribution_sample(every, bits);
+}
+
+static uint64_t draw(struct distribution_hook *self, uint64_t bits)
+{
+    const struct hook *hook = (const struct hook *)self;
+    const struct delay_source *source = &hook->tilt->delays.sources[hook->source];
+    if (!hook->tilt->now.chances)
+        return distribution_sample(distribution_unhooked(source->distribution), bits);
+    if (source->role == DELAY_LENGTH)
+        return hook->length_ns;
+    return (source->role == DELAY_GAP ? draw_gap : draw_delay)(hook->tilt, hook->source, bits);
+}
+
+/* ---- elections ---- */
+
+static void count_election(struct tilt *tilt)
+{
+    struct tilted_run *now = &tilt->now;
+    uint64_t ns = now->cluster->now_ns, longest_ns = tilt->delays.margins.longest_ns;
+    now->counted_ns = ns;
+    if (now->chances ? !is_in_incident(now) : ns < now->served_ns)
+        return;
+    uint64_t timeouts = (ns - now->began_ns) / longest_ns;
+    bool steady = timeouts >= STEADY_TIMEOUTS && timeouts < DELAY_TIMEOUTS_MAX;
+    now->elections++;
+    tilt->incident.elections += now->weight * (steady ? now->stretch : 1);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct tilt *tilt = state;
+    struct tilted_run *now = &tilt->now;
+    const struct margins *margins = &tilt->delays.margins;
+    if (record->kind == RECORD_BECAME_LEADER) {
+        count_election(tilt);
+        now->electing_ns = cluster->now_ns + margins->heartbeat_ns;
+    } else if (record->kind == RECORD_PARTITION_LEFT) {
+        /* The partitions of a broker move together, and count once. */
+        if (tilt->of_elector && cluster->now_ns >= now->counted_ns + margins->slack_ns)
+            count_election(tilt);
+    } else if (record->kind != RECORD_SERVING) {
+        bool asks = record->kind == RECORD_BECAME_PRECANDIDATE && cluster_leader(cluster);
+        uint64_t wait_ns = asks ? margins->least_ns / 2 : 2 * margins->longest_ns;
+        if (!now->began_ns || is_in_incident(now))
+            now->electing_ns = max_u64(now->electing_ns, cluster->now_ns + wait_ns);
+    } else if (now->served_ns == NS_MAX) {
+        now->served_ns = cluster->now_ns;
+        if (now->starter == tilt->delays.source_count)
+            now->from_ns = max_u64(cluster->now_ns, quiet_started_ns(tilt->quiet)) +
+                           WARM_BEATS * margins->heartbeat_ns;
+    }
+}
+
+static void subscribe(void *context, const struct cluster_state *cluster)
+{
+    struct tilt *tilt = context;
+    tilt->now.cluster = cluster;
+    cluster_subscribe(cluster,
+                      KINDS(RECORD_BECAME_LEADER, RECORD_PARTITION_LEFT, RECORD_SERVING,
+                            RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
+                            RECORD_STEPPED_DOWN),
+                      (struct subscription){.observe = observe, .state = tilt});
+    if (tilt->observers)
+        tilt->observers->subscribe(tilt->observers->context, cluster);
+}
+
+/* ---- runs ---- */
+
+static double mean_ns(const struct distribution *distribution)
+{
+    enum { POINTS = 256 };
+    double sum = 0;
+    for (uint64_t i = 0; i < POINTS; i++)
+        sum += (double)distribution_sample(distribution, (2 * i + 1) * (UINT64_MAX / (2 * POINTS)));
+    return sum / POINTS + 1;
+}
+
+/* An item's incidents are as frequent as its faults; others are looked for in one window. */
+static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
+{
+    const struct delays *delays = &tilt->delays;
+    struct incident *incident = &tilt->incident;
+    struct tilted_run *now = &tilt->now;
+    *now = (struct tilted_run){.chances = chances,
+                               .key = rng_base(seed, RNG_TILT),
+                               .starter = delays->source_count,
+                               .served_ns = NS_MAX,
+                               .from_ns = NS_MAX,
+                               .stretch = 1};
+    *incident = (struct incident){.draws = incident->draws, .taken = incident->taken};
+    if (!chances)
+        return;
+    memset(incident->draws, 0, sizeof(double) * TILT_STAGES * delays->source_count);
+    memset(incident->taken, 0, sizeof(double) * TILT_STAGES * delays->range_count);
+    double period_ns = (double)tilt->window_ns;
+    now->starter = tilt->starters[seed % tilt->starter_count];
+    if (now->starter < delays->source_count) {
+        period_ns = mean_ns(distribution_unhooked(delays->sources[now->starter].distribution));
+        now->from_ns = quiet_started_ns(tilt->quiet) +
+                       (uint64_t)((FAULT_TIMEOUTS + uniform(now)) * (double)delays->margins.longest_ns);
+    }
+    now->weight = tilt->starter_count * (double)DAY_NS / period_ns;
+}
+
+static void prepare(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events)
+{
+    run_prepare(run, tilt->quiet, seed,
+                &(struct run_options){.event_limit = events,
+                                      .stops_at_duration = true,
+                                      .subscribe = subscribe,
+                                      .context = tilt});
+}
+
+/* False: the run ended by itself. */
+static bool run_incident(struct tilt *tilt, struct run *run)
+{
+    struct tilted_run *now = &tilt->now;
+    const struct margins *margins = &tilt->delays.margins;
+    const uint64_t *ns = &run->cluster->now_ns, wait_ns = WAIT_TIMEOUTS * margins->longest_ns;
+    while (now->from_ns == NS_MAX)
+        if (*ns > quiet_started_ns(tilt->quiet) + wait_ns ||
+            !run_until(run, *ns + margins->heartbeat_ns))
+            return false;
+    if (!run_until(run, now->from_ns - 1))
+        return false;
+    tilt->incident.found_busy = calm_from_ns(now) > now->from_ns || now->served_ns == NS_MAX;
+    uint64_t end_ns = now->from_ns + (now->starter < tilt->delays.source_count ? 1 : tilt->window_ns);
+    while (now->began_ns ? is_in_incident(now) && *ns < now->began_ns + wait_ns : *ns < end_ns)
+        if (!run_until(run, now->began_ns ? calm_from_ns(now)
+                                          : min_u64(end_ns, *ns + margins->least_ns / 2 + 1)))
+            return false;
+    return true;
+}
+
+const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
+                                uint64_t seed)
+{
+    struct incident *incident = &tilt->incident;
+    begin_run(tilt, chances, seed);
+    prepare(tilt, run, seed, RUN_EVENTS_MAX);
+    incident->cut_short = !run_incident(tilt, run);
+    incident->end_ns = run->cluster->now_ns;
+    if (tilt->now.silence_ns - tilt->now.spare_ns >= tilt->delays.margins.slack_ns / 4 * 3)
+        incident->danger = tilt->now.weight;
+    run_finish(run);
+    return incident;
+}
+
+const struct incident *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
+                                   uint64_t seed, const struct run_options *options)
+{
+    tilt->quiet->duration_ns = tilt_run(tilt, run, chances, seed)->end_ns;
+    tilt->observers = options;
+    begin_run(tilt, chances, seed);
+    run_execute(
+        run, tilt->quiet, seed,
+        &(struct run_options){.stops_at_duration = true, .subscribe = subscribe, .context = tilt});
+    tilt->observers = NULL;
+    return &tilt->incident;
+}
+
+uint64_t tilt_count_plain(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events,
+                          uint64_t *ns)
+{
+    begin_run(tilt, NULL, seed);
+    prepare(tilt, run, seed, events + RUN_EVENTS_MAX / 8);
+    if (run_events(run, events))
+        run_until(run, max_u64(run->cluster->now_ns,
+                               quiet_started_ns(tilt->quiet) +
+                                   PLAIN_TIMEOUTS * tilt->delays.margins.longest_ns));
+    *ns = run->cluster->now_ns - min_u64(run->cluster->now_ns, tilt->now.served_ns);
+    run_finish(run);
+    return tilt->now.elections;
+}
+
+/* ---- the tilt ---- */
+
+/* A window has every phase of the timers, and a write of the slowest client. */
+static uint64_t window_ns(const struct scenario *quiet, const struct margins *margins)
+{
+    uint64_t ns = margins->least_ns;
+    for (uint32_t i = 0; i < quiet->client_count; i++)
+        ns = max_u64(ns, min_u64((uint64_t)mean_ns(&quiet->clients[i].every), QUIET_WRITE_GAP_NS));
+    return ns;
+}
+
+struct tilt *tilt_new(struct scenario *quiet, bool of_elector)
+{
+    struct tilt *tilt = allocate(1, sizeof *tilt);
+    const struct delays *delays = &tilt->delays;
+    tilt->quiet = quiet;
+    tilt->of_elector = of_elector;
+    delays_find(&tilt->delays, quiet, of_elector);
+    tilt->window_ns = window_ns(quiet, &delays->margins);
+    tilt->hooks = allocate(delays->source_count + 1, sizeof *tilt->hooks);
+    tilt->starters = allocate(delays->source_count + 1, sizeof *tilt->starters);
+    tilt->incident.draws = allocate(TILT_STAGES * delays->source_count + 1, sizeof(double));
+    tilt->incident.taken = allocate(TILT_STAGES * delays->range_count + 1, sizeof(double));
+    bool drawn = false;
+    for (uint32_t id = 0; id < delays->source_count; id++) {
+        const struct delay_source *source = &delays->sources[id];
+        tilt->hooks[id] = (struct hook){{draw}, tilt, .source = id};
+        distribution_add_hook(source->distribution, &tilt->hooks[id].hook);
+        if (source->role == DELAY_GAP)
+            tilt->starters[tilt->starter_count++] = id;
+        drawn |= !source->item || !source->item->chaos;
+    }
+    if (drawn)
+        tilt->starters[tilt->starter_count++] = delays->source_count;
+    return tilt;
+}
+
+void tilt_free(struct tilt *tilt)
+{
+    delays_close(&tilt->delays);
+    free(tilt->hooks);
+    free(tilt->starters);
+    free(tilt->incident.draws);
+    free(tilt->incident.taken);
+    free(tilt);
+}
+
+const struct delays *tilt_delays(const struct tilt *tilt)
+{
+    return &tilt->delays;
+}
+
+double tilt_window_ratio(const struct tilt *tilt)
+{
+    return (double)tilt->window_ns / (double)tilt->delays.margins.least_ns;
+}

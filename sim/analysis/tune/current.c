@@ -1,0 +1,101 @@
+/* `tune --needless`: the needless elections of the scenario's own timeouts, and one of them. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/analysis/tune/report.h"
+#include "sim/base/interrupt.h"
+#include "sim/observe/judge/evidence.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/output.h"
+
+struct example {
+    struct run *run;
+    struct strip *strip;
+    struct evidence *evidence;
+    const struct tune_report *report;
+    struct text delays;
+    char *page; /* NULL: no run had an election */
+};
+
+static void subscribe(void *context, const struct cluster_state *cluster)
+{
+    struct example *example = context;
+    strip_open(example->strip, cluster);
+    evidence_open(example->evidence, cluster);
+}
+
+static void keep_page(void *context, const char *delays)
+{
+    struct example *example = context;
+    size_t size = 0;
+    FILE *out = open_memstream(&example->page, &size);
+    must(out);
+    text_add(&example->delays, "%s", delays);
+    output_page.write(&(struct report){.run = example->run,
+                                       .strip = example->strip,
+                                       .evidence = example->evidence,
+                                       .program = example->report->program,
+                                       .settings = example->report->settings,
+                                       .flags = "",
+                                       .columns = (uint32_t)terminal_columns(),
+                                       .colour = terminal_has_colours(),
+                                       .only_elections = true},
+                      out);
+    must(fclose(out) == 0);
+}
+
+static void print_text(const struct needless *needless, const struct example *example, FILE *out)
+{
+    const struct tune *tune = example->report->tune;
+    const struct scenario *scenario = tune->scenario;
+    struct doc doc = doc_terminal();
+    double limit = tune->demands.a_day;
+    struct text *head = doc_paragraph(&doc, "", 0);
+    text_add(head, "%s: a timeout of %s ",
+             needless->bounds.high <= limit ? "WITHIN THE LIMIT"
+             : needless->bounds.low > limit ? "ABOVE THE LIMIT"
+                                            : "CANNOT TELL",
+             timeout_words(&scenario->nodes[1].options).text);
+    needless_text(needless, true, head);
+    text_add(head, " The limit is %s. %s", per_month(limit).text, NEEDLESS_ASSUMPTIONS);
+    add_placeholders(tune, doc_paragraph(&doc, "\n", 0));
+    add_few_samples(tune, doc_paragraph(&doc, "\n", 0));
+    if (example->page)
+        text_add(doc_paragraph(&doc, "\n", 0), "In this run, these delays caused one: %s.",
+                 text_of(&example->delays));
+    doc_write(&doc, out);
+    if (example->page)
+        fputs(example->page, out);
+}
+
+static void print_json(const struct needless *needless, const struct example *example, FILE *out)
+{
+    const struct tune *tune = example->report->tune;
+    cJSON *tree = cJSON_CreateObject();
+    cJSON_AddStringToObject(tree, "schema", "raftsim-needless/1");
+    cJSON_AddStringToObject(tree, "scenario", tune->scenario->given_name);
+    cJSON_AddBoolToObject(tree, "placeholder_delays", tune->placeholders);
+    tree_add_number(tree, "allowed_per_month", tune->demands.a_day * DAYS_A_MONTH);
+    tree_add_needless(tree, needless);
+    tree_add_text(tree, "example", example->page ? text_of(&example->delays) : NULL);
+    tree_print(tree, out);
+    cJSON_Delete(tree);
+}
+
+struct needless tune_current(const struct tune_report *report, bool json, FILE *out)
+{
+    struct example example = {run_new(), strip_new(), evidence_new(), .report = report};
+    const struct needless_replay replay = {
+        example.run, {.subscribe = subscribe, .context = &example}, keep_page};
+    struct needless_request request = tune_request(report->tune);
+    request.replay = &replay;
+    const struct needless needless = needless_estimate(&request);
+    if (!interrupt_signal())
+        (json ? print_json : print_text)(&needless, &example, out);
+    free(example.page);
+    text_close(&example.delays);
+    run_free(example.run);
+    strip_free(example.strip);
+    evidence_free(example.evidence);
+    return needless;
+}
