@@ -1,5 +1,6 @@
 #include "sim/analysis/batch/tilt.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -41,6 +42,7 @@ struct tilted_run {
     /* The first delay was cut to DELAY_TIMEOUTS_MAX. An election in the part that is steady stands
      * for so many in the whole. */
     double stretch;
+    bool steady; /* a later delay may cause such an election */
     uint64_t elections, counted_ns;
 };
 
@@ -88,6 +90,21 @@ static bool may_begin(const struct tilt *tilt, uint32_t source)
 
 /* ---- draws ---- */
 
+/* A long stall has more draws, so each gets less chance. In one that was cut, most of the chance
+ * goes to the draws whose election would fall into its steady part. At most 1. */
+static double chance_scale(const struct tilt *tilt)
+{
+    const struct tilted_run *now = &tilt->now;
+    const struct margins *margins = &tilt->delays.margins;
+    double scale = (double)margins->least_ns /
+                   (double)max_u64(margins->least_ns, now->busy_ns - now->delayed_ns);
+    if (now->stretch < 2)
+        return scale;
+    double timeouts = (double)(now->cluster->now_ns - now->began_ns) / (double)margins->longest_ns;
+    bool steady = timeouts >= STEADY_TIMEOUTS - 1 && timeouts < DELAY_TIMEOUTS_MAX - 0.5;
+    return fmin(1, scale * (steady ? 2.5 : 0.25));
+}
+
 /* Moves the draw into one of the ranges by their chances, and keeps the weight exact. */
 static uint64_t tilt_bits(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
                           uint64_t bits)
@@ -96,11 +113,7 @@ static uint64_t tilt_bits(struct tilt *tilt, uint32_t id, const struct delay_ran
     const struct delay_source *source = &tilt->delays.sources[id];
     uint32_t stage = (uint32_t)min_u64(tilt->incident.delay_count, TILT_STAGES - 1);
     size_t first = (size_t)stage * tilt->delays.range_count + source->first_range;
-    /* A long stall has more draws, and each gets less chance. */
-    uint64_t least_ns = tilt->delays.margins.least_ns;
-    double scale = stage && source->role == DELAY_DRAWN
-                       ? (double)least_ns / (double)max_u64(least_ns, now->busy_ns - now->delayed_ns)
-                       : 1;
+    double scale = stage && source->role == DELAY_DRAWN ? chance_scale(tilt) : 1;
     double left = uniform(now), density = 1;
     for (uint32_t i = 0; i < source->range_count; i++) {
         double chance = now->chances[first + i] * scale;
@@ -147,6 +160,7 @@ static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
                        (double)(most_ns - steady_ns);
     if (first || is_in_incident(now)) {
         now->silence_ns += silence_ns;
+        now->steady |= at_ns >= now->began_ns + (STEADY_TIMEOUTS - 1) * margins->longest_ns;
         if (source->of_link && margins->spare_link)
             now->spare_ns = max_u64(now->spare_ns, silence_ns);
         if (tilt->incident.delay_count < INCIDENT_DELAYS_MAX)
@@ -331,7 +345,7 @@ const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double
     incident->cut_short = !run_incident(tilt, run);
     incident->end_ns = run->cluster->now_ns;
     if (tilt->now.silence_ns - tilt->now.spare_ns >= tilt->delays.margins.slack_ns / 4 * 3)
-        incident->danger = tilt->now.weight;
+        incident->danger = tilt->now.weight * (tilt->now.steady ? tilt->now.stretch : 1);
     run_finish(run);
     return incident;
 }
