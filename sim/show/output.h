@@ -25,7 +25,7 @@ struct report {
     uint32_t columns;                 /* of a page */
     bool colour;
     bool only_elections; /* of a page: no verdict, settings or commands */
-    bool verified; /* run twice, and it was the same run */
+    bool verified;       /* run twice, and it was the same run */
 };
 
 /* A row of sim/show/outputs.def: --format NAME. It writes each record when it happens, or the whole

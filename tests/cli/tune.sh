@@ -33,7 +33,7 @@ tune "timeouts of many seconds" 0 $plan --seeds 1..500 --budget 100ms --set clus
 holds "keep to their columns" python3 -c "
 lines = open('$folder/out').read().split('\n')
 head = next(i for i, line in enumerate(lines) if line.startswith('    timeout, ms'))
-at = lines[head].index('%  '), lines[head].index('a day')
+at = lines[head].index('%  '), lines[head].index('per month')
 rows = lines[head + 1:next(i for i, line in enumerate(lines) if line.startswith('    > best'))]
 assert len(rows) > 5
 assert all(row[i - 1] == ' ' != row[i] for row in rows for i in at), at"
@@ -55,7 +55,7 @@ holds "is kept" said "^KEEP: election timeout 150-285 ms"
 plan constant '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}}, "network": {"rtt": "300ms"}}'
 tune "a network without jitter" 0 "$folder/constant.json" "${quick[@]}"
 holds "gives an answer that is too good, and the page says so" said "^TOO GOOD .*no jitter"
-holds "with how long each setting was simulated" said " 0 in [0-9.]* [dhs]$"
+holds "and a bound for each setting that had no needless election" said " at most [0-9.]*$"
 tune "jitter" 0 "$folder/constant.json" "${quick[@]}" \
     --set 'network={"latency": {"lognormal": ["150ms", 0.2]}, "loss": 0.001}'
 holds "ends the warning" sh -c "! grep -q 'TOO GOOD' '$folder/out'"
@@ -71,7 +71,7 @@ holds "etcd's timeout is at least ten of the slowest round trips, also if the cu
 tune "with hosts that stand still for up to 2.5 s" 0 scenarios/migration-pauses.json "${quick[@]}" \
     --format json
 holds "timeouts outlast them" json "best['timeout_ms'] > 2500 and best['unplanned']['count'] == 0"
-holds "and the present ones do not" json "now['flaw'] == 'unplanned' and now['unplanned']['low'] > 100"
+holds "and the present ones do not" json "now['flaw'] == 'unplanned' and now['needless']['low'] > 3000"
 tune "a longer pause to be outlasted" 0 $plan "${quick[@]}" --stall 2s --format json
 holds "asks for longer timeouts" json "best['timeout_ms'] > 2000"
 

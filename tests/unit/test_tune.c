@@ -1,7 +1,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/analysis/batch/silence.h"
+#include "sim/analysis/batch/loss.h"
 #include "sim/analysis/tune/report.h"
 #include "sim/scenario/preset.h"
 #include "tests/unit/quoted.h"
@@ -13,8 +13,8 @@ static const struct demands demands = {.a_day = 1, .stall_ns = 100 * NS_PER_MS};
 
 struct setting {
     uint64_t timeout_ms;
-    double p99; /* 0: more than 1 % never ended */
-    double unplanned, calculated;
+    double p99;        /* 0: more than 1 % never ended */
+    double rate, high; /* of needless elections; a negative rate is unknown */
     bool present;
     enum flaw flaw;
     bool dominated;
@@ -28,9 +28,9 @@ static struct candidate candidate_of(const struct setting *setting)
         .present = setting->present,
         .crashes = 1000,
         .p99 = {.at = {setting->p99 > 0, setting->p99}},
-        .unplanned = {.hits = (uint64_t)setting->unplanned},
-        .days = 1,
-        .calculated = setting->calculated,
+        .needless = {setting->rate < 0 ? NEEDLESS_UNKNOWN : NEEDLESS_SAMPLED,
+                     setting->rate,
+                     {0, fmax(setting->rate, setting->high)}},
         .patience_ns = timeout_ns,
     };
 }
@@ -62,11 +62,21 @@ static const struct {
      1,
      2,
      {{200, 400, 2, 0, true, FLAW_UNPLANNED, false}, {900, 1800, 1, 0, false, FLAW_NONE, false}}},
-    {"and those that are calculated",
+    {"the upper bound decides",
      1,
      2,
      {{200, 400, 0, 1.1, false, FLAW_UNPLANNED, false},
       {900, 1800, 0, 0.9, false, FLAW_NONE, false}}},
+    {"an unknown rate is not a low one",
+     1,
+     2,
+     {{200, 400, -1, INFINITY, true, FLAW_UNKNOWN, false},
+      {900, 1800, 0, 0.9, false, FLAW_NONE, false}}},
+    {"where all rates are unknown nothing is to be changed",
+     0,
+     2,
+     {{200, 400, -1, 9, true, FLAW_UNKNOWN, false},
+      {900, 1800, -1, 5, false, FLAW_UNKNOWN, false}}},
     {"a timeout that is too short for anyone to win is dominated",
      1,
      3,
@@ -116,21 +126,9 @@ START_TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
                                         .election_min = 150 * NS_PER_MS,
                                         .election_max = 300 * NS_PER_MS,
                                         .heartbeat = 75 * NS_PER_MS};
-    const struct link_class link = {.loss = UINT64_MAX / 10};
-    const struct heartbeat_path path = {.link = &link};
+    const struct heartbeat_path path = {&(struct distribution){0}, .lost = 0.1,
+                                        .longest_ns = INFINITY};
     ck_assert_double_eq_tol(86400 / timeouts_a_day(&path, &timers), 15.1, 0.1);
-}
-END_TEST
-
-START_TEST(a_late_message_holds_up_a_link_that_keeps_order)
-{
-    const struct distribution rare = {.kind = DISTRIBUTION_EXPONENTIAL, .a = 10 * NS_PER_MS};
-    struct link_class link = {.latency = rare};
-    const struct heartbeat_path path = {.link = &link};
-    double apart = silence_share(&path, 10e6, 100e6);
-    link.fifo = 1;
-    double in_order = silence_share(&path, 10e6, 100e6);
-    ck_assert(apart > 0 && in_order > 1000 * apart && in_order < 1);
 }
 END_TEST
 
@@ -195,7 +193,7 @@ START_TEST(a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender)
                               "'do': 'loss', 'probability': 0.1, 'from': '1d', 'until': '8s'}]}",
                               &plan, &error),
                   "%s", error.text);
-    ck_assert(experiment_plan(&plan, &present, QUIET, NS_PER_S, &changed));
+    ck_assert(experiment_plan(&plan, &present, CRASH_OF_LEADER, NS_PER_S, &changed));
     ck_assert_ptr_nonnull(strstr(changed.text, "\"from\":\"1d\""));
     ck_assert_ptr_null(strstr(changed.text, "until"));
     scenario_close(&plan);
@@ -209,7 +207,6 @@ Suite *suite_tune(void)
     TCase *claims = tcase_create("claims");
     tcase_add_test(claims, the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands);
     tcase_add_test(claims, lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says);
-    tcase_add_test(claims, a_late_message_holds_up_a_link_that_keeps_order);
     tcase_add_test(claims, timers_of_every_preset_are_written_as_options_that_give_them);
     tcase_add_test(claims, a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender);
     suite_add_tcase(suite, claims);

@@ -52,8 +52,10 @@ static void add_timer(struct margins *margins, uint64_t least_ns, uint64_t longe
 static void find_margins(struct delays *delays, const struct scenario *quiet, bool of_elector)
 {
     struct margins *margins = &delays->margins;
-    *margins = (struct margins){.least_ns = NS_MAX, .slack_ns = NS_MAX,
-.spare_link = !of_elector && raft_set_count(&quiet->members.voters) > 2};
+    *margins =
+        (struct margins){.least_ns = NS_MAX,
+                         .slack_ns = NS_MAX,
+                         .spare_link = !of_elector && raft_set_count(&quiet->members.voters) > 2};
     for (uint32_t id = 0; (id = raft_set_next(&quiet->members.voters, id));) {
         const struct raft_options *own = &quiet->nodes[id].options;
         uint64_t unit_ns = timer_unit_ns(own), beat_ns = own->heartbeat * unit_ns;
@@ -68,7 +70,8 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
     if (of_elector)
         add_timer(margins, elector->timeout_ns, elector->timeout_ns + elector->check_ns,
                   elector->heartbeat_ns);
-    margins->slack_ns -= min_u64(margins->slack_ns, answer_ns(quiet));
+    margins->answer_ns = answer_ns(quiet);
+    margins->slack_ns -= min_u64(margins->slack_ns, margins->answer_ns);
     if (!margins->slack_ns)
         delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
     margins->slack_ns -= min_u64(margins->slack_ns, snapshot_delay_ns(quiet));
@@ -93,9 +96,21 @@ static uint64_t first_draw(const struct distribution *distribution, struct delay
     return low;
 }
 
-/* Splits the long delays by length: finely near the timeouts, and coarsely up to a month. Returns
- * the least length of the last range. */
-static uint64_t add_ranges(struct delays *delays, const struct delay_source *source,
+/* All delays that are cut give the same run, so only their mean length matters. It counts up to a
+ * month. */
+static void add_cut_lengths(struct delay_source *source, struct delay_range cut)
+{
+    for (uint64_t left = cut.width; left > 0;) {
+        uint64_t step = left / 8 + 1, middle = cut.from + cut.width - left + step / 2;
+        uint64_t ns = distribution_sample(source->distribution, middle);
+        source->cut_share += (double)step;
+        source->cut_ns += (double)step * (double)min_u64(ns, DAYS_A_MONTH * DAY_NS);
+        left -= step;
+    }
+}
+
+/* Splits the long delays by length. Returns the longest that is not too rare. */
+static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
                            const struct distribution *part, struct delay_range within)
 {
     uint64_t longest_ns = 0;
@@ -108,13 +123,16 @@ static uint64_t add_ranges(struct delays *delays, const struct delay_source *sou
         }
         return longest_ns;
     }
+    uint64_t cut_ns = DELAY_TIMEOUTS_MAX * delays->margins.longest_ns;
     uint64_t excess_ns = source->long_ns - source->usual_ns, end = within.from + within.width;
     for (uint64_t from = first_draw(source->distribution, within, source->long_ns); from < end;) {
-        bool near = excess_ns < DELAY_TIMEOUTS_MAX * delays->margins.longest_ns;
-        excess_ns = near ? excess_ns + excess_ns / 2 + 1 : excess_ns * 8;
-        uint64_t to = excess_ns > DAYS_A_MONTH * DAY_NS
-                          ? end
-                          : first_draw(source->distribution, within, source->usual_ns + excess_ns);
+        uint64_t cut = first_draw(source->distribution, within, cut_ns + 1);
+        excess_ns += excess_ns / 2 + 1;
+        uint64_t to = from >= cut ? end
+                                  : min_u64(cut, first_draw(source->distribution, within,
+                                                            source->usual_ns + excess_ns));
+        if (from >= cut)
+            add_cut_lengths(source, (struct delay_range){from, end - from});
         if (to - from >= RANGE_LEAST) {
             delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
                                        sizeof *delays->ranges);
@@ -161,21 +179,41 @@ static void add_gap(struct delays *delays, struct item *item)
                                               .first_range = delays->range_count++});
 }
 
-static void add_item(struct delays *delays, struct item *item)
+/* Is the item harmless unless a long chain of its faults overlaps, and is such a chain unlikely?
+ * Slow steps may queue up, so they are never negligible. */
+static bool is_negligible(const struct delays *delays, const struct scenario *quiet,
+                          const struct item *item)
+{
+    enum { CHAIN = 8 };
+    uint64_t slack_ns = delays->margins.slack_ns;
+    uint64_t high_ns = min_u64(distribution_high(&item->length), NS_MAX / 4);
+    uint64_t silence_ns = item_silence_ns(delays, quiet, item, high_ns);
+    if (action_does(item->action, EFFECT(SLOWS_STEPS)))
+        return false;
+    return silence_ns == 0 ||
+           (silence_ns < slack_ns / CHAIN &&
+            distribution_median(&item->every) > 3 * silence_ns / 2 &&
+            distribution_share_above(&item->length, max_u64(high_ns, slack_ns / CHAIN / 2)) <
+                RANGE_LEAST);
+}
+
+static void add_item(struct delays *delays, const struct scenario *quiet, struct item *item)
 {
     uint64_t slack_ns = delays->margins.slack_ns;
-    if (item->chaos && item->action->ends_by && !item->for_given)
-        delays->obstacle = "faults of its chaos never end";
-    if (item->chaos) {
-        add_gap(delays, item);
-        add_source(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item},
-                   slack_ns);
-    }
+    uint32_t sources = delays->source_count;
     for (const struct field *field = item->action->fields; field->name; field++) {
         void *param = (char *)item->params + field->offset;
         if (field->kind == FIELD_DISTRIBUTION)
-            add_source(delays, (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX}, slack_ns);
+            add_source(delays,
+                       (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX},
+                       slack_ns);
     }
+    if (item->chaos && item->action->ends_by && !item->for_given)
+        delays->obstacle = "faults of its chaos never end";
+    if (!item->chaos || (sources == delays->source_count && is_negligible(delays, quiet, item)))
+        return;
+    add_gap(delays, item);
+    add_source(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item}, slack_ns);
 }
 
 /* The most by which an item multiplies the time of steps, rounded up. */
@@ -200,18 +238,21 @@ void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
         /* The next heartbeat overtakes a late one. KRaft's followers wait for their fetch. */
         bool overtaken = !quiet->classes[i].fifo && !quiet->tcp && !scenario_is_kraft(quiet);
         add_source(delays,
-                   (struct delay_source){.distribution = &quiet->classes[i].latency, .of_link = true,
-                                         .silence_max_ns = overtaken ? delays->margins.heartbeat_ns : NS_MAX},
+                   (struct delay_source){.distribution = &quiet->classes[i].latency,
+                                         .of_link = true,
+                                         .silence_max_ns =
+                                             overtaken ? delays->margins.heartbeat_ns : NS_MAX},
                    slack_ns);
     }
     add_source(delays,
                (struct delay_source){.distribution = &quiet->fsync,
                                      .silence_max_ns = syncs_hold_heartbeats(quiet) ? NS_MAX : 0},
                slack_ns);
-    add_source(delays, (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
+    add_source(delays,
+               (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
                slack_ns / step_factor(quiet));
     for (uint32_t i = 0; i < quiet->item_count; i++)
-        add_item(delays, &quiet->items[i]);
+        add_item(delays, quiet, &quiet->items[i]);
 }
 
 void delays_close(struct delays *delays)

@@ -8,12 +8,13 @@
 
 #define DAY_NS (86400 * NS_PER_S)
 enum { DAYS_A_MONTH = 30 };
-/* No delay is simulated for longer than so many of the longest timeout. */
-enum { DELAY_TIMEOUTS_MAX = 4 };
+/* In the longest timeout: from when a stall is in a steady state, and to what it is cut. Elections
+ * between the two stand for those of the rest. */
+enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 
 /* The timers that a delay must outlast, over all voters. */
 struct margins {
-    uint64_t least_ns, longest_ns, heartbeat_ns;
+    uint64_t least_ns, longest_ns, heartbeat_ns, answer_ns;
     /* What is left of least_ns after a heartbeat interval, a usual answer and the slowest snapshot.
      * Delays that add up to less cause no election. */
     uint64_t slack_ns;
@@ -38,6 +39,8 @@ struct delay_source {
     uint64_t usual_ns, long_ns;        /* a delay of at least long_ns is a long one */
     uint64_t silence_max_ns;           /* for so long at most, heartbeats wait for one delay */
     bool of_link;
+    /* The share of delays that are cut, and the sum of their lengths, each times its share. */
+    double cut_share, cut_ns;
     uint32_t first_range, range_count;
 };
 

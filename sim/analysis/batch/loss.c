@@ -55,7 +55,8 @@ static double stall_after(const struct heartbeat_path *path, double left_ns)
 }
 
 /* The share of the heartbeats received after which the next is received later than `length_ns`. */
-static double silence_share(const struct heartbeat_path *path, double heartbeat_ns, double length_ns)
+static double silence_share(const struct heartbeat_path *path, double heartbeat_ns,
+                            double length_ns)
 {
     double sum = 0;
     for (uint64_t i = 0; i < ARRIVALS; i++) {
@@ -143,8 +144,8 @@ static uint64_t slow_ns(const struct link_class *link)
 
 /* TCP's timeout is a slow round trip and a margin. The acknowledgement of the next heartbeat shows
  * a loss sooner, unless heartbeats are calls, of which each waits for the one before. */
-static void set_resends(const struct calculation *about, const struct link_class *link, const struct link_class *back,
-                        struct heartbeat_path *path)
+static void set_resends(const struct calculation *about, const struct link_class *link,
+                        const struct link_class *back, struct heartbeat_path *path)
 {
     const struct connections *all = &about->scenario->connections;
     bool calls = all->channels[all->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
@@ -179,7 +180,8 @@ static const struct known *know(const struct calculation *about, uint32_t leader
     if (link->fifo || about->scenario->tcp)
         path.longest_ns = (double)distribution_median(&link->latency) +
                           (least_ns(timers, timers->election_min) -
-                           (double)(timers->heartbeat * timer_unit_ns(timers))) / 4;
+                           (double)(timers->heartbeat * timer_unit_ns(timers))) /
+                              4;
     bool in_time = path.ordered && path.unanswered == 0;
     if (about->scenario->tcp)
         set_resends(about, link, back, &path);

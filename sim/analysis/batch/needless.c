@@ -102,7 +102,8 @@ static struct sampled_rate sample(const struct needless_request *request, struct
                                   const struct needless *needless)
 {
     /* If loss alone may exceed the limit, sampling still tells how much the delays add. */
-    double limit = request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
+    double limit =
+        request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
     const struct tilt_sums *all = &sampler->all;
     struct sampled_rate found = sampler_rate(sampler);
     for (uint64_t runs = FIRST_RUNS; !found.obstacle && !interrupt_signal(); runs *= 2) {
@@ -126,8 +127,9 @@ static struct sampled_rate sample(const struct needless_request *request, struct
 static void replay(const struct needless_replay *wanted, const struct sampler *sampler)
 {
     struct text text = {0};
-    const struct incident *incident = tilt_replay(
-        sampler->tilt, wanted->run, sampler->example.chances, sampler->example.seed, &wanted->options);
+    const struct incident *incident =
+        tilt_replay(sampler->tilt, wanted->run, sampler->example.chances, sampler->example.seed,
+                    &wanted->options);
     for (uint32_t i = 0; i < incident->delay_count; i++) {
         const struct long_delay *delay = &incident->delays[i];
         text_add(&text, "%s%s at %s (", i ? ", " : "", harm_time(delay->length_ns).text,
@@ -183,18 +185,20 @@ static void conclude(struct needless *needless, const struct sampled_rate *found
             *needless->cause = '\0';
         return;
     }
-    needless->bounds = (struct confidence){has_rate ? found->bounds.low : fmax(found->bounds.low, plain.low), fmin(high, plain.high)};
-    needless->bounds.low = fmin(needless->bounds.low, needless->bounds.high);
-    needless->rate = has_rate ? fmin(found->rate, needless->bounds.high) : 0;
+    needless->bounds = (struct confidence){found->bounds.low, high};
+    needless->rate = has_rate ? found->rate : 0;
+    if (!has_rate && plain.high > found->bounds.low)
+        needless->bounds =
+            (struct confidence){fmax(found->bounds.low, plain.low), fmin(high, plain.high)};
     needless->method = has_rate                                    ? NEEDLESS_SAMPLED
                        : needless->loss_bound > found->bounds.high ? NEEDLESS_LOSS_BOUND
                        : needless->bounds.high <= limit            ? NEEDLESS_BOUND
                                                                    : NEEDLESS_UNKNOWN;
     if (needless->method == NEEDLESS_UNKNOWN)
-        needless->obstacle = found->obstacle ? found->obstacle
-                             : found->hits > 0
-                                 ? "a few runs hold most of the estimate"
-                                 : "no run had one, but long delays are too frequent to rule them out";
+        needless->obstacle =
+            found->obstacle   ? found->obstacle
+            : found->hits > 0 ? "a few runs hold most of the estimate"
+                              : "no run had one, but long delays are too frequent to rule them out";
 }
 
 struct needless needless_estimate(const struct needless_request *request)

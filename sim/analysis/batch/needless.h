@@ -24,15 +24,15 @@ enum needless_method { NEEDLESS_METHODS(X) };
 
 struct needless {
     enum needless_method method;
-    double rate;               /* only if it is measured */
-    struct confidence bounds;  /* 95 % */
-    struct run_hits seen;      /* in ordinary runs, */
-    double days;               /* which lasted so long */
-    double loss_bound;         /* included in bounds.high, unless the rate is counted */
+    double rate;              /* only if it is measured */
+    struct confidence bounds; /* 95 % */
+    struct run_hits seen;     /* in ordinary runs, */
+    double days;              /* which lasted so long */
+    double loss_bound;        /* included in bounds.high, unless the rate is counted */
     uint64_t tilted_runs, events;
-    uint64_t lost;             /* runs at which raftsim itself ended */
-    const char *obstacle;      /* why the rate is unknown */
-    char cause[120];           /* of most elections: "slow syncs"; "": not known */
+    uint64_t lost;        /* runs at which raftsim itself ended */
+    const char *obstacle; /* why the rate is unknown */
+    char cause[120];      /* of most elections: "slow syncs"; "": not known */
 };
 
 /* One of the elections, in a run that is made again with these observers. */
@@ -63,7 +63,9 @@ static inline bool needless_is_measured(const struct needless *needless)
 
 /* ---- needless_text.c ---- */
 
-#define NEEDLESS_ASSUMPTIONS "Rates of needless elections assume that delays are independent, and that no longer ones occur than the scenario's distributions give."
+#define NEEDLESS_ASSUMPTIONS                                                                       \
+    "Rates of needless elections assume that delays are independent, and that no longer ones "     \
+    "occur than the scenario's distributions give."
 
 const char *needless_method_name(enum needless_method method);
 /* A rate per day as a number per month, to two digits: "0.44", "1,200". */

@@ -31,9 +31,16 @@ static bool is_tiny(const struct needless *needless)
     return needless->bounds.high * DAYS_A_MONTH < 0.01;
 }
 
+static bool is_lower_bound(const struct needless *needless)
+{
+    return needless->method == NEEDLESS_UNKNOWN && needless->bounds.low > NEEDLESS_A_DAY;
+}
+
 void needless_figure(const struct needless *needless, struct text *text)
 {
-    if (needless->method == NEEDLESS_UNKNOWN)
+    if (is_lower_bound(needless))
+        text_add(text, "at least %s", per_month(needless->bounds.low).text);
+    else if (needless->method == NEEDLESS_UNKNOWN)
         text_add(text, "unknown");
     else if (!needless_is_measured(needless) || is_tiny(needless))
         text_add(text, "at most %s", upper_bound(needless).text);
@@ -44,6 +51,11 @@ void needless_figure(const struct needless *needless, struct text *text)
 
 void needless_text(const struct needless *needless, bool with_cause, struct text *text)
 {
+    if (is_lower_bound(needless)) {
+        text_add(text, "causes at least %s needless elections per month.",
+                 per_month(needless->bounds.low).text);
+        return;
+    }
     if (needless->method == NEEDLESS_UNKNOWN) {
         text_add(text, "causes an unknown number of needless elections: %s.", needless->obstacle);
         return;

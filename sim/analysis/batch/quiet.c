@@ -118,7 +118,7 @@ static void keep_clients(const struct scenario *scenario, bool topics, cJSON *ro
     for (int i = cJSON_GetArraySize(clients); i-- > 0;) {
         cJSON *client = cJSON_GetArrayItem(clients, i);
         proposes |= json_member(client, "propose") &&
- distribution_median(&scenario->clients[i].every) <= QUIET_WRITE_GAP_NS;
+                    distribution_median(&scenario->clients[i].every) <= QUIET_WRITE_GAP_NS;
         if (!topics && json_member(client, "produce"))
             cJSON_DeleteItemFromArray(clients, i);
         else

@@ -11,7 +11,8 @@ enum { ROUND_JOBS = 8 };
 /* Before anything is learned: the long delays that are added to a window, or to a timeout's time of
  * an incident. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
-/* No draw is moved more often, and at most these shares of a chance are learned. That limits weights. */
+/* No draw is moved more often, and at most these shares of a chance are learned. That limits
+ * weights. */
 #define CHANCE_MAX 0.8
 #define FROM_ELECTIONS 0.6
 #define FROM_DANGER 0.25
@@ -81,7 +82,7 @@ static void add_weighted(const struct layout *at, const struct incident *inciden
 }
 
 static void add_incident(const struct sampler *sampler, const struct incident *incident,
-                          double *sums)
+                         double *sums)
 {
     const struct layout at = layout_of(sampler->tilt);
     const struct long_delay *longest = incident->delays;
@@ -158,8 +159,7 @@ static void run_round(struct sampler *sampler, uint64_t runs)
     if (largest->largest > 0) {
         sampler->example.weight = largest->largest;
         sampler->example.seed = largest->largest_seed;
-        memcpy(sampler->example.chances, sampler->chances,
-               at.range_count * sizeof(double));
+        memcpy(sampler->example.chances, sampler->chances, at.range_count * sizeof(double));
     }
     sampler->last[0] = sampler->last[1];
     sampler->last[1] = sums;
@@ -230,11 +230,15 @@ static void learn_chances(struct sampler *sampler)
     const struct tilt_sums *all = &sampler->all;
     const struct delays *delays = tilt_delays(sampler->tilt);
     memcpy(sampler->chances, sampler->first_chances, at.range_count * sizeof(double));
-    move_chances(sampler, sampler->learned + at.by_elections, hits_of(all->sum, all->squares), FROM_ELECTIONS);
-    move_chances(sampler, sampler->learned + at.by_danger, hits_of(all->danger, all->danger_squares), FROM_DANGER);
+    move_chances(sampler, sampler->learned + at.by_elections, hits_of(all->sum, all->squares),
+                 FROM_ELECTIONS);
+    move_chances(sampler, sampler->learned + at.by_danger,
+                 hits_of(all->danger, all->danger_squares), FROM_DANGER);
     for (size_t stage = 0; stage < TILT_STAGES; stage++)
         for (uint32_t id = 0; id < delays->source_count; id++)
-            limit_chances(sampler->chances + stage * delays->range_count + delays->sources[id].first_range, delays->sources[id].range_count);
+            limit_chances(sampler->chances + stage * delays->range_count +
+                              delays->sources[id].first_range,
+                          delays->sources[id].range_count);
 }
 
 /* ---- the sampler ---- */

@@ -18,8 +18,8 @@ struct sampler {
     uint64_t seed; /* the next */
     uint32_t jobs;
     uint32_t rounds;
-    uint64_t lost; /* jobs at which raftsim itself ended */
-    struct tilt_sums last[2];    /* the last two rounds, on which the estimate rests */
+    uint64_t lost;            /* jobs at which raftsim itself ended */
+    struct tilt_sums last[2]; /* the last two rounds, on which the estimate rests */
     struct tilt_sums all;
     /* [TILT_STAGES * range_count] */
     double *first_chances, *chances;
@@ -36,8 +36,8 @@ struct sampler {
 struct sampled_rate {
     double rate;
     struct confidence bounds;
-    double hits;   /* as many equal weights would be as precise */
-    double unseen; /* bounds.high if no run had had an election */
+    double hits;          /* as many equal weights would be as precise */
+    double unseen;        /* bounds.high if no run had had an election */
     const char *obstacle; /* why not even the bounds hold; or NULL */
 };
 

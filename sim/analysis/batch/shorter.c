@@ -160,9 +160,10 @@ static bool faults_forbid(const struct scenario *scenario, const struct cut *cut
         if (!is_outlasted_only_now(item, cut))
             continue;
         if (why)
-            text_add(why, "The \"%s\" of the scenario's %s forbids a timeout of %s: it lasts over %s.",
-                     item->action->name, item->chaos ? "chaos" : "timeline",
-                     short_duration(cut->timeout_ns).text, short_duration(cut_silence_ns(cut)).text);
+            text_add(
+                why, "The \"%s\" of the scenario's %s forbids a timeout of %s: it lasts over %s.",
+                item->action->name, item->chaos ? "chaos" : "timeline",
+                short_duration(cut->timeout_ns).text, short_duration(cut_silence_ns(cut)).text);
         return true;
     }
     return false;
@@ -254,9 +255,8 @@ static enum harm_id added_harm(const struct day *before, const struct day *after
 
 static bool fails_long_run(const struct scenario *was, const struct scenario *is, struct text *why)
 {
-    struct quiet_plan plan = {.duration_ns = 86400 * NS_PER_S,
-                              .standing = true,
-.topics = shortens_elector(was, is)};
+    struct quiet_plan plan = {
+        .duration_ns = 86400 * NS_PER_S, .standing = true, .topics = shortens_elector(was, is)};
     uint64_t pilot_ns = run_day(is, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);

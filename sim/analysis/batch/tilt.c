@@ -10,9 +10,9 @@
 
 #define TWO_TO_64 18446744073709551616.0
 #define RUN_EVENTS_MAX 2000000
-/* In the longest timeout: when an item's fault is made to occur; from when a stall is in a steady
- * state; how long a run waits for its first leader, or for the end of an incident. */
-enum { FAULT_TIMEOUTS = 3, STEADY_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
+/* In the longest timeout: when an item's fault is made to occur, and how long a run waits for its
+ * first leader, or for the end of an incident. */
+enum { FAULT_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
 /* In heartbeats: from the first leader to the first tilted draw. */
 enum { WARM_BEATS = 3 };
 enum { PLAIN_TIMEOUTS = 10 };
@@ -33,10 +33,12 @@ struct tilted_run {
     uint64_t served_ns;    /* by the first leader; NS_MAX: not yet */
     uint64_t from_ns;      /* the incident may begin from here, for one window */
     uint64_t delayed_ns;   /* when the last long delay began */
-    uint64_t busy_ns, electing_ns; /* until when */
-    uint64_t silence_ns;           /* the incident's delays together */
-    uint64_t spare_ns;             /* the longest of them on a link, if one link is spare */
-    uint64_t began_ns;             /* 0: not yet */
+    uint64_t busy_ns, electing_ns;       /* until when */
+    uint64_t silence_ns;                 /* the incident's delays together, without its faults */
+    uint64_t spare_ns;                   /* the longest of them on a link, if one link is spare */
+    uint64_t chain_from_ns, chain_to_ns; /* the latest faults that overlap, */
+    uint64_t chain_ns;                   /* and the longest such chain of the incident */
+    uint64_t began_ns;                   /* 0: not yet */
     bool over;
     double weight;
     /* The first delay was cut to DELAY_TIMEOUTS_MAX. An election in the part that is steady stands
@@ -148,18 +150,20 @@ static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
     const struct margins *margins = &tilt->delays.margins;
     const struct delay_source *source = &tilt->delays.sources[id];
     uint64_t at_ns = now->cluster->now_ns, most_ns = DELAY_TIMEOUTS_MAX * margins->longest_ns;
-    uint64_t cut_ns = min_u64(length_ns, most_ns), steady_ns = STEADY_TIMEOUTS * margins->longest_ns;
-    uint64_t silence_ns = source->role == DELAY_DRAWN
-                              ? min_u64(source->silence_max_ns, cut_ns - min_u64(cut_ns, source->usual_ns))
-                              : item_silence_ns(&tilt->delays, tilt->quiet, source->item, cut_ns);
+    uint64_t cut_ns = min_u64(length_ns, most_ns),
+             steady_ns = STEADY_TIMEOUTS * margins->longest_ns;
+    uint64_t silence_ns =
+        source->role == DELAY_DRAWN
+            ? min_u64(source->silence_max_ns, cut_ns - min_u64(cut_ns, source->usual_ns))
+            : item_silence_ns(&tilt->delays, tilt->quiet, source->item, cut_ns);
     bool first = may_begin(tilt, id);
     if (first)
         now->began_ns = at_ns;
-    if (first && length_ns > most_ns)
-        now->stretch = (double)(min_u64(length_ns, DAYS_A_MONTH * DAY_NS) - steady_ns) /
+    if (first && length_ns > most_ns && source->cut_share > 0)
+        now->stretch = (source->cut_ns / source->cut_share - (double)steady_ns) /
                        (double)(most_ns - steady_ns);
     if (first || is_in_incident(now)) {
-        now->silence_ns += silence_ns;
+        now->silence_ns += source->role == DELAY_DRAWN ? silence_ns : 0;
         now->steady |= at_ns >= now->began_ns + (STEADY_TIMEOUTS - 1) * margins->longest_ns;
         if (source->of_link && margins->spare_link)
             now->spare_ns = max_u64(now->spare_ns, silence_ns);
@@ -197,7 +201,9 @@ static uint64_t draw_gap(struct tilt *tilt, uint32_t id, uint64_t bits)
                    : (uint64_t)(uniform(now) * (double)distribution_sample(every, bits));
     tilt->hooks[id + 1].length_ns = draw_delay(tilt, id + 1, chance_draw(now->key, now->rolls++));
     if (is_in_incident(now) && is_tilted(tilt, id)) {
-        uint64_t late = distribution_share_above(every, now->busy_ns - now->cluster->now_ns);
+        uint64_t late = distribution_share_above(
+            every, item_silence_ns(&tilt->delays, tilt->quiet, tilt->delays.sources[id].item,
+                                   tilt->hooks[id + 1].length_ns));
         if (late < UINT64_MAX - UINT32_MAX)
             bits = tilt_bits(tilt, id, &(struct delay_range){0, UINT64_MAX - late}, bits);
     }
@@ -230,12 +236,29 @@ static void count_election(struct tilt *tilt)
     tilt->incident.elections += now->weight * (steady ? now->stretch : 1);
 }
 
+/* Only a fault that took effect counts, and only one that overlaps adds to another. */
+static void note_fault(struct tilt *tilt, const struct deed *deed)
+{
+    struct tilted_run *now = &tilt->now;
+    const struct item *item = &tilt->quiet->items[deed->item];
+    uint64_t ns = now->cluster->now_ns, length_ns = item->for_given ? deed->planned_end_ns - ns : 0;
+    if (!item->chaos || !is_in_incident(now))
+        return;
+    if (ns > now->chain_to_ns + tilt->delays.margins.answer_ns)
+        now->chain_from_ns = ns;
+    now->chain_to_ns = max_u64(now->chain_to_ns,
+                               ns + item_silence_ns(&tilt->delays, tilt->quiet, item, length_ns));
+    now->chain_ns = max_u64(now->chain_ns, now->chain_to_ns - now->chain_from_ns);
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct tilt *tilt = state;
     struct tilted_run *now = &tilt->now;
     const struct margins *margins = &tilt->delays.margins;
-    if (record->kind == RECORD_BECAME_LEADER) {
+    if (record->kind == RECORD_ACTION_BEGIN) {
+        note_fault(tilt, &cluster->deeds[record->value]);
+    } else if (record->kind == RECORD_BECAME_LEADER) {
         count_election(tilt);
         now->electing_ns = cluster->now_ns + margins->heartbeat_ns;
     } else if (record->kind == RECORD_PARTITION_LEFT) {
@@ -260,8 +283,8 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     struct tilt *tilt = context;
     tilt->now.cluster = cluster;
     cluster_subscribe(cluster,
-                      KINDS(RECORD_BECAME_LEADER, RECORD_PARTITION_LEFT, RECORD_SERVING,
-                            RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
+                      KINDS(RECORD_ACTION_BEGIN, RECORD_BECAME_LEADER, RECORD_PARTITION_LEFT,
+                            RECORD_SERVING, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
                             RECORD_STEPPED_DOWN),
                       (struct subscription){.observe = observe, .state = tilt});
     if (tilt->observers)
@@ -300,8 +323,9 @@ static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
     now->starter = tilt->starters[seed % tilt->starter_count];
     if (now->starter < delays->source_count) {
         period_ns = mean_ns(distribution_unhooked(delays->sources[now->starter].distribution));
-        now->from_ns = quiet_started_ns(tilt->quiet) +
-                       (uint64_t)((FAULT_TIMEOUTS + uniform(now)) * (double)delays->margins.longest_ns);
+        now->from_ns =
+            quiet_started_ns(tilt->quiet) +
+            (uint64_t)((FAULT_TIMEOUTS + uniform(now)) * (double)delays->margins.longest_ns);
     }
     now->weight = tilt->starter_count * (double)DAY_NS / period_ns;
 }
@@ -328,7 +352,8 @@ static bool run_incident(struct tilt *tilt, struct run *run)
     if (!run_until(run, now->from_ns - 1))
         return false;
     tilt->incident.found_busy = calm_from_ns(now) > now->from_ns || now->served_ns == NS_MAX;
-    uint64_t end_ns = now->from_ns + (now->starter < tilt->delays.source_count ? 1 : tilt->window_ns);
+    uint64_t end_ns =
+        now->from_ns + (now->starter < tilt->delays.source_count ? 1 : tilt->window_ns);
     while (now->began_ns ? is_in_incident(now) && *ns < now->began_ns + wait_ns : *ns < end_ns)
         if (!run_until(run, now->began_ns ? calm_from_ns(now)
                                           : min_u64(end_ns, *ns + margins->least_ns / 2 + 1)))
@@ -344,7 +369,8 @@ const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double
     prepare(tilt, run, seed, RUN_EVENTS_MAX);
     incident->cut_short = !run_incident(tilt, run);
     incident->end_ns = run->cluster->now_ns;
-    if (tilt->now.silence_ns - tilt->now.spare_ns >= tilt->delays.margins.slack_ns / 4 * 3)
+    if (tilt->now.silence_ns - tilt->now.spare_ns + tilt->now.chain_ns >=
+        tilt->delays.margins.slack_ns / 4 * 3)
         incident->danger = tilt->now.weight * (tilt->now.steady ? tilt->now.stretch : 1);
     run_finish(run);
     return incident;

@@ -13,6 +13,8 @@
 /* The search goes from the time of an answer to so many answers, stalls or present timeouts. While
  * none of them will do, it goes so many times as far, up to the system's limit or an hour. */
 enum { ANSWERS = 20, STALLS = 4, PRESENTS = 2, FURTHER = 3 };
+/* It goes less far from a timeout that nearly meets the limit on needless elections. */
+enum { NEARLY = 2 };
 #define LONGEST_NS (3600 * NS_PER_S)
 /* Heartbeats within the least timeout, where no more are lost than usual. */
 enum { BEATS_LEAST = 5, BEATS_MOST = 10 };
@@ -230,8 +232,9 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
     const struct raft_options *present = &scenario->nodes[1].options;
     uint64_t answer = answer_ns(scenario), now_ns = least_timeout_ns(present);
     uint64_t stall = demands->stall_ns + slow_message_ns(scenario);
-    const uint64_t range[] = {max_u64(answer, NS_PER_MS),
-                              max_u64(max_u64(answer * ANSWERS, now_ns * PRESENTS), stall * STALLS)};
+    const uint64_t range[] = {
+        max_u64(answer, NS_PER_MS),
+        max_u64(max_u64(answer * ANSWERS, now_ns * PRESENTS), stall * STALLS)};
     uint32_t count = add_between(scenario, demands, range, candidates, 0);
     insert(candidates, count,
            &(struct candidate){.timers = *present,
@@ -243,8 +246,12 @@ uint32_t candidates_list(const struct scenario *scenario, const struct demands *
 uint32_t candidates_extend(const struct scenario *scenario, const struct demands *demands,
                            struct candidate candidates[CANDIDATES_MAX], uint32_t count)
 {
+    const struct needless *last = &candidates[count - 1].needless;
+    bool nearly =
+        needless_is_measured(last) && last->rate > 0 && last->rate < FURTHER * demands->a_day;
     uint64_t longest_ns = least_timeout_ns(&candidates[count - 1].timers);
-    const uint64_t range[] = {longest_ns, min_u64(longest_ns * FURTHER, LONGEST_NS)};
+    const uint64_t range[] = {longest_ns,
+                              min_u64(longest_ns * (nearly ? NEARLY : FURTHER), LONGEST_NS)};
     return add_between(scenario, demands, range, candidates, count);
 }
 

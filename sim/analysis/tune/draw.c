@@ -1,4 +1,5 @@
-/* Two charts: failover time over the election timeout, and needless elections over failover time. */
+/* Two charts: failover time over the election timeout, and needless elections over failover time.
+ */
 #include <math.h>
 
 #include "sim/analysis/tune/report.h"
@@ -114,7 +115,8 @@ static bool is_drawn(const struct candidate *one)
 
 static double drawn_place(const struct tune *tune, const struct needless *needless)
 {
-    return drawn_rate(tune, needless_is_measured(needless) ? needless->rate : needless->bounds.high);
+    return drawn_rate(tune,
+                      needless_is_measured(needless) ? needless->rate : needless->bounds.high);
 }
 
 static void add_rates(struct diagram *diagram, const struct tune *tune, bool measured)

@@ -44,7 +44,8 @@ static void add_unplanned(cJSON *object, const struct needless *needless)
     tree_add_number(unplanned, "days", days);
     tree_add_number(unplanned, "a_day", (double)needless->seen.hits / days);
     add_bounds(unplanned, (struct confidence){bounds.low / days, bounds.high / days});
-    tree_add_number(unplanned, "below_a_day", needless->seen.hits ? (double)NAN : count_below(0) / days);
+    tree_add_number(unplanned, "below_a_day",
+                    needless->seen.hits ? (double)NAN : count_below(0) / days);
     tree_add_number(unplanned, "calculated_a_day", needless->loss_bound);
 }
 

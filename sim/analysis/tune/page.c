@@ -118,16 +118,12 @@ static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
         FLAWS(X)
 #undef X
     };
-    static const char *const words[] = {[FLAW_VETOED] = "too short",
-                                        [FLAW_HARM] = "harmful",
-                                        [FLAW_REFUSED] = "invalid",
-                                        [FLAW_UNENDED] = "no leader",
-                                        [FLAW_UNPLANNED] = "unstable",
-                                        [FLAW_UNKNOWN] = "cannot tell",
-[FLAW_FLOOR] = "below minimum",
-                                        [FLAW_STALL] = "sensitive to pauses",
-                                        [FLAW_WORSE] = "worse",
-                                        [FLAW_NONE] = ""};
+    static const char *const words[] = {
+        [FLAW_VETOED] = "too short",    [FLAW_HARM] = "harmful",
+        [FLAW_REFUSED] = "invalid",     [FLAW_UNENDED] = "no leader",
+        [FLAW_UNPLANNED] = "unstable",  [FLAW_UNKNOWN] = "cannot tell",
+        [FLAW_FLOOR] = "below minimum", [FLAW_STALL] = "sensitive to pauses",
+        [FLAW_WORSE] = "worse",         [FLAW_NONE] = ""};
     return (doc->format == DOC_TEXT ? letters : words)[flaw];
 }
 
@@ -176,7 +172,8 @@ static int open_text_table(struct doc *doc)
                                                 {"per month", .at = NEEDLESS},
                                                 {0}};
     doc_print(doc, "\n    %-*s%-*s%-*s%-*sneedless%s\n", BEAT - 4, "election", P50 - BEAT, "beat,",
-              SPLIT - P50, "failover, ms", NEEDLESS - SPLIT, "split", doc_is_narrow(doc) ? "" : " elections");
+              SPLIT - P50, "failover, ms", NEEDLESS - SPLIT, "split",
+              doc_is_narrow(doc) ? "" : " elections");
     doc_table(doc, columns);
     return (int)doc->columns - NEEDLESS;
 }

@@ -245,7 +245,8 @@ struct needless_request tune_request(const struct tune *tune)
 {
     return (struct needless_request){.scenario = tune->scenario,
                                      .limit = tune->demands.a_day,
-                                     .hits = (uint32_t)fmin(events_of(tune) / EVENTS_A_HIT, UINT16_MAX),
+                                     .hits =
+                                         (uint32_t)fmin(events_of(tune) / EVENTS_A_HIT, UINT16_MAX),
                                      .events = (uint64_t)needless_events(tune),
                                      .seed = tune->first,
                                      .jobs = tune->jobs};
@@ -288,9 +289,11 @@ static uint32_t screen(struct tune *tune, uint32_t from)
         if (ask_veto(tune, one, shorter_is_forbidden) && tune->placeholders)
             continue;
         one->patience_ns = patience_ns(tune->scenario, &one->timers);
-        one->below_floor = timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), NULL);
+        one->below_floor =
+            timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), NULL);
         measure_needless(tune, one);
-        bool out = is_ruled_out(tune, one), meets = one->needless.bounds.high <= tune->demands.a_day;
+        bool out = is_ruled_out(tune, one),
+             meets = one->needless.bounds.high <= tune->demands.a_day;
         open += !out && meets;
         unknown += !out && !meets && !one->present;
         ended |= !one->present && (out || unknown == 2);
@@ -304,7 +307,8 @@ static uint32_t screen(struct tune *tune, uint32_t from)
 
 static bool may_extend(const struct tune *tune)
 {
-    return (double)tune->sampled_events < needless_events(tune) / NEEDLESS_SHARE * NEEDLESS_SHARES &&
+    return (double)tune->sampled_events <
+               needless_events(tune) / NEEDLESS_SHARE * NEEDLESS_SHARES &&
            !interrupt_signal();
 }
 

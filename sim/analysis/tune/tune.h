@@ -18,8 +18,8 @@ enum { CRASH_TIMEOUTS = 50 };
     X(HARM, "harm", "h")           /* it adds a harm to the scenario as it is */                   \
     X(REFUSED, "refused", "r")     /* the preset's system would not start */                       \
     X(UNENDED, "unended", "n")     /* after more than 1 % of the crashes nobody led again */       \
-    X(UNPLANNED, "unplanned", "u") /* there may be more needless elections than are allowed */                  \
-    X(UNKNOWN, "unknown", "?")     /* their rate could not be measured */ \
+    X(UNPLANNED, "unplanned", "u") /* there may be more needless elections than are allowed */     \
+    X(UNKNOWN, "unknown", "?")     /* their rate could not be measured */                          \
     X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
     X(WORSE, "worse", "w")         /* than the present timers, which meet the demands */           \
@@ -115,10 +115,10 @@ struct tune {
     const struct scenario *scenario;
     uint64_t first, last; /* seeds of the crashes; not given: `last` is told */
     bool seeds_given;
-    uint64_t budget_ns;     /* how much is simulated: see tune_run */
+    uint64_t budget_ns; /* how much is simulated: see tune_run */
     struct demands demands;
-    uint32_t jobs;          /* 0: one for each processor */
-    bool placeholders;    /* the delays are, so no shorter timeout is tried */
+    uint32_t jobs;     /* 0: one for each processor */
+    bool placeholders; /* the delays are, so no shorter timeout is tried */
     /* Told: */
     struct candidate candidates[CANDIDATES_MAX];
     uint32_t count, chosen;

@@ -34,9 +34,9 @@ const char *advice_word(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);
     return chosen->flaw == FLAW_UNKNOWN ? "CANNOT TELL WHICH TIMEOUT IS SAFE; NEAREST"
-           : chosen->flaw != FLAW_NONE ? "NOTHING MEETS THE DEMANDS; NEAREST"
-           : chosen->present         ? "KEEP"
-                                     : "RECOMMENDED";
+           : chosen->flaw != FLAW_NONE  ? "NOTHING MEETS THE DEMANDS; NEAREST"
+           : chosen->present            ? "KEEP"
+                                        : "RECOMMENDED";
 }
 
 const char *chosen_label(const struct tune *tune)
@@ -84,7 +84,9 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     } else if (one->flaw == FLAW_UNENDED) {
         text_add(text, "some crashes leave no leader for %d timeouts", CRASH_TIMEOUTS);
     } else {
-        text_add(text, "a leader that pauses for %s is replaced: garbage collection or a busy host is enough (--stall)",
+        text_add(text,
+                 "a leader that pauses for %s is replaced: garbage collection or a busy host is "
+                 "enough (--stall)",
                  short_duration(tune->demands.stall_ns).text);
     }
     text_add(text, ".");
@@ -225,7 +227,8 @@ void add_placeholders(const struct tune *tune, struct text *text)
                    "timeout suits the real cluster.");
 }
 
-/* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of them. */
+/* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of
+ * them. */
 void add_few_samples(const struct tune *tune, struct text *text)
 {
     const struct scenario *scenario = tune->scenario;
@@ -235,10 +238,14 @@ void add_few_samples(const struct tune *tune, struct text *text)
     for (size_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
         if (one->open_ended)
-            text_add(text, "%sSome samples of \"%s\" are above the last bucket, %s, and may be of any length.",
-                     text->count ? " " : "", one->what, short_duration(one->longest_ns).text);
+            text_add(
+                text,
+                "%sSome samples of \"%s\" are above the last bucket, %s, and may be of any length.",
+                text->count ? " " : "", one->what, short_duration(one->longest_ns).text);
         else if (one->count && (double)one->count < needed)
-            text_add(text, "%s\"%s\" has %s, too few for a rate per month: the longest is %s, and the real cluster may have longer ones.",
+            text_add(text,
+                     "%s\"%s\" has %s, too few for a rate per month: the longest is %s, and the "
+                     "real cluster may have longer ones.",
                      text->count ? " " : "", one->what, short_counted(one->count, "sample").text,
                      short_duration(round_near(one->longest_ns, 3)).text);
     }
@@ -268,7 +275,8 @@ void add_basis(const struct tune *tune, struct text *text)
     text_add(text, "The scenario's network and disks: for the chosen setting, %s leader crashes",
              short_count(chosen->crashes ? chosen->crashes : tune->last - tune->first + 1).text);
     if (chosen->needless.tilted_runs)
-        text_add(text, " and %s with long delays", short_counted(chosen->needless.tilted_runs, "run").text);
+        text_add(text, " and %s with long delays",
+                 short_counted(chosen->needless.tilted_runs, "run").text);
     text_add(text, ". %s", NEEDLESS_ASSUMPTIONS);
     add_left_out(tune, text);
     if (tune->scenario->elector)
@@ -302,7 +310,8 @@ void add_replay(const struct tune_report *report, struct text *text)
 {
     const struct tune *tune = report->tune;
     const struct candidate *shown = NULL;
-    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count; one++)
+    for (const struct candidate *one = tune->candidates; one < tune->candidates + tune->count;
+         one++)
         if (*one->needless.cause && one->needless.bounds.high > tune->demands.a_day &&
             !(shown && shown->present))
             shown = one;

@@ -35,8 +35,9 @@ static const struct flag flags[] = {
     {"stall", "TIME",
      "a leader may pause for this long, as in garbage collection, without being replaced (100ms)",
      take_duration, AT(stall_ns)},
-    {"needless", NULL, "measure only the needless elections of the current timeouts, and replay one",
- take_switch, AT(needless)},
+    {"needless", NULL,
+     "measure only the needless elections of the current timeouts, and replay one", take_switch,
+     AT(needless)},
     {"seeds", "A..B", "crashes under each setting (1..2000, or fewer where runs are long)",
      take_seeds, AT(seeds)},
     FLAG_RUNS(struct tune_flags, seeds),
@@ -126,7 +127,9 @@ static int print_needless(const struct tune_report *report, const struct tune_fl
         return STATUS_SIGNAL + interrupt_signal();
     if (needless.lost)
         return STATUS_OWN_FAULT;
-    return needless.bounds.high <= report->tune->demands.a_day ? STATUS_HELD : verdict_status(VERDICT_EXPECTATION);
+    return needless.bounds.high <= report->tune->demands.a_day
+               ? STATUS_HELD
+               : verdict_status(VERDICT_EXPECTATION);
 }
 
 /* ---- the command ---- */
@@ -169,8 +172,9 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
                                  .file = scenario->file,
                                  .settings = &given->settings.settings,
                                  .flags = text_of(&more)};
-    int status = given->needless ? print_needless(&report, given)
-                 : tune_run(&tune) ? print_result(&report, given) : STATUS_SIGNAL + interrupt_signal();
+    int status = given->needless   ? print_needless(&report, given)
+                 : tune_run(&tune) ? print_result(&report, given)
+                                   : STATUS_SIGNAL + interrupt_signal();
     text_close(&more);
     return status;
 }

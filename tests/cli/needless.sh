@@ -1,0 +1,76 @@
+# The rate of needless elections: against plain runs, against arithmetic, and where it is unknown.
+. tests/cli/lib/claims.sh
+
+plan etcd '{"duration": "1h", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
+  "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}}, "disk": {"fsync": "1ms"}}'
+etcd=$folder/etcd.json
+measure() { expect "$1" "$2" "$program" tune "$etcd" --needless --format json "${@:3}"; }
+rate() # Python that is to be true of the estimate
+{
+    python3 -c "
+import json, sys
+page = json.load(open('$folder/out'))
+globals().update(page['needless'])
+sys.exit(not ($1))"
+}
+counted() # elections per month in plain runs of an hour, after the first
+{
+    "$program" sweep "$etcd" --format csv "$@" 2>/dev/null | python3 -c "
+import csv, sys
+rows = list(csv.DictReader(sys.stdin))
+print(sum(float(row['leaders.count']) - 1 for row in rows) / len(rows) * 720)"
+}
+pauses() { echo "chaos=[{\"every\": {\"exponential\": \"$1\"}, \"do\": \"pause\", \"node\": \"random\", \"for\": $2}]"; }
+
+measure "short delays" 0
+holds "cause none, and need no tilted run" rate "method == 'bound' and high < 0.001 and tilted_runs == 0"
+
+# A pause of 5 s replaces the leader, and one pause in three hits it: 720 / 24 / 3 per month.
+measure "a long pause once a day" 1 --set "$(pauses 24h '"5s"')"
+holds "costs ten leaders per month" rate "method == 'sampled' and low < 10 < high < 20 and 'pause' in cause"
+measure "if only one pause in a million is that long" 0 \
+    --set "$(pauses 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
+holds "it costs a millionth" rate "low < 1e-5 < high < 1e-4"
+cp "$folder/out" "$folder/two"
+measure "on one worker" 0 --jobs 1 --set "$(pauses 24h '{"mixture": [[999999, "10ms"], [1, "5s"]]}')"
+holds "the estimate is the same" cmp "$folder/two" "$folder/out"
+
+# The leader syncs once per write, ten times per second.
+syncs() { echo "disk.fsync={\"mixture\": [[$1, \"1ms\"], [1, \"5s\"]]}"; }
+measure "one sync in 100 million takes 5 s" 0 --set "$(syncs 100000000)"
+holds "and a disk without a client is given one" rate "low < 0.26 < high and cause == 'slow syncs'"
+measure "at five times the writes" 1 --set "$(syncs 100000000)" --set 'clients=[{"propose": {"every": "20ms"}}]'
+holds "the rate is five times as high" rate "low < 1.3 < high"
+measure "at one write in 20 s" 0 --set "$(syncs 1000000)" --set 'clients=[{"propose": {"every": "20s"}}]'
+holds "short runs still see the writes" rate "low < 0.13 < high"
+
+if at_full_speed; then
+    tail=(--set 'network.latency={"mixture": [[500, "2ms"], [1, {"uniform": ["500ms", "4s"]}]]}')
+    measure "with pre-vote, where two links must stall at once" 1 "${tail[@]}"
+    holds "the estimate agrees with plain runs" rate "low * 0.85 < $(counted "${tail[@]}" --runs 16) < high * 1.15"
+    for loss in 0.06 0.12; do
+        lossy=(--set "network.loss=$loss" --set cluster.raft.preset=etcd-3.4)
+        measure "a loss of $loss over TCP" 1 "${lossy[@]}"
+        holds "causes no more than its bound" rate "0 < $(counted "${lossy[@]}" --runs 4) < high"
+    done
+    holds "a clearly worse disk, link or host never gets a shorter timeout" \
+        python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 8
+fi
+expect "rare losses" 1 "$program" tune "$etcd" --needless --set network.loss=0.02 --set cluster.raft.preset=etcd-3.4
+tells "have a bound, which is called one" "at most" "by a calculated bound for lost packets"
+
+measure "frequent pauses that are just too short" 1 --set 'chaos=[{"every": "10s", "do": "pause", "node": "random", "for": "700ms"}]'
+holds "leave the rate unknown, not zero" rate "method == 'unknown' and per_month is None and why_unknown"
+expect "syncs of 10 s during snapshots" 1 "$program" tune "$etcd" --needless \
+    --set 'cluster.raft.snapshot={"every": 100000, "make": "20s", "sync": "10s"}'
+tells "are never called safe" "CANNOT TELL" "a sync during a snapshot"
+
+expect "an election is replayed" 1 "$program" tune "$etcd" --needless --set "$(syncs 1000000)"
+tells "with the delay that caused it" "ABOVE THE LIMIT" "these delays caused one: 5 s at" "(slow syncs)"
+holds "in the table of elections" said "^  2  "
+holds "within 80 columns" fits
+refused "it writes no page" "leave out --out" tune "$etcd" --needless --out "$folder/page"
+
+printf '1ms\n2ms\n3ms\n' >"$folder/few.txt"
+expect "three samples" 0 "$program" tune "$etcd" --needless --set "network.latency={\"empirical\": \"$folder/few.txt\"}"
+tells "are too few" "has 3 samples, too few for a rate per month"
