@@ -106,7 +106,7 @@ holds "a disk that costs leaders in a long run is the advice, although this fail
 tells "and the first sentence says so" "Without any fault, this cluster changes its leader" "Cause: disk writes that take up to"
 holds "no timeout is shortened on it" lacks "Halve"
 incident etcd-3.5 3 "$crash" --set 'disk.fsync={"histogram": {"4ms": 5000, "256ms": 99999, "4s": 100000}}'
-holds "spikes that are too rare for the long run are still not called fine" eval 'lacks "Nothing is wrong" && says "The disk forbids"'
+holds "spikes that are too rare for the long run are still not called fine" eval 'lacks "Nothing is wrong" && says "mostly after slow syncs"'
 incident tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
 holds "a hung disk that no client shows is found with one that writes" advised 1 "faster, sound disks" '"propose"'
 incident consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "40s"}, {"at": "40s", "do": "crash", "node": "n1"}' \

@@ -231,7 +231,7 @@ holds "  without advice to save that" lacks "^    save again"
 
 # ---- tune ----
 
-plan jam "{\"duration\": \"20s\", $etcd, \"timeline\": [{\"at\": \"5s\", \"do\": \"delay\", \"add\": \"300ms\"},
+plan jam "{\"duration\": \"20s\", $etcd, \"timeline\": [{\"at\": \"5s\", \"do\": \"delay\", \"add\": \"300ms\", \"for\": \"15s\"},
     {\"at\": \"6s\", \"do\": \"crash\", \"node\": \"leader\"}]}"
 expect "tune takes a scenario in which short timeouts elect nobody" 0 "$program" tune "$folder/jam.json" \
     --runs 100 --budget 100ms --format json

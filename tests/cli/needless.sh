@@ -62,7 +62,7 @@ tells "have a bound, which is called one" "at most" "by a calculated bound for l
 measure "frequent pauses that are just too short" 1 --set 'chaos=[{"every": "10s", "do": "pause", "node": "random", "for": "700ms"}]'
 holds "leave the rate unknown, not zero" rate "method == 'unknown' and per_month is None and why_unknown"
 expect "syncs of 10 s during snapshots" 1 "$program" tune "$etcd" --needless \
-    --set 'cluster.raft.snapshot={"every": 100000, "make": "20s", "sync": "10s"}'
+    --set 'cluster.raft.snapshot={"every": 100000, "make": "20s", "delays_syncs": "10s"}'
 tells "are never called safe" "CANNOT TELL" "a sync during a snapshot"
 
 expect "an election is replayed" 1 "$program" tune "$etcd" --needless --set "$(syncs 1000000)"

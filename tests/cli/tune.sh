@@ -114,21 +114,21 @@ spikes='{"histogram": {"2ms": 2000, "8ms": 90000, "64ms": 99700, "512ms": 99850,
 plan long '{"duration": "90s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}}, "network": {"latency": "1ms"}}'
 long() { tune "$1" "$2" "$folder/long.json" --seeds 1..20 --budget 50ms "${@:3}"; }
 long "a disk on which one sync in 2,000 takes over a second, and no client" 0 --set "disk.fsync=$spikes"
-holds "gets a timeout that outlasts its syncs" said "^RECOMMENDED: election timeout 5-9.5 s"
-tells "and the disk is named" "The disk forbids a timeout of 1 s: one sync in 1,400 takes over 900 ms."
+holds "gets a timeout that outlasts its syncs" said "^RECOMMENDED: election timeout \(5\|7\|10\)-"
+tells "and the disk is named" "A timeout of 1-1.9 s causes" "mostly after slow syncs."
 long "such a disk on one node" 0 --format json \
     --set "timeline=[{\"at\": \"0s\", \"do\": \"disk-slow\", \"node\": \"n2\", \"fsync\": $spikes}]"
-holds "forbids shorter timeouts" json "best['present'] and 'one sync in 2,000 over 1 s' in page['why_not_shorter']"
+holds "forbids shorter timeouts" json "best['timeout_ms'] > 4000 and 'disk-slow' in now['needless']['cause']"
 long "a link with rare delays" 0 --format json \
-    --set 'network.links=[{"from": "n2", "to": "n3", "latency": {"mixture": [[99999, "1ms"], [1, "400ms"]]}}]'
+    --set 'network.links=[{"from": "n2", "to": "n3", "latency": {"mixture": [[99999, "1ms"], [1, "400ms"]]}, "order": "fifo"}]'
 holds "is named, and outlasted" json "
-    best['timeout_ms'] >= 500 and 'The link from n2 to n3 forbids' in page['why_not_shorter']"
+    best['timeout_ms'] >= 500 and page['candidates'][0]['needless']['cause'] == 'slow messages from n2 to n3'"
 bursts='{"every": "5s", "do": "loss", "probability": 1, "for": "400ms"}'
 jumps='{"every": "7s", "do": "duplicate", "probability": 0.5, "for": "1s"}'
 long "bursts of loss, which no calculation knows" 0 --format json --set "chaos=[$bursts, $jumps]" \
     --set cluster.raft.tick=70ms --spurious 1s
-holds "veto by a long run, whatever --spurious allows" json "
-    best['timeout_ms'] >= 400 and 'without a crash had' in page['why_not_shorter']"
+holds "veto a shorter timeout, whatever --spurious allows" json "
+    best['timeout_ms'] >= 400 and any('of its chaos' in (c['veto'] or '') for c in page['candidates'])"
 vetoes() { python3 -c "import json; print([c['veto'] for c in json.load(open('$folder/out'))['candidates']])"; }
 first=$(vetoes)
 long "with the items in another order, other names and other seeds" 0 --format json --set "chaos=[$jumps, $bursts]" \

@@ -25,7 +25,7 @@ def scenario(seed: int, worse: bool) -> dict[str, Any]:
     pause = {"every": {"exponential": "10m"}, "do": "pause", "node": "random", "for": {"lognormal": [f"{ms // 4}ms", 0.5]}}
     raft: dict[str, Any] = {"preset": preset}
     if kind == "snapshot":
-        raft["snapshot"] = {"every": 1000, "make": "20s", "sync": f"{ms}ms"}
+        raft["snapshot"] = {"every": 1000, "make": "20s", "delays_syncs": f"{ms}ms"}
     return {"duration": "3m", "cluster": {"nodes": 3, "raft": raft},
             "network": {"transport": "tcp", "latency": rare if kind == "link" else usual},
             "disk": {"fsync": rare if kind == "disk" else usual},

@@ -107,8 +107,9 @@ static struct sampled_rate sample(const struct needless_request *request, struct
     const struct tilt_sums *all = &sampler->all;
     struct sampled_rate found = sampler_rate(sampler);
     for (uint64_t runs = FIRST_RUNS; !found.obstacle && !interrupt_signal(); runs *= 2) {
-        double left = (double)request->events / all->events - 1;
         bool enough = sampler->last[0].runs + sampler->last[1].runs >= RUNS_LEAST;
+        uint64_t events = max_u64(request->events, enough ? 0 : NEEDLESS_EVENTS);
+        double left = (double)events / all->events - 1;
         if ((enough || found.bounds.low > limit) && is_settled(request, &found, limit, left))
             break;
         if (left * all->runs < (double)runs / 2) {

@@ -10,6 +10,9 @@
 /* At most one needless election per month is acceptable, unless `tune` is told otherwise. */
 #define NEEDLESS_A_DAY (1.0 / DAYS_A_MONTH)
 
+/* An estimate may always take so many events for the fewest runs that give an answer. */
+enum { NEEDLESS_EVENTS = 10000000 };
+
 /* X(id, name) */
 #define NEEDLESS_METHODS(X)                                                                        \
     X(UNKNOWN, "unknown")       /* only `high` holds, and it is above the limit */                 \

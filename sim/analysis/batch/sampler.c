@@ -48,6 +48,7 @@ static void add_sums(struct tilt_sums *sums, const struct tilt_sums *more)
     sums->sum += more->sum;
     sums->squares += more->squares;
     sums->danger += more->danger;
+    sums->extra_time += more->extra_time;
     sums->danger_squares += more->danger_squares;
 }
 
@@ -107,7 +108,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
         add_sums(&head.sums, &(struct tilt_sums){1, (double)run_cost(worlds[0]), one->cut_short,
                                                  one->found_busy, one->elections,
                                                  one->elections * one->elections, one->danger,
-                                                 one->danger * one->danger});
+                                                 one->danger * one->danger, one->extra_time});
         if (!sampler->rounds)
             add_draws(sampler, one, weighted);
         else if (one->elections > 0 || one->danger > 0)
@@ -290,21 +291,21 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct tilt_sums sums = sampler->last[0];
     add_sums(&sums, &sampler->last[1]);
+    double windows = sums.runs + sums.extra_time;
     struct sampled_rate found = {.bounds.high = INFINITY};
     if (sampler->all.cut_short > 0)
         found.obstacle = "runs with long delays found no leader, failed or took too many events";
-    else if (2 * sampler->all.found_busy > sampler->all.runs)
+    else if (2 * sampler->all.found_busy > sampler->all.runs || windows < sums.runs / 10)
         found.obstacle = "long delays or faults are in effect most of the time";
     if (found.obstacle || sums.runs == 0)
         return found;
     double more = fmax(sums.danger > 0 ? sums.danger_squares / sums.danger : 0,
                        sums.sum > 0 ? sums.squares / sums.sum : 0);
-    found.rate = sums.sum / sums.runs;
+    found.rate = sums.sum / windows;
     found.hits = hits_of(sums.sum, sums.squares);
-    found.bounds.low = gamma_interval(sums.sum, sums.squares).low / sums.runs;
-    found.bounds.high =
-        gamma_interval(sums.sum + more, sums.squares + more * more).high / sums.runs;
-    found.unseen = count_interval(0).high * more / sums.runs;
+    found.bounds.low = gamma_interval(sums.sum, sums.squares).low / windows;
+    found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
+    found.unseen = count_interval(0).high * more / windows;
     return found;
 }
 

@@ -11,6 +11,7 @@ struct tilt_sums {
     double runs, events, cut_short, found_busy;
     double sum, squares;
     double danger, danger_squares;
+    double extra_time;
 };
 
 struct sampler {

@@ -172,11 +172,10 @@ static bool faults_forbid(const struct scenario *scenario, const struct cut *cut
 /* ---- needless elections ---- */
 
 /* The seed is fixed, so that all commands get the same answer. */
-static struct needless estimate(const struct scenario *scenario, bool of_elector, double a_day)
+static struct needless estimate(const struct scenario *scenario, bool of_elector)
 {
-    enum { EVENTS = 10000000 };
-    return needless_estimate(
-        &(struct needless_request){scenario, of_elector, a_day, .events = EVENTS, .seed = 1});
+    return needless_estimate(&(struct needless_request){scenario, of_elector, NEEDLESS_A_DAY,
+                                                        .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
 static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, struct text *why)
@@ -199,15 +198,15 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate(scenario, false, NEEDLESS_A_DAY);
+    const struct needless found = estimate(scenario, false);
     return found.method != NEEDLESS_UNKNOWN && found.bounds.high > NEEDLESS_A_DAY &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 
-bool needless_exceed(const struct scenario *scenario, double a_day, struct text *why)
+bool needless_exceed(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate(scenario, false, a_day);
-    return needless_is_measured(&found) && found.bounds.low > a_day &&
+    const struct needless found = estimate(scenario, false);
+    return needless_is_measured(&found) && found.bounds.low > NEEDLESS_A_DAY &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 
@@ -293,7 +292,7 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
         return false;
     if (shorter_is_forbidden(was, is, why))
         return true;
-    const struct needless found = estimate(is, shortens_elector(was, is), NEEDLESS_A_DAY);
+    const struct needless found = estimate(is, shortens_elector(was, is));
     return found.bounds.high > NEEDLESS_A_DAY &&
            blame_timeout(shortest_cut(was, is).timeout_ns, &found, why);
 }

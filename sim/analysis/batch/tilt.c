@@ -352,6 +352,8 @@ static bool run_incident(struct tilt *tilt, struct run *run)
     if (!run_until(run, now->from_ns - 1))
         return false;
     tilt->incident.found_busy = calm_from_ns(now) > now->from_ns || now->served_ns == NS_MAX;
+    if (tilt->incident.found_busy)
+        return true;
     uint64_t end_ns =
         now->from_ns + (now->starter < tilt->delays.source_count ? 1 : tilt->window_ns);
     while (now->began_ns ? is_in_incident(now) && *ns < now->began_ns + wait_ns : *ns < end_ns)
@@ -369,6 +371,12 @@ const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double
     prepare(tilt, run, seed, RUN_EVENTS_MAX);
     incident->cut_short = !run_incident(tilt, run);
     incident->end_ns = run->cluster->now_ns;
+    if (incident->found_busy)
+        incident->extra_time = -1;
+    else if (tilt->now.began_ns && tilt->now.starter == tilt->delays.source_count)
+        incident->extra_time =
+            tilt->now.weight / (double)DAY_NS *
+            ((double)calm_from_ns(&tilt->now) - (double)(tilt->now.from_ns + tilt->window_ns));
     if (tilt->now.silence_ns - tilt->now.spare_ns + tilt->now.chain_ns >=
         tilt->delays.margins.slack_ns / 4 * 3)
         incident->danger = tilt->now.weight * (tilt->now.steady ? tilt->now.stretch : 1);

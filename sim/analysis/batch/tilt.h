@@ -26,6 +26,9 @@ struct incident {
     double danger;    /* its weight if the delays add up to most of the slack, else 0 */
     bool found_busy;  /* the cluster was not calm when the incident could first begin */
     bool cut_short;   /* the run found no leader, broke a rule or reached its limit of events */
+    /* Weighted, as a share of the window: how much longer than the window the run stands for. An
+     * incident adds its length, and takes the rest of the window away. */
+    double extra_time;
     uint64_t end_ns;
     uint32_t delay_count;
     struct long_delay delays[INCIDENT_DELAYS_MAX];

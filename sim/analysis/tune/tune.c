@@ -21,7 +21,6 @@
  * this share, and no longer timeouts are added once all have taken the second. */
 #define NEEDLESS_SHARE 0.5
 #define NEEDLESS_SHARES 2.0
-enum { NEEDLESS_EVENTS_LEAST = 1000000 };
 /* The rate of the present setting is measured more precisely, by one election for so many events of
  * the budget. */
 #define EVENTS_A_HIT 500e3
@@ -236,18 +235,13 @@ static bool can_be_read(const struct tune *tune, const struct candidate *candida
     return ok;
 }
 
-static double needless_events(const struct tune *tune)
-{
-    return fmax(events_of(tune) * NEEDLESS_SHARE, NEEDLESS_EVENTS_LEAST);
-}
-
 struct needless_request tune_request(const struct tune *tune)
 {
     return (struct needless_request){.scenario = tune->scenario,
                                      .limit = tune->demands.a_day,
                                      .hits =
                                          (uint32_t)fmin(events_of(tune) / EVENTS_A_HIT, UINT16_MAX),
-                                     .events = (uint64_t)needless_events(tune),
+                                     .events = (uint64_t)(events_of(tune) * NEEDLESS_SHARE),
                                      .seed = tune->first,
                                      .jobs = tune->jobs};
 }
@@ -308,7 +302,7 @@ static uint32_t screen(struct tune *tune, uint32_t from)
 static bool may_extend(const struct tune *tune)
 {
     return (double)tune->sampled_events <
-               needless_events(tune) / NEEDLESS_SHARE * NEEDLESS_SHARES &&
+               fmax(events_of(tune), NEEDLESS_EVENTS) * NEEDLESS_SHARES &&
            !interrupt_signal();
 }
 

@@ -65,8 +65,8 @@ static const struct usage usage = {
         "25 % of the best p99 tie: the current one wins if it is among them, otherwise the longest "
         "timeout. A setting that adds a harm to the whole scenario is never recommended, nor a "
         "timeout below the system's floor, "
-        "nor a shorter one if the delays are placeholders or the scenario's disks, links or hosts "
-        "can outlast it.",
+        "nor a shorter one if the delays are placeholders or it may cause more than one needless "
+        "election per month.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n"
                 "\nexit status: 0 recommended, 1 no timeout meets the demands, 2 wrong input,\n"

@@ -213,11 +213,11 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
     }
 }
 
-/* Delays that outlast the timeout every day may still be too rare to show in the long run. */
+/* Delays that outlast the timeout every week may still be too rare to show in the long run. */
 static bool risk_line(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
-    bool at_risk = needless_exceed(&advice->scenario, 1, &why);
+    bool at_risk = needless_exceed(&advice->scenario, &why);
     if (at_risk)
         text_add(lines_add(lines, "risk"),
                  "This failover was ordinary, but rare delays can replace a healthy leader. %s "
