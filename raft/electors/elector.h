@@ -36,6 +36,9 @@ struct elector_config {
     struct elector_options options;
     uint32_t id;                     /* of the node */
     const struct metadata *metadata; /* as this node has applied it; a loan until close */
+    /* Where a broker's log of a partition ends now. Only users' electors ask. */
+    uint64_t (*log_end)(const void *host, uint32_t broker, uint32_t partition);
+    const void *host;
 };
 
 #define ELECTOR_INPUTS(X)                                                                          \
@@ -110,6 +113,9 @@ struct elector_output {
     size_t command_room, note_room;
     uint32_t command_count, note_count;
     uint64_t deadline_ns; /* TIMEOUT is due then, by the node's own clock; UINT64_MAX: never */
+    /* Of a user's elector, or NULL; loans until its next step. */
+    const char *failure; /* what it did instead of answering */
+    const char *log;     /* lines for people */
 };
 
 struct metadata_command *elector_output_command(struct elector_output *output,
@@ -120,6 +126,7 @@ static inline void elector_output_clear(struct elector_output *output)
 {
     output->command_count = output->note_count = 0;
     output->deadline_ns = UINT64_MAX;
+    output->failure = output->log = NULL;
 }
 
 void elector_output_close(struct elector_output *output);
@@ -127,6 +134,7 @@ void elector_output_close(struct elector_output *output);
 /* One rule set: a row of raft/electors/electors.def. */
 struct elector_rules {
     const char *name, *help, *source;
+    uint64_t build; /* of a user's program: a hash of its file; else 0 */
     enum elector_liveness liveness;
     enum elector_gate gate;
     struct elector_options options; /* its own settings */
@@ -138,6 +146,7 @@ struct elector_rules {
     bool takes_over;     /* a broker that starts anew ends its old session at once */
     bool controller;     /* the Raft leader alone decides, and Kafka calls it the controller */
     bool racks;          /* replicas are spread over racks, the zones of a scenario */
+    bool ignores_operators; /* it takes no ELECT */
     bool isr_order; /* the first of the ISR's live members leads, else of the replicas' order */
     /* Opens one node's elector at its start; `memory` is NULL or an instance to be reused whole. */
     void *(*open)(void *memory, const struct elector_config *config);

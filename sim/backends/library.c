@@ -10,6 +10,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "sim/backends/elector_program.h"
 #include "sim/backends/guard.h"
 #include "sim/backends/host.h"
 #include "sim/backends/program.h"
@@ -20,6 +21,7 @@ struct loaded {
     char *name;
     const struct raftsim_library *program; /* NULL: a shared object, which stays loaded */
     struct raft_backend backend;
+    const struct elector_rules *elector; /* or NULL: it is a Raft */
 };
 
 static void forget(struct kept *kept)
@@ -27,6 +29,8 @@ static void forget(struct kept *kept)
     struct loaded *loaded = (struct loaded *)(void *)kept;
     if (loaded->program)
         program_close(loaded->program);
+    if (loaded->elector)
+        elector_program_close(loaded->elector);
     free(loaded->name);
     free(loaded);
 }
@@ -101,8 +105,10 @@ bool library_load(const char *name, const char *file, struct error *error)
     if (!library)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
-    *loaded = (struct loaded){
-        {.close = forget}, copy_text(name), program ? library : NULL, host_backend(library)};
+    *loaded = (struct loaded){{.close = forget},
+                              copy_text(name),
+                              program ? library : NULL,
+                              .backend = host_backend(library)};
     loaded->backend.build = build;
     guard_keep(&loaded->kept);
     return true;
@@ -110,9 +116,11 @@ bool library_load(const char *name, const char *file, struct error *error)
 
 bool library_shares_process(const struct raft_backend *backend)
 {
-    for (struct kept *kept = backend->context ? guard_kept() : NULL; kept; kept = kept->next)
-        if (!((const struct loaded *)(const void *)kept)->program)
+    for (struct kept *kept = backend->context ? guard_kept() : NULL; kept; kept = kept->next) {
+        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
+        if (!loaded->program && !loaded->elector)
             return true;
+    }
     return false;
 }
 
@@ -120,8 +128,36 @@ const struct raft_backend *library_find(const char *name)
 {
     for (struct kept *kept = guard_kept(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
-        if (strcmp(loaded->name, name) == 0)
+        if (!loaded->elector && strcmp(loaded->name, name) == 0)
             return &loaded->backend;
+    }
+    return NULL;
+}
+
+bool library_load_elector(const char *file, struct error *error)
+{
+    uint64_t build;
+    if (library_find_elector(file))
+        return true;
+    if (!hash_file(file, &build, error))
+        return false;
+    if (access(file, X_OK) != 0 || is_shared_object(file))
+        return refuse(error, "%.300s is not an executable program (chmod +x)", file);
+    const struct elector_rules *rules = elector_program_open(file, build, error);
+    if (!rules)
+        return false;
+    struct loaded *loaded = allocate(1, sizeof *loaded);
+    *loaded = (struct loaded){{.close = forget}, copy_text(file), .elector = rules};
+    guard_keep(&loaded->kept);
+    return true;
+}
+
+const struct elector_rules *library_find_elector(const char *file)
+{
+    for (struct kept *kept = guard_kept(); kept; kept = kept->next) {
+        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
+        if (loaded->elector && strcmp(loaded->name, file) == 0)
+            return loaded->elector;
     }
     return NULL;
 }

@@ -3,6 +3,7 @@
 #ifndef SIM_BACKENDS_LIBRARY_H
 #define SIM_BACKENDS_LIBRARY_H
 
+#include "raft/electors/elector.h"
 #include "raft/raft.h"
 #include "sim/base/base.h"
 
@@ -13,5 +14,9 @@ bool library_load(const char *name, const char *file, struct error *error);
 const struct raft_backend *library_find(const char *name);
 /* Does the file share raftsim's process? Programs do not. Then runs are rehearsed (guard.h). */
 bool library_shares_process(const struct raft_backend *backend);
+
+/* The same for the program of a partition elector (--elector). */
+bool library_load_elector(const char *file, struct error *error);
+const struct elector_rules *library_find_elector(const char *file);
 
 #endif

@@ -1,40 +1,17 @@
-#define _DEFAULT_SOURCE /* MAP_ANONYMOUS; NOLINT */
 #include "sim/backends/program.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <signal.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 #include "sim/backends/answer.h"
-#include "sim/backends/child.h"
 #include "sim/backends/guard.h"
 #include "sim/backends/host.h"
+#include "sim/backends/link.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
-enum {
-    PROTOCOL = 1, /* new calls and keys come only to programs that say what they take */
-    ANSWER_MAX = 64 << 20,
-    READ_SIZE = 65536
-};
-
-/* Who talks to a process of the program. A worker takes over the one of the process that forked it,
- * if no other has: a program may take long to start. */
-struct lease {
-    atomic_int user;
-    atomic_bool asked; /* and it has not answered as it must: it cannot be asked again */
-};
-
-/* A process of the program. */
-struct link {
-    struct child child;
-    struct lease *lease; /* in memory that forked processes share; NULL: there is no process */
-};
+enum { PROTOCOL = 1 }; /* new calls and keys come only to programs that say what they take */
 
 struct program {
     struct raftsim_library library; /* first */
@@ -44,8 +21,7 @@ struct program {
     bool *running;      /* by the number that the program knows a node by */
     size_t node_count, node_room;
     struct text question;
-    char *line; /* the answer */
-    size_t line_size, line_room;
+    struct line line;
     struct answer answer;
     struct error error;
 };
@@ -66,82 +42,10 @@ static struct link *link_of(struct node *node)
     return node->program->greeting.one_node ? &node->own : &node->program->shared;
 }
 
-/* ---- one line out, one line in ---- */
-
-static bool say(struct program *program, const struct link *link)
-{
-    const char *at = text_of(&program->question);
-    size_t left = program->question.count;
-    while (left > 0) {
-        ssize_t size = write(link->child.to, at, left);
-        if (size < 0 && errno == EINTR)
-            continue;
-        if (size < 0)
-            return refuse(&program->error, "ended: it reads no more");
-        at += size;
-        left -= (size_t)size;
-    }
-    return true;
-}
-
-static bool hear(struct program *program, const struct link *link)
-{
-    program->line_size = 0;
-    for (;;) {
-        program->line =
-            make_room(program->line, &program->line_room, program->line_size + READ_SIZE, 1);
-        char *at = program->line + program->line_size;
-        ssize_t size = read(link->child.from, at, READ_SIZE);
-        if (size < 0 && errno == EINTR)
-            continue;
-        if (size <= 0)
-            return refuse(&program->error, "ended without an answer");
-        program->line_size += (size_t)size;
-        const char *end = memchr(at, '\n', (size_t)size);
-        if (end && end + 1 < at + size)
-            return refuse(&program->error, "answered with more than one line");
-        if (end) {
-            program->line_size--;
-            return true;
-        }
-        if (program->line_size > ANSWER_MAX)
-            return refuse(&program->error, "answered with more than 64 MB on one line");
-    }
-}
-
 /* Asks what stands in `question`; the answer is in `line` until the next call. */
 static bool ask(struct program *program, const struct link *link)
 {
-    link->lease->asked = true;
-    text_bytes(&program->question, "\n", 1);
-    if (!say(program, link) || !hear(program, link))
-        return false;
-    link->lease->asked = false;
-    return true;
-}
-
-/* ---- questions: printf would take most of the time ---- */
-
-static void add(struct text *text, const char *words)
-{
-    text_bytes(text, words, strlen(words));
-}
-
-static void add_whole(struct text *text, const char *before, uint64_t value)
-{
-    char digits[20];
-    size_t at = sizeof digits;
-    do
-        digits[--at] = (char)('0' + value % 10);
-    while (value /= 10);
-    add(text, before);
-    text_bytes(text, digits + at, sizeof digits - at);
-}
-
-static void add_truth(struct text *text, const char *before, bool truth)
-{
-    add(text, before);
-    add(text, truth ? "true" : "false");
+    return link_ask(link, &program->question, &program->line, &program->error);
 }
 
 /* ---- the program ---- */
@@ -161,7 +65,7 @@ static bool greet(struct program *program, const struct link *link)
     add_whole(&program->question, ",\"version\":", PROTOCOL);
     add(&program->question, "}");
     if (!ask(program, link) ||
-        !greeting_read(greeting, program->line, program->line_size, &program->error))
+        !greeting_read(greeting, program->line.bytes, program->line.size, &program->error))
         return false;
     if (greeting->version != PROTOCOL)
         return refuse(&program->error, "answered \"hello\" with version %" PRIu64 " instead of %d",
@@ -172,36 +76,10 @@ static bool greet(struct program *program, const struct link *link)
     return *greeting->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
-/* While workers run, the process that forked them only waits for them. */
-static bool take_lease(const struct link *link)
-{
-    int user = link->lease->user;
-    bool free = user == link->child.owner || (kill(user, 0) < 0 && errno == ESRCH);
-    return user == getpid() ||
-           (free && atomic_compare_exchange_strong(&link->lease->user, &user, getpid()));
-}
-
-static void end_link(struct link *link)
-{
-    child_end(&link->child);
-    if (link->lease)
-        munmap(link->lease, sizeof *link->lease);
-    link->lease = NULL;
-}
-
-/* A process runs, nobody else talks to it, and it has answered all that it was asked. */
 static bool make_ready(struct program *program, struct link *link)
 {
-    if (link->lease && !link->lease->asked && take_lease(link))
-        return true;
-    end_link(link);
-    if (!child_start(&link->child, program->file))
-        return refuse(&program->error, "cannot start: %s", strerror(errno));
-    link->lease =
-        mmap(NULL, sizeof *link->lease, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    must(link->lease != MAP_FAILED);
-    link->lease->user = getpid();
-    return greet(program, link);
+    return link_is_ready(link) ||
+           (link_start(link, program->file, &program->error) && greet(program, link));
 }
 
 /* All nodes share one answer, so a node keeps a copy. It lasts while the node leads. */
@@ -249,12 +127,12 @@ static void finish_question(struct node *node)
               ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
     add(&program->question, "}");
     if (ask(program, link_of(node)) &&
-        answer_read(&program->answer, program->line, program->line_size, &node->state,
+        answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
                     &program->error)) {
         do_answer(node);
         return;
     }
-    link_of(node)->lease->asked = true;
+    link_spoil(link_of(node));
     host_failed(node->sim, program->error.text);
 }
 
@@ -415,7 +293,7 @@ static void crash(void *self)
     struct node *node = self;
     node->program->running[node->number] = false;
     child_kill(&node->own.child);
-    end_link(&node->own);
+    link_end(&node->own);
     free(node->progress);
     free(node);
 }
@@ -454,11 +332,11 @@ const struct raftsim_library *program_open(const char *file, struct error *error
 void program_close(const struct raftsim_library *library)
 {
     struct program *program = (struct program *)(uintptr_t)library;
-    end_link(&program->shared);
+    link_end(&program->shared);
     answer_close(&program->answer);
     text_close(&program->question);
     free(program->running);
-    free(program->line);
+    free(program->line.bytes);
     free(program->file);
     free(program);
 }

@@ -340,24 +340,44 @@ bool take_until_failover(void *field, const char *argument, struct error *error)
     return add_setting(field, "until=failover", error);
 }
 
+/* Keeps "PREFIX" and the flag's argument as the next change that names a user's code. */
+static bool add_own_code(struct settings_flag *flag, const char *prefix, const char *argument,
+                         const char *file, struct error *error)
+{
+    if (flag->backend_count == BACKENDS_MAX)
+        return refuse(error, "at most %d", BACKENDS_MAX);
+    char *item = flag->backends[flag->backend_count++];
+    if (snprintf(item, BACKEND_SIZE, "%s%s", prefix, argument) >= BACKEND_SIZE)
+        return refuse(error, "the path is too long: '%.60s...'", argument);
+    if (!backend_is_file(file))
+        return refuse(error, "expected a path, got '%.60s'; did you mean ./%.60s?", file, file);
+    return add_setting(flag, item, error);
+}
+
 bool take_backend(void *field, const char *argument, struct error *error)
 {
-    struct settings_flag *flag = field;
     const char *equals = strchr(argument, '=');
     bool named = equals && !memchr(argument, '/', (size_t)(equals - argument));
     const char *file = named ? equals + 1 : argument;
     char name[BACKEND_SIZE];
-    if (flag->backend_count == BACKENDS_MAX)
-        return refuse(error, "at most %d", BACKENDS_MAX);
-    char *item = flag->backends[flag->backend_count++];
-    if (snprintf(item, BACKEND_SIZE, SETTING_BACKEND "%s", argument) >= BACKEND_SIZE)
-        return refuse(error, "the path is too long: '%.60s...'", argument);
-    if (!backend_is_file(file))
-        return refuse(error, "expected a path, got '%.60s'; did you mean ./%.60s?", file, file);
+    if (!add_own_code(field, SETTING_BACKEND, argument, file, error))
+        return false;
     snprintf(name, sizeof name, "%.*s", (int)(named ? equals - argument : BACKEND_SIZE), argument);
     if (named && backend_find(name) && !library_find(name))
         return refuse(error, "%.60s is the name of a built-in backend", name);
-    return library_load(name, file, error) && add_setting(flag, item, error);
+    return library_load(name, file, error);
+}
+
+bool take_elector(void *field, const char *argument, struct error *error)
+{
+    struct settings_flag *flag = field;
+    if (settings_elector(&flag->settings))
+        return refuse(error, "a cluster has only one elector");
+    if (elector_find(argument))
+        return refuse(error, "%.60s is built in: use --set elector.rules=%.60s", argument,
+                      argument);
+    return add_own_code(flag, SETTING_ELECTOR, argument, argument, error) &&
+           library_load_elector(argument, error);
 }
 
 bool take_tolerance(void *field, const char *argument, struct error *error)

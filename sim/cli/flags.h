@@ -53,19 +53,21 @@ enum { SETTINGS_MAX = 64, BACKENDS_MAX = 8, BACKEND_SIZE = 512 };
 struct settings_flag {
     struct settings settings;
     const char *items[SETTINGS_MAX];
-    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* those items that are --backend */
+    char backends[BACKENDS_MAX][BACKEND_SIZE]; /* those items that are --backend or --elector */
     uint32_t backend_count;
     uint64_t max_events; /* 0: not given */
     char max_events_item[32];
     char deployed_item[4096]; /* of --settings; empty: not given */
 };
-/* The row of every command that runs a scenario; `member` is its struct settings_flag. */
+/* The rows of every command that runs a scenario; `member` is its struct settings_flag. */
 #define FLAG_BACKEND(flags, member)                                                                \
+    {"backend", "FILE",                                                                            \
+     "run your own Raft, a library such as ./libmine.so; NAME=FILE: for the nodes whose "          \
+     "backend the scenario calls NAME",                                                            \
+     take_backend, offsetof(flags, member)},                                                       \
     {                                                                                              \
-        "backend", "FILE",                                                                         \
-            "run your own Raft, a library such as ./libmine.so; NAME=FILE: for the nodes whose "   \
-            "backend the scenario calls NAME",                                                     \
-            take_backend, offsetof(flags, member)                                                  \
+        "elector", "FILE", "run your own partition elector, a program such as ./elector.py",       \
+            take_elector, offsetof(flags, member)                                                  \
     }
 
 /* Likewise. */
@@ -150,6 +152,8 @@ bool take_settings_file(void *field, const char *argument,
 bool take_strict(void *field, const char *argument, struct error *error); /* struct settings_flag */
 bool take_until_failover(void *field, const char *argument,
                          struct error *error); /* struct settings_flag */
+bool take_elector(void *field, const char *argument,
+                  struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,
                   struct error *error); /* struct settings_flag; loads the library */
 

@@ -176,6 +176,22 @@ static bool check_backends(struct reader *reader, const cJSON *cluster)
     return check_overrides(reader, json_member(cluster, "overrides"));
 }
 
+static bool check_elector(struct reader *reader)
+{
+    const struct scenario *scenario = reader->scenario;
+    const struct elector_rules *rules = scenario->elector;
+    for (uint32_t i = 0; rules && rules->build && i < scenario->item_count; i++) {
+        const struct action *action = scenario->items[i].action;
+        if (action_does(action,
+                        EFFECT(REASSIGNS) | (rules->ignores_operators ? EFFECT(ELECTS) : 0)))
+            return refuse_value(
+                reader,
+                json_member(reader->json->root, scenario->items[i].chaos ? "chaos" : "timeline"),
+                "the elector %s does not take \"%s\"", rules->name, action->name);
+    }
+    return true;
+}
+
 /* A command of a client that does not listen is served once it is committed. That would hide a
  * state machine that stalls, so in such a scenario all clients wait for their answers. */
 static void listen_for_stalls(struct scenario *scenario)
@@ -205,6 +221,8 @@ static void complete(struct scenario *scenario)
         if (scenario->nodes[id].backend.build)
             scenario->digest =
                 chance_draw(scenario->digest ^ id, scenario->nodes[id].backend.build);
+    if (scenario->elector && scenario->elector->build)
+        scenario->digest = chance_draw(scenario->digest, scenario->elector->build);
     listen_for_stalls(scenario);
     if (!scenario->class_count)
         network_default(scenario);
@@ -248,7 +266,7 @@ static bool bind_scenario(struct scenario *scenario, const struct json *json, st
     scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
     if (!bind_fields(&reader, json->root, scenario_fields, scenario) ||
-        !check_backends(&reader, json_member(json->root, "cluster")) ||
+        !check_backends(&reader, json_member(json->root, "cluster")) || !check_elector(&reader) ||
         !choose_protocol(&reader, json_member(json->root, "cluster")))
         return false;
     complete_times(&reader, json_member(json->root, "cluster"));

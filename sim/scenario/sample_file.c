@@ -109,7 +109,7 @@ static bool add_sample(struct parser *parser, struct cell cell)
 
 /* Does a header's cell name a column of durations? Its last word may be the unit: "rtt_ms",
  * "rttMs", "latency (us)". Timestamps and rates such as "ops/s" are no durations, and the "min" of
- * "rtt_min" is no unit. */
+ * "rtt_min" is no unit. "value" and "count" make a table ambiguous beside another such column. */
 static bool names_durations(struct cell cell, uint64_t *unit_ns)
 {
     struct text word = {0};
@@ -136,7 +136,8 @@ static bool names_durations(struct cell cell, uint64_t *unit_ns)
         if (unit->ns <= NS_PER_S - after_slash && strcasecmp(unit->name, text_of(&word)) == 0)
             *unit_ns = unit->ns;
     }
-    bool is_delay = words == 1 && is_one_of("rtt latency delay duration fsync", word.data);
+    bool is_delay =
+        words == 1 && is_one_of("rtt latency delay duration fsync value count", word.data);
     text_close(&word);
     return *unit_ns || is_delay;
 }

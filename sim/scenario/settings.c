@@ -269,6 +269,27 @@ static bool apply_backend(const struct change *change)
                   name, (int)size, name);
 }
 
+static bool is_elector(const char *item)
+{
+    return starts_with(item, SETTING_ELECTOR);
+}
+
+static bool apply_elector(const struct change *change)
+{
+    static const struct step part = {.key = "elector"}, rules = {.key = "rules"};
+    const char *file = change->text + strlen(SETTING_ELECTOR);
+    cJSON *root = change->json->root;
+    if (!json_member(root, "topics"))
+        return refuse(change->error,
+                      "%.200s has no \"topics\", so --elector has no partition to decide about",
+                      change->json->file);
+    if (!json_member(root, part.key))
+        put(change, root, &part, cJSON_CreateObject());
+    if (cJSON_IsObject(json_member(root, part.key)))
+        put(change, json_member(root, part.key), &rules, cJSON_CreateString(file));
+    return true;
+}
+
 /* ---- all changes ---- */
 
 /* Can the change replace an option that a system's setting stands for? A file of settings is
@@ -291,7 +312,7 @@ static bool apply_all(struct json *json, const struct settings *settings, struct
     json->settings = settings->items;
     for (uint32_t i = 0; ok && i <= settings->count; i++) {
         const char *item = i < settings->count ? settings->items[i] : NULL;
-        if (item && !is_backend(item) && deployed_is_named(json, item)) {
+        if (item && !is_backend(item) && !is_elector(item) && deployed_is_named(json, item)) {
             waiting[count++] = i;
             continue;
         }
@@ -303,6 +324,8 @@ static bool apply_all(struct json *json, const struct settings *settings, struct
         const struct alias *alias = item ? find_alias(item) : NULL;
         if (ok && alias)
             ok = apply_alias(&change, alias);
+        else if (ok && item && is_elector(item))
+            ok = apply_elector(&change);
         else if (ok && item)
             ok = is_backend(item) ? apply_backend(&change) : apply(&change);
     }
@@ -369,6 +392,11 @@ static void add_flag(const char *item, struct text *text)
         text_shell(text, item + strlen(SETTING_MAX_EVENTS));
         return;
     }
+    if (is_elector(item)) {
+        text_add(text, " --elector ");
+        text_shell(text, item + strlen(SETTING_ELECTOR));
+        return;
+    }
     text_add(text, is_backend(item) ? " --backend " : " --set ");
     text_shell(text, is_backend(item) ? item + strlen(SETTING_BACKEND) : item);
 }
@@ -397,10 +425,18 @@ bool settings_have_backend(const struct settings *settings)
     return false;
 }
 
+const char *settings_elector(const struct settings *settings)
+{
+    for (uint32_t i = settings->count; i-- > 0;)
+        if (is_elector(settings->items[i]))
+            return settings->items[i] + strlen(SETTING_ELECTOR);
+    return NULL;
+}
+
 void settings_add_backends(const struct settings *settings, struct text *text)
 {
     for (uint32_t i = 0; i < settings->count; i++)
-        if (is_backend(settings->items[i]))
+        if (is_backend(settings->items[i]) || is_elector(settings->items[i]))
             add_flag(settings->items[i], text);
 }
 

@@ -23,6 +23,9 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
  * one, so it only names a library: loading it is up to the command line. */
 #define SETTING_BACKEND "--backend="
 
+/* The same for --elector. */
+#define SETTING_ELECTOR "--elector="
+
 /* How the change begins that --max-events made. */
 #define SETTING_MAX_EVENTS "max_events="
 
@@ -35,8 +38,10 @@ bool settings_are_strict(const struct settings *settings);
 bool settings_change_runs(const struct settings *settings);
 /* Does one of the changes name a library or program? */
 bool settings_have_backend(const struct settings *settings);
-/* Adds " --backend FILE" for each of these changes, as a shell takes it: a scenario that was
- * written with all changes made needs these flags still. */
+/* The program that --elector names, or NULL. */
+const char *settings_elector(const struct settings *settings);
+/* Adds " --backend FILE" or " --elector FILE" for each of these changes, as a shell takes it: a
+ * scenario that was written with all changes made needs these flags still. */
 void settings_add_backends(const struct settings *settings, struct text *text);
 /* Adds " --backend FILE" and " --set PATH=VALUE" for each, as a shell takes them. */
 void settings_add_flags(const struct settings *settings, struct text *text);

@@ -2,6 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/backends/backend.h"
+#include "sim/backends/library.h"
 #include "sim/scenario/read.h"
 
 enum { TOPIC_NAME_MAX = 249 /* Kafka's limit */ };
@@ -166,6 +168,9 @@ static bool read_rules(struct reader *reader, const cJSON *value, void *member)
     struct scenario *scenario = member;
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     const struct elector_rules *rules = elector_find(suggestion.word);
+    if (backend_is_file(suggestion.word) && !(rules = library_find_elector(suggestion.word)))
+        return refuse_value(reader, value, "a scenario runs no program by itself: add --elector %s",
+                            json_shown(value).text);
     for (size_t i = 0; i < elector_count() && !rules; i++)
         suggest_try(&suggestion, elector_at(i)->name);
     if (!rules)
@@ -289,6 +294,9 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
     elector_default(scenario);
     if (!bind_fields(reader, value, elector_fields, scenario))
         return false;
+    if (scenario->elector->build && scenario->elector_options.elr)
+        return refuse_value(reader, json_member(value, "elr"),
+                            "your own elector has no eligible leader replicas: leave this out");
     if (scenario->elector == &elector_kraft)
         default_by_version(scenario, value);
     return scenario->elector_options.timeout_ns > 0 || !json_member(value, "timeout") ||

@@ -74,3 +74,17 @@ refused "it writes no page" "leave out --out" tune "$etcd" --needless --out "$fo
 printf '1ms\n2ms\n3ms\n' >"$folder/few.txt"
 expect "three samples" 0 "$program" tune "$etcd" --needless --set "network.latency={\"empirical\": \"$folder/few.txt\"}"
 tells "are too few" "has 3 samples, too few for a rate per month"
+
+# ---- what short runs do not have is never called safe ----
+
+measure "delays that are harmless alone, but overlap" 1 \
+    --set 'chaos=[{"every": {"exponential": "10m"}, "do": "delay", "add": "380ms", "for": "2m"}]'
+measure "the same delays, which never overlap" 0 --set 'chaos=[{"every": "10m", "do": "delay", "add": "380ms", "for": "2m"}]'
+measure "long losses that are harmless alone" 1 \
+    --set 'chaos=[{"every": {"exponential": "24h"}, "do": "loss", "probability": 0.3, "for": "1h"}]'
+measure "a long delay of very few messages" 1 \
+    --set 'chaos=[{"every": "1h", "do": "delay", "add": "5s", "probability": 0.000002, "for": "30m"}]'
+measure "a large command every hour, on a slow link" 1 --set network.bandwidth=100Mbit/s \
+    --set 'clients=[{"propose": {"every": "1h", "size": "50MB"}}]'
+measure "losses, where only the first node has long timeouts" 1 --set 'network={"latency": "1ms", "loss": 0.005}' \
+    --set cluster.raft.preset=paper --set 'cluster.overrides={"n1": {"election_timeout": ["2s", "4s"]}}'

@@ -1,8 +1,10 @@
 #include "sim/analysis/batch/delays.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "sim/analysis/batch/loss.h"
+#include "sim/analysis/batch/quiet.h"
 
 /* Ranges that are drawn less often than once in 10^15 are left to chance. */
 #define RANGE_LEAST (UINT64_MAX / 1000000000000000)
@@ -28,8 +30,7 @@ static bool syncs_hold_heartbeats(const struct scenario *scenario)
     return false;
 }
 
-/* The most that a snapshot adds to a sync. Short runs make no snapshot, so any sync might have it.
- */
+/* The most that a snapshot adds to a sync. */
 static uint64_t snapshot_delay_ns(const struct scenario *scenario)
 {
     uint64_t most_ns = 0;
@@ -38,6 +39,44 @@ static uint64_t snapshot_delay_ns(const struct scenario *scenario)
         most_ns = max_u64(most_ns, min_u64(own->sync_ns, max_u64(own->make_ns, own->restore_ns)));
     }
     return most_ns;
+}
+
+/* A few of the largest commands in a row, on the slowest link and to all other voters. */
+static uint64_t queueing_ns(const struct scenario *scenario)
+{
+    enum { IN_A_ROW = 4 };
+    uint64_t least = UINT64_MAX;
+    for (uint32_t i = 0; i < scenario->class_count; i++)
+        least = min_u64(least, scenario->classes[i].bandwidth - 1); /* 0 is no limit */
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        least = min_u64(least, scenario->nodes[id].bandwidth - 1);
+    double bits = 8.0 * IN_A_ROW * (double)scenario->command_bytes_max *
+                  (raft_set_count(&scenario->members.voters) - 1);
+    return (uint64_t)fmin(bits * NS_PER_S / ((double)least + 1), (double)NS_MAX);
+}
+
+/* What faults add to each message or step while they overlap. One fault whose own delay is long is
+ * left out, because it is sampled. */
+static uint64_t stacked_ns(const struct scenario *quiet, uint64_t slack_ns)
+{
+    double sum = 0;
+    for (uint32_t i = 0; i < quiet->item_count; i++) {
+        const struct item *item = &quiet->items[i];
+        const struct distribution *add = item_param(item, "add", FIELD_DISTRIBUTION);
+        uint64_t ns = add ? distribution_sample(add, UINT64_MAX / 100 * 99) : 0;
+        if (!action_does(item->action, EFFECT(DUPLICATES)))
+            sum += (double)ns * (item_overlaps(item) - (ns > slack_ns / 2));
+    }
+    return (uint64_t)fmin(sum, (double)NS_MAX);
+}
+
+/* Short runs do not have this delay, so any moment might. */
+static void allow_for(struct delays *delays, uint64_t ns, const char *what)
+{
+    if (ns > delays->margins.slack_ns / 4 * 3)
+        delays->unseen = what;
+    else
+        delays->margins.slack_ns -= ns;
 }
 
 static void add_timer(struct margins *margins, uint64_t least_ns, uint64_t longest_ns,
@@ -74,9 +113,10 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
     margins->slack_ns -= min_u64(margins->slack_ns, margins->answer_ns);
     if (!margins->slack_ns)
         delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
-    margins->slack_ns -= min_u64(margins->slack_ns, snapshot_delay_ns(quiet));
-    if (!margins->slack_ns && !delays->obstacle)
-        delays->obstacle = "a sync during a snapshot can outlast the timeout";
+    allow_for(delays, stacked_ns(quiet, margins->slack_ns),
+              "faults of its chaos can overlap and add up to the timeout");
+    allow_for(delays, queueing_ns(quiet), "heartbeats can wait too long behind large commands");
+    allow_for(delays, snapshot_delay_ns(quiet), "a sync during a snapshot can outlast the timeout");
 }
 
 /* ---- ranges of draws ---- */
@@ -208,6 +248,9 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
                        (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX},
                        slack_ns);
     }
+    if (sources < delays->source_count && field_find(item->action->fields, "probability") &&
+        item_param_is_given(item, "probability"))
+        delays->unseen = "a long delay hits messages with a probability of its own";
     if (item->chaos && item->action->ends_by && !item->for_given)
         delays->obstacle = "faults of its chaos never end";
     if (!item->chaos || (sources == delays->source_count && is_negligible(delays, quiet, item)))
@@ -267,7 +310,7 @@ uint64_t item_silence_ns(const struct delays *delays, const struct scenario *qui
     const struct action *action = item->action;
     if (action_does(action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(HOLDS_MESSAGES)))
         return length_ns;
-    if (action_does(action, EFFECT(LOSES_PACKETS)) && !loss_is_bounded(quiet, item))
+    if (loss_is_heavy(item))
         return quiet->tcp ? 2 * length_ns + RESEND_NS : length_ns;
     /* Nothing is known of these, so they count as the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))

@@ -15,8 +15,8 @@ enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 /* The timers that a delay must outlast, over all voters. */
 struct margins {
     uint64_t least_ns, longest_ns, heartbeat_ns, answer_ns;
-    /* What is left of least_ns after a heartbeat interval, a usual answer and the slowest snapshot.
-     * Delays that add up to less cause no election. */
+    /* What is left of least_ns after a heartbeat interval, a usual answer and the delays that
+     * short runs do not have. Delays that add up to less cause no election. */
     uint64_t slack_ns;
     bool spare_link; /* one silent link causes no election either */
 };
@@ -51,6 +51,7 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why they cannot be sampled; NULL: they can */
+    const char *unseen;   /* what may cause elections that sampling does not find; or NULL */
 };
 
 /* `of_elector`: the timeout of partition leaders counts too. */

@@ -12,6 +12,7 @@ enum { ARRIVALS = 4, TIMEOUTS = 32 };
  * gives, and at higher losses fewer. This factor keeps it above them. */
 enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
+#define LOSS_MAX 0.75 /* the formula counts from heartbeats that arrive, so it fails if few do */
 #define NEGLIGIBLE 1e-40
 #define DAY_NS 86400e9
 #define RESEND_MARGIN_NS 244e6 /* Linux: tcp_rto_min_us, a delayed acknowledgement and a jiffy */
@@ -230,24 +231,53 @@ static double item_loss(const struct item *item)
     return probability_number(item->action->link_effect(item->params).loss);
 }
 
-bool loss_is_bounded(const struct scenario *scenario, const struct item *item)
+bool loss_is_heavy(const struct item *item)
 {
-    return action_does(item->action, EFFECT(LOSES_PACKETS)) &&
-           (item->chaos ? item_loss(item) < HEAVY_LOSS : item_is_standing(scenario, item));
+    return action_does(item->action, EFFECT(LOSES_PACKETS)) && item_loss(item) >= HEAVY_LOSS;
+}
+
+static double added_loss(const struct scenario *scenario, const struct raft_options *timers)
+{
+    double arrives = 1;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        bool is_short =
+            (double)distribution_high(&item->length) < least_ns(timers, timers->election_min);
+        if (action_does(item->action, EFFECT(LOSES_PACKETS)) &&
+            (item->chaos ? !(loss_is_heavy(item) && is_short) : item_is_standing(scenario, item)))
+            arrives *= pow(1 - item_loss(item), item_overlaps(item));
+    }
+    return 1 - arrives;
 }
 
 double loss_bound_a_day(const struct scenario *scenario, const struct raft_options *timers)
 {
-    struct calculation about = {scenario, timers,
-                                .known = allocate(scenario->class_count, sizeof(struct known))};
+    struct calculation about = {scenario, timers, .added_loss = added_loss(scenario, timers)};
+    if (about.added_loss > LOSS_MAX)
+        return INFINITY;
     double most = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (loss_is_bounded(scenario, &scenario->items[i]))
-            about.added_loss += (1 - about.added_loss) * item_loss(&scenario->items[i]);
+    about.known = allocate(scenario->class_count, sizeof *about.known);
     for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
         most = fmax(most, unplanned_of(&about, leader));
     free(about.known);
     return scenario->tcp ? TCP_MARGIN * most : most;
+}
+
+double loss_bound_of_voters(const struct scenario *scenario)
+{
+    const struct raft_set *voters = &scenario->members.voters;
+    uint64_t heartbeat_ns = 0;
+    double most = 0;
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
+        const struct raft_options *own = &scenario->nodes[id].options;
+        heartbeat_ns = max_u64(heartbeat_ns, own->heartbeat * timer_unit_ns(own));
+    }
+    for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
+        struct raft_options own = scenario->nodes[id].options;
+        own.heartbeat = (heartbeat_ns + timer_unit_ns(&own) - 1) / timer_unit_ns(&own);
+        most = fmax(most, loss_bound_a_day(scenario, &own));
+    }
+    return most;
 }
 
 uint64_t slow_message_ns(const struct scenario *scenario)

@@ -24,9 +24,11 @@ double timeouts_a_day(const struct heartbeat_path *path, const struct raft_optio
  * check-quorum it hears too little of them. Where voters that hear a leader refuse pre-votes, half
  * of them must be without it at once. */
 double loss_bound_a_day(const struct scenario *scenario, const struct raft_options *timers);
-/* Does the bound include this item's loss, as if all links always had it? A heavy loss that ends is
- * a fault like a pause instead. */
-bool loss_is_bounded(const struct scenario *scenario, const struct item *item);
+/* The same under the timers of each voter, whichever gives most. */
+double loss_bound_of_voters(const struct scenario *scenario);
+/* The bound counts an item's loss as if all links always had it. A heavy loss is a fault like a
+ * pause instead, unless it can outlast the timeout. */
+bool loss_is_heavy(const struct item *item);
 
 /* Does a voter that hears its leader refuse pre-votes? Then one bad link costs no leader. */
 bool refuses_pre_votes(const struct raft_options *options);

@@ -11,7 +11,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 
-enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 12000 };
+enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 25000 };
 /* Fewer elections, or fewer equal weights, give no rate: one run could hold most of it. */
 enum { HITS_LEAST = 10 };
 /* So many counted elections say more than a bound does. */
@@ -171,35 +171,46 @@ static struct sampled_rate run_tilted(const struct needless_request *request, st
 
 /* ---- the estimate ---- */
 
+static const char *why_unknown(const struct sampled_rate *found)
+{
+    if (found->obstacle)
+        return found->obstacle;
+    if (found->vague)
+        return "its faults last too long to simulate";
+    return found->hits > 0 ? "a few runs hold most of the estimate"
+                           : "no run had one, but long delays are too frequent to rule them out";
+}
+
 static void conclude(struct needless *needless, const struct sampled_rate *found, double limit)
 {
     const struct confidence plain = plain_bounds(needless);
+    uint64_t counted = needless->seen.hits;
     double high = found->bounds.high + needless->loss_bound;
-    bool has_rate = found->hits >= HITS_LEAST && needless->loss_bound <= found->rate / 10;
     /* Ordinary runs have every cause, so they overrule the rest. */
-    if (plain.low > high || (needless->seen.hits >= HITS_FEW && !has_rate) ||
-        (needless->seen.hits >= HITS_LEAST && (double)needless->seen.hits > found->hits)) {
+    bool refuted = plain.low > high;
+    bool has_rate = found->hits >= HITS_LEAST && !found->vague && !refuted &&
+                    needless->loss_bound <= found->rate / 10;
+    if (has_rate && (double)counted <= found->hits) {
+        needless->method = NEEDLESS_SAMPLED;
+        needless->rate = found->rate;
+        needless->bounds = (struct confidence){found->bounds.low, high};
+    } else if (counted >= HITS_FEW) {
         needless->method = NEEDLESS_COUNTED;
-        needless->rate = (double)needless->seen.hits / needless->days;
+        needless->rate = (double)counted / needless->days;
         needless->bounds = plain;
-        if (found->rate < plain.low / 2)
-            *needless->cause = '\0';
-        return;
+    } else {
+        needless->bounds.high = refuted ? plain.high : fmin(high, plain.high);
+        needless->bounds.low = fmin(fmax(found->bounds.low, plain.low), needless->bounds.high);
+        needless->method = !refuted && needless->loss_bound > found->bounds.high
+                               ? NEEDLESS_LOSS_BOUND
+                           : needless->bounds.high <= limit ? NEEDLESS_BOUND
+                                                            : NEEDLESS_UNKNOWN;
     }
-    needless->bounds = (struct confidence){found->bounds.low, high};
-    needless->rate = has_rate ? found->rate : 0;
-    if (!has_rate && plain.high > found->bounds.low)
-        needless->bounds =
-            (struct confidence){fmax(found->bounds.low, plain.low), fmin(high, plain.high)};
-    needless->method = has_rate                                    ? NEEDLESS_SAMPLED
-                       : needless->loss_bound > found->bounds.high ? NEEDLESS_LOSS_BOUND
-                       : needless->bounds.high <= limit            ? NEEDLESS_BOUND
-                                                                   : NEEDLESS_UNKNOWN;
+    if (refuted)
+        *needless->cause = '\0';
     if (needless->method == NEEDLESS_UNKNOWN)
         needless->obstacle =
-            found->obstacle   ? found->obstacle
-            : found->hits > 0 ? "a few runs hold most of the estimate"
-                              : "no run had one, but long delays are too frequent to rule them out";
+            refuted ? "ordinary runs had more than sampling found" : why_unknown(found);
 }
 
 struct needless needless_estimate(const struct needless_request *request)
@@ -213,8 +224,7 @@ struct needless needless_estimate(const struct needless_request *request)
         scenario_close(&quiet);
         return needless;
     }
-    const struct node_plan *voter = &quiet.nodes[raft_set_next(&quiet.members.voters, 0)];
-    needless.loss_bound = loss_bound_a_day(&quiet, &voter->options);
+    needless.loss_bound = loss_bound_of_voters(&quiet);
     needless.obstacle = NULL;
     struct tilt *tilt = tilt_new(&quiet, request->of_elector);
     count_plain(request, tilt, &needless);
@@ -223,6 +233,12 @@ struct needless needless_estimate(const struct needless_request *request)
         found.obstacle = "no leader is ever elected";
     else if (needless.seen.hits < wanted_hits(request) || request->replay)
         found = run_tilted(request, tilt, &quiet, &needless);
+    if (!found.obstacle && (tilt_delays(tilt)->unseen || isinf(needless.loss_bound)))
+        found = (struct sampled_rate){
+            .bounds = {found.bounds.low, INFINITY},
+            .obstacle = tilt_delays(tilt)->unseen
+                            ? tilt_delays(tilt)->unseen
+                            : "a fault loses most packets for longer than the timeout"};
     conclude(&needless, &found, request->limit);
     scenario_close(&quiet);
     tilt_free(tilt);

@@ -48,6 +48,22 @@ bool item_is_standing(const struct scenario *scenario, const struct item *item)
     return !item->chaos && !item->for_given && action_does(item->action, slows);
 }
 
+/* Their number is Poisson's, unless the gaps have a least length. */
+uint32_t item_overlaps(const struct item *item)
+{
+    enum { MOST = 1000 };
+    if (!item->chaos)
+        return 1;
+    double length_ns = (double)distribution_high(&item->length);
+    double gap_ns = (double)distribution_median(&item->every) + 1;
+    double most = 1 + length_ns / ((double)distribution_min(&item->every) + 1);
+    double times = 1000 * 30 * 86400e9 / gap_ns * length_ns / gap_ns;
+    uint32_t count = 1;
+    for (; times >= 1 && count + 1 <= most && count < MOST; count++)
+        times *= length_ns / gap_ns / (count + 1);
+    return count;
+}
+
 static bool are_alike(const struct item *a, const struct item *b)
 {
     return a->action == b->action &&

@@ -18,6 +18,8 @@ struct quiet_plan {
 
 /* Is it a slowdown of the timeline that never ends, such as one node's slow disk? */
 bool item_is_standing(const struct scenario *scenario, const struct item *item);
+/* How many faults of the item are ever in effect at once, short of once in a thousand months. */
+uint32_t item_overlaps(const struct item *item);
 /* When the last node starts. */
 uint64_t quiet_started_ns(const struct scenario *scenario);
 /* False: the changes are refused. The caller closes `quiet` either way. */

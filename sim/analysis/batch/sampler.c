@@ -48,6 +48,8 @@ static void add_sums(struct tilt_sums *sums, const struct tilt_sums *more)
     sums->sum += more->sum;
     sums->squares += more->squares;
     sums->danger += more->danger;
+    sums->least += more->least;
+    sums->least_squares += more->least_squares;
     sums->extra_time += more->extra_time;
     sums->danger_squares += more->danger_squares;
 }
@@ -105,10 +107,11 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     for (uint64_t i = 0; i < round->job_runs && !head.sums.cut_short; i++) {
         uint64_t seed = sampler->seed + job * round->job_runs + i;
         const struct incident *one = tilt_run(sampler->tilt, worlds[0], sampler->chances, seed);
-        add_sums(&head.sums, &(struct tilt_sums){1, (double)run_cost(worlds[0]), one->cut_short,
-                                                 one->found_busy, one->elections,
-                                                 one->elections * one->elections, one->danger,
-                                                 one->danger * one->danger, one->extra_time});
+        add_sums(&head.sums, &(struct tilt_sums){
+                                 1, (double)run_cost(worlds[0]), one->cut_short, one->found_busy,
+                                 one->elections, one->elections * one->elections, one->danger,
+                                 one->danger * one->danger, one->extra_time, one->least_elections,
+                                 one->least_elections * one->least_elections});
         if (!sampler->rounds)
             add_draws(sampler, one, weighted);
         else if (one->elections > 0 || one->danger > 0)
@@ -301,9 +304,10 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
         return found;
     double more = fmax(sums.danger > 0 ? sums.danger_squares / sums.danger : 0,
                        sums.sum > 0 ? sums.squares / sums.sum : 0);
-    found.rate = sums.sum / windows;
+    found.rate = (sums.sum + sums.least) / 2 / windows;
+    found.vague = sums.sum > 4 * sums.least;
     found.hits = hits_of(sums.sum, sums.squares);
-    found.bounds.low = gamma_interval(sums.sum, sums.squares).low / windows;
+    found.bounds.low = gamma_interval(sums.least, sums.least_squares).low / windows;
     found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
     found.unseen = count_interval(0).high * more / windows;
     return found;

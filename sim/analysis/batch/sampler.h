@@ -12,6 +12,7 @@ struct tilt_sums {
     double sum, squares;
     double danger, danger_squares;
     double extra_time;
+    double least, least_squares;
 };
 
 struct sampler {
@@ -39,6 +40,7 @@ struct sampled_rate {
     struct confidence bounds;
     double hits;          /* as many equal weights would be as precise */
     double unseen;        /* bounds.high if no run had had an election */
+    bool vague;           /* it depends too much on what follows in stalls that were cut */
     const char *obstacle; /* why not even the bounds hold; or NULL */
 };
 

@@ -233,6 +233,7 @@ static void count_election(struct tilt *tilt)
     uint64_t timeouts = (ns - now->began_ns) / longest_ns;
     bool steady = timeouts >= STEADY_TIMEOUTS && timeouts < DELAY_TIMEOUTS_MAX;
     now->elections++;
+    tilt->incident.least_elections += now->weight;
     tilt->incident.elections += now->weight * (steady ? now->stretch : 1);
 }
 

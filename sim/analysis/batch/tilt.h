@@ -22,10 +22,12 @@ struct long_delay {
 
 /* What one run found. Rates are per day. */
 struct incident {
-    double elections; /* weighted */
-    double danger;    /* its weight if the delays add up to most of the slack, else 0 */
-    bool found_busy;  /* the cluster was not calm when the incident could first begin */
-    bool cut_short;   /* the run found no leader, broke a rule or reached its limit of events */
+    /* Weighted. The true number is between the two: the second leaves out the rest of a stall that
+     * was cut, and the first ignores that a new leader may not use the stalled link. */
+    double elections, least_elections;
+    double danger;   /* its weight if the delays add up to most of the slack, else 0 */
+    bool found_busy; /* the cluster was not calm when the incident could first begin */
+    bool cut_short;  /* the run found no leader, broke a rule or reached its limit of events */
     /* Weighted, as a share of the window: how much longer than the window the run stands for. An
      * incident adds its length, and takes the rest of the window away. */
     double extra_time;

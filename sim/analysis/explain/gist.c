@@ -31,8 +31,7 @@ static uint64_t without_ns(const struct explain *explain)
 
 bool has_controller(const struct run *run)
 {
-    return measures_of_topics(run->measures) &&
-           strncmp(run->scenario->elector->name, "chronik", 7) != 0;
+    return measures_of_topics(run->measures) && run->scenario->elector->controller;
 }
 
 /* How long clients were harmed by the loss of Raft leaders. That of a controller harms none by

@@ -22,7 +22,7 @@ struct loss {
 
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
 {
-    return strcmp(explain->page.scenario->elector->name, "kraft") == 0 ? kafka : own;
+    return explain->page.scenario->elector == &elector_kraft ? kafka : own;
 }
 
 static uint32_t replica_of(const struct loss *loss, uint32_t position)

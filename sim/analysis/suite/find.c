@@ -61,11 +61,12 @@ static void add_swarm(struct suite *suite, bool may_skip)
     one->weight = weigh(&one->scenario);
 }
 
-/* Is the file in the folder of the tests for libraries? */
+/* Is the file in the folder of the tests for libraries or for electors? */
 static bool is_library_test(const char *file)
 {
     char *whole = realpath(file, NULL);
-    bool inside = whole && strstr(whole, "/scenarios/library/");
+    bool inside =
+        whole && (strstr(whole, "/scenarios/library/") || strstr(whole, "/scenarios/elector/"));
     free(whole);
     return inside;
 }
@@ -80,9 +81,10 @@ static void limit_seeds(const struct settings *settings, struct scenario *scenar
         if (starts_with(settings->items[i], "sweep=") ||
             starts_with(settings->items[i], "sweep.seeds="))
             return;
-    if (!backend->build)
+    if (!backend->build && !settings_elector(settings))
         return;
-    uint64_t most = library_shares_process(backend) ? LIBRARY_SEEDS : PROGRAM_SEEDS;
+    uint64_t most = library_shares_process(backend) && !settings_elector(settings) ? LIBRARY_SEEDS
+                                                                                   : PROGRAM_SEEDS;
     scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
@@ -179,7 +181,8 @@ bool suite_add(struct suite *suite, const char *path, struct error *error)
     bool folder, read = add_paths(&files, &misnamed, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++) {
         add_file(suite, files.items[i], folder,
-                 folder && strcmp(path, "library") == 0 && is_library_test(files.items[i]));
+                 folder && (strcmp(path, "library") == 0 || strcmp(path, "elector") == 0) &&
+                     is_library_test(files.items[i]));
         swarms = swarms && is_library_test(files.items[i]);
     }
     if (read && folder && swarms)

@@ -78,6 +78,8 @@ static enum drawn draw_failover(const struct tune *tune, const char *folder, con
 {
     struct diagram diagram = {.y = {.label = "failover (ms)", .log = true}};
     open_timeouts(&diagram.x, tune);
+    if (diagram.x.to > 10000) /* room for six digits */
+        diagram.left = diagram_panel(false).left + 12;
     text_add(&diagram.title, "%s: failover after a leader crash", tune->scenario->name);
     text_add(&diagram.note, "up to %s crashes under each setting; bars: 95 %% intervals",
              short_count(tune->last - tune->first + 1).text);
@@ -190,8 +192,8 @@ static enum drawn draw_unplanned(const struct tune *tune, const char *folder, co
         return DRAWN;
     }
     text_add(&diagram.title, "%s: failover time against needless elections", tune->scenario->name);
-    text_add(&diagram.note, "a point for each timeout; bars: 95 %% intervals");
-    struct series *limit = diagram_add(&diagram, SERIES_LINE, GREEN, "limit (--spurious)");
+    text_add(&diagram.note, "timeouts with an unknown rate are left out; bars: 95 %% intervals");
+    struct series *limit = diagram_add(&diagram, SERIES_LINE, PURPLE, "limit (--spurious)");
     series_row(limit, (double[]){diagram.x.from, drawn_rate(tune, tune->demands.a_day)}, 2);
     series_row(limit, (double[]){diagram.x.to, drawn_rate(tune, tune->demands.a_day)}, 2);
     add_rates(&diagram, tune, true);

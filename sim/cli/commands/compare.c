@@ -86,6 +86,8 @@ static const struct flag flags[] = {
      offsetof(struct compare_flags, settings)},
     {"with-backend", "FILE", "B runs your own Raft, a library or a program; see --backend",
      take_backend, offsetof(struct compare_flags, settings)},
+    {"with-elector", "FILE", "B runs your own partition elector; see --elector", take_elector,
+     offsetof(struct compare_flags, settings)},
     {"with", "FILE", "B is this scenario; given several times, a row for each file", take_file,
      offsetof(struct compare_flags, with)},
     FLAG_MATRIX(struct compare_flags, matrix),

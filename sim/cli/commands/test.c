@@ -283,7 +283,10 @@ static int run_suite(struct session *session, struct suite *suite)
 static bool add_all(struct suite *suite, char **paths, int count, struct error *error)
 {
     bool library = settings_have_backend(suite->settings) && access("scenarios", F_OK) != 0;
-    if (count == 0 && !suite_add(suite, library ? "scenarios/library" : "scenarios", error))
+    const char *all = settings_elector(suite->settings) ? "elector"
+                      : library                         ? "scenarios/library"
+                                                        : "scenarios";
+    if (count == 0 && !suite_add(suite, all, error))
         return false;
     for (int i = 0; i < count; i++)
         if (!suite_add(suite, paths[i], error))

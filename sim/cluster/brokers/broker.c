@@ -158,6 +158,11 @@ static bool holds_partitions(const struct world *world, const struct node *node)
     return raft_set_has(&world->state.scenario->brokers, node->state.id);
 }
 
+static uint64_t log_end(const void *cluster, uint32_t broker, uint32_t partition)
+{
+    return broker_replica(cluster, broker, partition)->end;
+}
+
 static void broker_start(struct world *world, struct node *node)
 {
     struct brokers *brokers = world->state.brokers;
@@ -168,6 +173,8 @@ static void broker_start(struct world *world, struct node *node)
                                                                 .options = brokers->options,
                                                                 .id = node->state.id,
                                                                 .metadata = &broker->metadata,
+                                                                .log_end = log_end,
+                                                                .host = &world->state,
                                                             });
     broker->role_leads = broker->sweeping = broker->knows_any = false;
     broker->role_leader = RAFT_NONE;

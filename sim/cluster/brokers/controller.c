@@ -73,6 +73,9 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
     elector_output_clear(output);
     input.now_ns = clock_own(world, node);
     brokers->rules->step(brokers->items[node->state.id].elector, &input, output);
+    if (output->failure)
+        cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "the elector of %s %s",
+                      node_name(&world->state, node->state.id), output->failure);
     for (uint32_t i = 0; i < output->note_count; i++)
         say_note(world, node, &output->notes[i]);
     for (uint32_t i = 0; i < output->command_count; i++)

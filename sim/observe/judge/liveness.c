@@ -388,6 +388,16 @@ static const char *overload(const struct cluster_state *cluster, const struct ra
     return why;
 }
 
+bool liveness_can_talk(const struct cluster_state *cluster, uint32_t id, uint32_t other)
+{
+    struct raft_set both = {{0}};
+    raft_set_add(&both, id);
+    raft_set_add(&both, other);
+    struct timing timing = measure(cluster, &both);
+    return is_well(cluster, id) && all_linked(cluster, &both) && timing.trip_ns < timing.least_ns &&
+           !overload(cluster, &both, timing.greatest_ns);
+}
+
 /* Why progress is not owed, or NULL: then within_ns says how long it may take. */
 static const char *objection(const struct cluster_state *cluster, uint64_t *within_ns)
 {
@@ -590,6 +600,10 @@ static void judgement_text(const struct liveness *liveness, const struct cluster
                            char *text, size_t size)
 {
     uint64_t until_ns = liveness->absent_until_ns, within_ns = 0;
+    if (liveness->partition) {
+        snprintf(text, size, "absent: %s", liveness->partition);
+        return;
+    }
     if (liveness->absent) {
         snprintf(text, size,
                  "absent: no leader worked from %.3f s to %.3f s, although a healthy quorum was "

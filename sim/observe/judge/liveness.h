@@ -12,12 +12,15 @@ struct liveness {
     uint64_t quiet_since_ns;  /* when what it depends on last changed */
     uint64_t fault_ns;        /* when a fault last did that */
     uint32_t idle_leader;     /* absent: it led, and had appended no entry of its term; 0: none */
+    const char *partition;    /* absent because a partition got no leader: why; or NULL */
 };
 
 /* Subscribes; call after health_open. */
 void liveness_open(struct liveness *liveness, const struct cluster_state *cluster);
 /* To be called when health->due_ns has come: an alarm of the world's makes that an event. */
 void liveness_due(struct liveness *liveness, const struct cluster_state *cluster);
+/* Is the node well, with links to and from the other that are fast and hardly lose anything? */
+bool liveness_can_talk(const struct cluster_state *cluster, uint32_t id, uint32_t other);
 /* So long may progress that is owed take in this cluster; longer only where round trips are near
  * the spread of the timeouts and few can win. */
 uint64_t liveness_longest_ns(const struct scenario *scenario);

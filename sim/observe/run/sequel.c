@@ -19,6 +19,8 @@ static bool is_awaited(const struct run *run, const struct question *question, e
     if (harms_have(question->bounded, id))
         return true;
     bool judged = run->liveness.absent || (account->ran_on_ns && run->sequel->liveness.absent);
+    if (id == HARM_partitions_down && run->scenario->elector->build && !judged)
+        return true;
     return !harms_have(account->expected, id) &&
            (length_ns <= sign->limit_ns || (id == HARM_no_leader && !judged));
 }
@@ -56,6 +58,8 @@ static struct question question_of(const struct run *run)
         question.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
     }
+    if (harms_have(run->account.open, HARM_partitions_down) && run->scenario->elector->build)
+        wait_ns = max_u64(wait_ns, 2 * partition_patience_ns(run->scenario));
     for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
         if (fault_end_ns(deed) < NS_MAX)
             from_ns = max_u64(from_ns, fault_end_ns(deed));

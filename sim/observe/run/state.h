@@ -9,6 +9,7 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
 #include "sim/observe/run/pace.h"
+#include "sim/observe/run/partition_liveness.h"
 
 /* The gravest first; the order in which they are tried. */
 #define VERDICTS(X)                                                                                \
@@ -84,6 +85,7 @@ struct run {
     struct measures *measures;
     void **invariant_states;
     struct liveness liveness;
+    struct partition_liveness partition_liveness;
     const struct scenario *scenario;
     uint64_t seed;
     enum run_end end;

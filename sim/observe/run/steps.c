@@ -36,6 +36,7 @@ void run_free(struct run *run)
     free(run->findings);
     free(run->asked);
     measures_free(run->measures);
+    partition_liveness_close(&run->partition_liveness);
     health_close(&run->observers);
     chains_close(&run->observers);
     witness_close(&run->observers);
@@ -86,6 +87,7 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
         options->subscribe(options->context, cluster);
     health_open(cluster);
     liveness_open(&run->liveness, cluster);
+    partition_liveness_open(&run->partition_liveness, cluster);
 }
 
 static void prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
@@ -147,7 +149,10 @@ static void keep_deadlines(struct run *run, const struct cluster_state *cluster)
         health_stuck(cluster);
     if (cluster->now_ns >= health->due_ns)
         liveness_due(&run->liveness, cluster);
-    cluster->stream->deadline_ns = min_u64(run->edge_ns, min_u64(health->stuck_ns, health->due_ns));
+    if (cluster->now_ns >= run->partition_liveness.due_ns)
+        partition_liveness_due(&run->partition_liveness, &run->liveness, cluster, run->measures);
+    cluster->stream->deadline_ns = min_u64(min_u64(run->edge_ns, run->partition_liveness.due_ns),
+                                           min_u64(health->stuck_ns, health->due_ns));
 }
 
 /* Only after a second, so that a short run prints nothing. */

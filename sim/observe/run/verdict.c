@@ -29,7 +29,8 @@ int verdict_status(enum verdict verdict)
 static const struct run *liveness_source(const struct run *run)
 {
     const struct account *account = &run->account;
-    bool ran_on = account->ran_on_ns && harms_have(account->open_at_end, HARM_no_leader);
+    bool ran_on = account->ran_on_ns && (harms_have(account->open_at_end, HARM_no_leader) ||
+                                         run->sequel->liveness.partition);
     return ran_on && !run->liveness.absent ? run->sequel : run;
 }
 
@@ -40,6 +41,14 @@ struct liveness_words run_liveness(const struct run *run)
     if (!run->liveness_holds)
         liveness_text(&source->liveness, source->cluster, words.text, sizeof words.text);
     return words;
+}
+
+const char *run_stuck_partition(const struct run *run)
+{
+    if (*run->partition_liveness.stuck)
+        return run->partition_liveness.stuck;
+    const char *later = run->account.ran_on_ns ? run->sequel->partition_liveness.stuck : "";
+    return *later ? later : NULL;
 }
 
 static void judge_liveness(struct run *run)

@@ -11,6 +11,10 @@ int verdict_status(enum verdict verdict);
 /* "holds", "not required: no healthy quorum ...", "absent: ..." */
 struct liveness_words run_liveness(const struct run *run);
 
+/* Which partition got no leader although it could, and why; or NULL. That fails liveness only if
+ * the elector is the user's. */
+const char *run_stuck_partition(const struct run *run);
+
 /* The samples by which an expectation is judged: those of the sequel, if the run went on in a time
  * that the expectation bounds. *at_least: the largest of them is of a time that has not ended. */
 struct samples run_samples(struct run *run, const struct expectation *expectation,

@@ -143,6 +143,8 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "scenario", run->scenario->given_name);
     tree_add_count(object, "seed", run->seed);
     cJSON_AddStringToObject(object, "backend", run->cluster->nodes[1]->backend.name);
+    if (run->scenario->elector && run->scenario->elector->build)
+        tree_add_hash(object, "elector_build", run->scenario->elector->build);
     if (run->cluster->nodes[1]->backend.build)
         tree_add_hash(object, "backend_build", run->cluster->nodes[1]->backend.build);
     if (simulated)
@@ -156,6 +158,8 @@ static void add_head(cJSON *object, const struct run *run)
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);
+    if (run_stuck_partition(run))
+        cJSON_AddStringToObject(object, "partition_not_live", run_stuck_partition(run));
     tree_add_ms(object, "simulated_ms", run->simulated_ns);
     if (simulated)
         tree_add_count(object, "events", run->events);

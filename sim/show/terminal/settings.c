@@ -189,7 +189,10 @@ static void add_topics(struct text *text, const struct scenario *scenario)
     uint32_t count = scenario->layout.topic_count;
     if (!count)
         return;
-    text_add(text, ", elector %s, topics", scenario->elector->name);
+    text_add(text, ", elector %s", scenario->elector->name);
+    if (scenario->elector->build)
+        text_add(text, " (build %08" PRIx32 ")", (uint32_t)(scenario->elector->build >> 32));
+    text_add(text, ", topics");
     for (uint32_t i = 0; i < count && i < NAMED_MAX; i++)
         text_add(text, "%s %s (%u partition%s x %u, min in sync %u)", i ? "," : "",
                  scenario->topic_names[i], scenario->topics[i].count,

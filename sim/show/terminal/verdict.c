@@ -106,8 +106,11 @@ static void add_checks(const struct run *run, struct text *text)
         text_add(text, "safe by the %zu of %zu rules that could be checked, ", checked, rules);
     else if (!broken || library_failed(run))
         text_add(text, "safe, ");
-    if (run->liveness_holds)
-        text_add(text, "live");
+    if (run->liveness_holds && run_stuck_partition(run))
+        text_add(text, "partitions not live (%s)", run_stuck_partition(run));
+    else if (run->liveness_holds)
+        text_add(text,
+                 harms_have(run->account.harms, HARM_partitions_down) ? "Raft is live" : "live");
     else
         text_add(text, "liveness %s", run_liveness(run).text);
     for (uint32_t i = 0; i < run->finding_count; i++) {

@@ -8,7 +8,7 @@
 
 static bool of_kafka(const struct scenario *scenario)
 {
-    return scenario->elector && strcmp(scenario->elector->name, "kraft") == 0;
+    return scenario->elector == &elector_kraft;
 }
 
 /* ---- the controller and the ISR ---- */

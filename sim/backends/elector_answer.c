@@ -1,0 +1,432 @@
+#include "sim/backends/elector_answer.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+#include "sim/base/suggest.h"
+
+#define NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+/* ---- values ---- */
+
+/* The position of a string among the names. `what` is for the message: "key". */
+static bool find_name(const char *name, const char *const *names, const char *what, uint32_t *at,
+                      struct error *error)
+{
+    struct suggestion suggestion = {.word = name ? name : ""};
+    for (*at = 0; names[*at]; ++*at) {
+        if (strcmp(names[*at], suggestion.word) == 0)
+            return true;
+        suggest_try(&suggestion, names[*at]);
+    }
+    return refuse(error, "answered with the unknown %s %s%s", what,
+                  text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
+}
+
+static bool has_only_keys(const cJSON *object, const char *const *keys, struct error *error)
+{
+    uint32_t at;
+    if (!cJSON_IsObject(object))
+        return refuse(error, "answered with %s instead of an object", json_shown(object).text);
+    for (const cJSON *member = object->child; member; member = member->next)
+        if (!find_name(member->string, keys, "key", &at, error))
+            return false;
+    return true;
+}
+
+/* A missing key and null are the same. */
+static const cJSON *given(const cJSON *object, const char *key)
+{
+    const cJSON *value = json_member(object, key);
+    return cJSON_IsNull(value) ? NULL : value;
+}
+
+static bool wrong(const char *key, const cJSON *value, const char *expected, struct error *error)
+{
+    if (!value)
+        return refuse(error, "answered without \"%s\"", key);
+    return refuse(error, "answered with %s for \"%s\"; expected %s", json_shown(value).text, key,
+                  expected);
+}
+
+static bool read_whole(const char *key, const cJSON *value, uint64_t most, uint64_t *number,
+                       struct error *error)
+{
+    const char *digits = value ? json_number(value) : NULL;
+    char expected[64];
+    if (digits && strlen(digits) < 20 && !digits[strspn(digits, "0123456789")] &&
+        (*number = strtoull(digits, NULL, 10)) <= most)
+        return true;
+    snprintf(expected, sizeof expected, "a whole number from 0 to %" PRIu64, most);
+    return wrong(key, value, expected, error);
+}
+
+static bool read_key(const cJSON *object, const char *key, uint64_t most, uint64_t *number,
+                     struct error *error)
+{
+    return read_whole(key, given(object, key), most, number, error);
+}
+
+static bool read_truth(const cJSON *object, const char *key, bool *truth, struct error *error)
+{
+    const cJSON *value = given(object, key);
+    *truth = cJSON_IsTrue(value);
+    return !value || cJSON_IsBool(value) || wrong(key, value, "true or false", error);
+}
+
+/* The first item of a list that may be missing. */
+static bool read_list(const cJSON *object, const char *key, const cJSON **first,
+                      struct error *error)
+{
+    const cJSON *value = given(object, key);
+    *first = value ? value->child : NULL;
+    return !value || cJSON_IsArray(value) || wrong(key, value, "a list", error);
+}
+
+static bool open_line(struct json *json, const struct line *line, struct error *error)
+{
+    struct error why;
+    return json_open(json, "answer", line->bytes, line->size, &why) ||
+           refuse(
+               error,
+               "answered with a line that is not JSON (%.200s); print other text to standard error",
+               why.text);
+}
+
+/* ---- hello ---- */
+
+static bool read_times(struct elector_options *options, const cJSON *root, struct error *error)
+{
+    const struct {
+        const char *key;
+        uint64_t *ns;
+    } times[] = {{"timeout", &options->timeout_ns},
+                 {"heartbeat", &options->heartbeat_ns},
+                 {"check", &options->check_ns}};
+    for (size_t i = 0; i < countof(times); i++) {
+        const cJSON *value = given(root, times[i].key);
+        if (value && !read_whole(times[i].key, value, 3600 * NS_PER_S, times[i].ns, error))
+            return false;
+        if (value && *times[i].ns < NS_PER_MS)
+            return wrong(times[i].key, value, "nanoseconds, at least 1000000", error);
+    }
+    return true;
+}
+
+static bool is_plain_name(const char *name, size_t size)
+{
+    for (const char *at = name; at && *at; at++)
+        if (*at < ' ' || *at > '~')
+            return false;
+    return name && *name && strlen(name) < size;
+}
+
+static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, struct error *error)
+{
+    static const struct elector_rules *const alike[] = {
+        [ELECTOR_BY_PRODUCE] = &elector_chronik_2_2_3,
+        [ELECTOR_BY_STREAM] = &elector_chronik_2_2_7,
+        [ELECTOR_BY_HEARTBEAT] = &elector_fixed};
+    const cJSON *name = given(root, "name"), *liveness = given(root, "liveness"), *takes;
+    uint32_t style = ELECTOR_BY_HEARTBEAT, taken, all_taken = 0;
+    uint64_t version;
+    if (!read_key(root, "elector", UINT32_MAX, &version, error))
+        return false;
+    if (version != ELECTOR_PROTOCOL)
+        return refuse(error, "needs protocol %" PRIu64 " for electors; this raftsim has %d",
+                      version, ELECTOR_PROTOCOL);
+    if (!has_only_keys(root,
+                       NAMES("elector", "name", "liveness", "local_fallback", "takes", "timeout",
+                             "heartbeat", "check"),
+                       error) ||
+        (liveness &&
+         !find_name(cJSON_GetStringValue(liveness), NAMES("produce", "stream", "heartbeat"),
+                    "liveness", &style, error)) ||
+        !read_list(root, "takes", &takes, error))
+        return false;
+    for (; takes; takes = takes->next) {
+        if (!find_name(cJSON_GetStringValue(takes), NAMES("elect", "log_ends"), "ability", &taken,
+                       error))
+            return false;
+        all_taken |= 1U << taken;
+    }
+    if (!is_plain_name(cJSON_GetStringValue(name), sizeof greeting->name))
+        return wrong("name", name, "up to 39 printable ASCII characters", error);
+    snprintf(greeting->name, sizeof greeting->name, "%s", name->valuestring);
+    greeting->takes_log_ends = all_taken & 2;
+    greeting->rules = (struct elector_rules){.name = greeting->name,
+                                             .liveness = alike[style]->liveness,
+                                             .options = alike[style]->options,
+                                             .epochs = alike[style]->epochs,
+                                             .controller = alike[style]->controller,
+                                             .proposes = true,
+                                             .ignores_operators = !(all_taken & 1)};
+    if (!read_truth(root, "local_fallback", &greeting->rules.local_fallback, error))
+        return false;
+    if (greeting->rules.local_fallback && greeting->rules.epochs)
+        return refuse(
+            error,
+            "asked for \"local_fallback\", which needs the liveness \"produce\" or \"stream\"");
+    return read_times(&greeting->rules.options, root, error);
+}
+
+bool elector_greeting_read(struct elector_greeting *greeting, const struct line *line,
+                           struct error *error)
+{
+    struct json json;
+    bool ok = open_line(&json, line, error) && read_greeting(greeting, json.root, error);
+    json_close(&json);
+    return ok;
+}
+
+/* ---- commands ---- */
+
+struct reading {
+    const struct elector_answer *answer;
+    const struct metadata *metadata;
+    struct error *error;
+};
+
+static bool read_partition(const struct reading *reading, const cJSON *object, uint32_t *partition)
+{
+    uint64_t number = 0;
+    bool ok = read_key(object, "partition", reading->metadata->layout->partition_count - 1, &number,
+                       reading->error);
+    *partition = (uint32_t)number;
+    return ok;
+}
+
+/* 0 is taken where it means "none". */
+static bool read_replica(const struct reading *reading, const char *key, const cJSON *value,
+                         uint32_t partition, uint16_t *broker)
+{
+    uint64_t id = 0;
+    if (!read_whole(key, value, UINT16_MAX, &id, reading->error))
+        return false;
+    *broker = (uint16_t)id;
+    return (id == 0 && strcmp(key, "leader") == 0) ||
+           metadata_bit(reading->metadata->layout, partition, *broker) ||
+           refuse(reading->error,
+                  "put broker %u into \"%s\" of partition %u, of which it is no replica", *broker,
+                  key, partition);
+}
+
+static bool read_isr(const struct reading *reading, const cJSON *object, uint32_t partition,
+                     uint16_t *isr)
+{
+    const cJSON *list = given(object, "isr");
+    if (!cJSON_IsArray(list))
+        return wrong("isr", list, "a list of brokers", reading->error);
+    for (const cJSON *item = list->child; item; item = item->next) {
+        uint16_t broker;
+        if (!read_replica(reading, "isr", item, partition, &broker))
+            return false;
+        *isr |= metadata_bit(reading->metadata->layout, partition, broker);
+    }
+    return true;
+}
+
+static bool read_change(const struct reading *reading, const cJSON *object,
+                        struct metadata_change *change)
+{
+    uint64_t epoch = 0;
+    bool sets_leader = false;
+    bool ok =
+        has_only_keys(object,
+                      NAMES("partition", "partition_epoch", "leader", "isr", "new_leader_epoch"),
+                      reading->error) &&
+        read_partition(reading, object, &change->partition) &&
+        read_key(object, "partition_epoch", UINT32_MAX, &epoch, reading->error) &&
+        read_replica(reading, "leader", json_member(object, "leader"), change->partition,
+                     &change->leader) &&
+        read_isr(reading, object, change->partition, &change->isr) &&
+        read_truth(object, "new_leader_epoch", &sets_leader, reading->error);
+    change->expected_epoch = (uint32_t)epoch;
+    change->sets_leader = sets_leader || !reading->metadata->partitions[change->partition].assigned;
+    return ok;
+}
+
+static bool read_changes(const struct reading *reading, const cJSON *object,
+                         struct metadata_command *command)
+{
+    const cJSON *item;
+    if (!read_list(object, "changes", &item, reading->error))
+        return false;
+    if (item)
+        command->changes = allocate((size_t)cJSON_GetArraySize(given(object, "changes")),
+                                    sizeof *command->changes);
+    for (; item; item = item->next)
+        if (!read_change(reading, item, &command->changes[command->change_count++]))
+            return false;
+    return true;
+}
+
+static bool read_broker(const struct reading *reading, const cJSON *object, uint32_t *broker)
+{
+    uint64_t id = 0;
+    bool ok =
+        read_key(object, "broker", reading->metadata->layout->broker_count, &id, reading->error);
+    *broker = (uint32_t)id;
+    return ok && (id || wrong("broker", given(object, "broker"), "a broker's id, from 1",
+                              reading->error));
+}
+
+static bool read_fields(const struct reading *reading, const cJSON *object,
+                        struct metadata_command *command)
+{
+    struct error *error = reading->error;
+    switch (command->kind) {
+    case METADATA_CHANGE:
+        return has_only_keys(object, NAMES("do", "changes"), error) &&
+               read_changes(reading, object, command);
+    case METADATA_REGISTER:
+        return has_only_keys(object, NAMES("do", "broker", "incarnation"), error) &&
+               read_broker(reading, object, &command->broker) &&
+               read_key(object, "incarnation", UINT32_MAX, &command->incarnation, error);
+    case METADATA_FENCE:
+    case METADATA_UNFENCE:
+        return has_only_keys(object, NAMES("do", "broker", "changes"), error) &&
+               read_broker(reading, object, &command->broker) &&
+               read_changes(reading, object, command);
+    case METADATA_ASSIGN:
+        return has_only_keys(object, NAMES("do", "partition"), error) &&
+               read_partition(reading, object, &command->partition);
+    case METADATA_LEADER:
+        return has_only_keys(object, NAMES("do", "partition", "leader"), error) &&
+               read_partition(reading, object, &command->partition) &&
+               read_replica(reading, "leader", json_member(object, "leader"), command->partition,
+                            &command->leader);
+    case METADATA_ISR:
+        return has_only_keys(object, NAMES("do", "partition", "isr"), error) &&
+               read_partition(reading, object, &command->partition) &&
+               read_isr(reading, object, command->partition, &command->isr);
+    }
+    must(false);
+}
+
+/* ---- reasons: the protocol has none, so that no elector can excuse itself by one ---- */
+
+static enum metadata_reason reason_of_change(const struct reading *reading,
+                                             const struct metadata_change *change)
+{
+    const struct metadata *metadata = reading->metadata;
+    const struct metadata_partition *is = &metadata->partitions[change->partition];
+    if (!is->assigned)
+        return METADATA_INITIAL;
+    if (change->leader == is->leader)
+        return change->isr & ~is->isr   ? METADATA_ISR_EXPAND
+               : change->isr == is->isr ? METADATA_ISR_KEPT
+                                        : METADATA_ISR_SHRINK;
+    if (!is->leader)
+        return METADATA_NO_LEADER;
+    if (metadata->brokers[is->leader].fenced)
+        return METADATA_FENCED;
+    return change->leader == metadata_replica(metadata->layout, change->partition, 0)
+               ? METADATA_PREFERRED
+               : METADATA_TIMEOUT;
+}
+
+static bool elects_uncleanly(const struct reading *reading, const struct metadata_command *command)
+{
+    const struct metadata_layout *layout = reading->metadata->layout;
+    for (uint32_t i = 0; i < command->change_count; i++) {
+        const struct metadata_change *change = &command->changes[i];
+        const struct metadata_partition *is = &reading->metadata->partitions[change->partition];
+        if (metadata_topic(layout, change->partition)->unclean && is->assigned && change->leader &&
+            !(metadata_bit(layout, change->partition, change->leader) & is->isr))
+            return true;
+    }
+    return false;
+}
+
+static enum metadata_reason reason_of(const struct reading *reading,
+                                      const struct metadata_command *command)
+{
+    const struct elector_input *input = reading->answer->input;
+    if (input->kind == ELECTOR_ELECT)
+        return input->unclean ? METADATA_FORCED : METADATA_MANUAL;
+    if (elects_uncleanly(reading, command))
+        return METADATA_UNCLEAN;
+    switch (command->kind) {
+    case METADATA_REGISTER:
+        return METADATA_REGISTERED;
+    case METADATA_FENCE:
+        return input->stops && input->broker == command->broker ? METADATA_SHUTDOWN
+                                                                : METADATA_FENCED;
+    case METADATA_UNFENCE:
+        return METADATA_UNFENCED;
+    case METADATA_CHANGE:
+        return command->change_count ? reason_of_change(reading, command->changes)
+                                     : METADATA_ISR_KEPT;
+    case METADATA_ASSIGN:
+    case METADATA_LEADER:
+    case METADATA_ISR:
+        break;
+    }
+    if (!reading->metadata->partitions[command->partition].leader)
+        return METADATA_INITIAL;
+    return reading->answer->config->rules->liveness == ELECTOR_BY_STREAM ? METADATA_STREAM
+                                                                         : METADATA_TIMEOUT;
+}
+
+/* ---- an answer ---- */
+
+static bool read_command(const struct reading *reading, const cJSON *object)
+{
+    const char *const *names =
+        NAMES("change", "register", "fence", "unfence", "assign", "set_leader", "set_isr");
+    const cJSON *name = cJSON_IsObject(object) ? given(object, "do") : NULL;
+    uint32_t kind;
+    if (!cJSON_IsString(name))
+        return wrong("do", name, "the name of a command", reading->error);
+    if (!find_name(name->valuestring, names, "command", &kind, reading->error))
+        return false;
+    bool epochs = reading->answer->config->rules->epochs;
+    if ((kind < METADATA_ASSIGN) != epochs)
+        return refuse(reading->error, "proposed \"%s\", which is %s the liveness \"heartbeat\"",
+                      names[kind], epochs ? "not for" : "only for");
+    struct metadata_command *command =
+        elector_output_command(reading->answer->output, kind, METADATA_INITIAL);
+    if (!read_fields(reading, object, command))
+        return false;
+    command->reason = reason_of(reading, command);
+    return true;
+}
+
+static bool read_answer(const struct reading *reading, const cJSON *root)
+{
+    const struct elector_answer *answer = reading->answer;
+    const cJSON *item;
+    if (!has_only_keys(root, NAMES("propose", "wake", "log"), reading->error) ||
+        !read_list(root, "log", &item, reading->error))
+        return false;
+    for (; item; item = item->next) {
+        if (!cJSON_IsString(item))
+            return wrong("log", item, "a list of texts", reading->error);
+        text_add(answer->log, "%s\n", item->valuestring);
+    }
+    if ((given(root, "wake") && !read_key(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
+        !read_list(root, "propose", &item, reading->error))
+        return false;
+    for (; item; item = item->next)
+        if (!read_command(reading, item))
+            return false;
+    return true;
+}
+
+bool elector_answer_read(const struct elector_answer *answer, const struct line *line,
+                         struct error *error)
+{
+    struct json json;
+    if (line->size == 2 && memcmp(line->bytes, "{}", 2) == 0)
+        return true;
+    bool ok = open_line(&json, line, error) &&
+              read_answer(&(struct reading){answer, answer->config->metadata, error}, json.root);
+    json_close(&json);
+    while (!ok && answer->output->command_count)
+        free(answer->output->commands[--answer->output->command_count].changes);
+    return ok;
+}

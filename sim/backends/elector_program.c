@@ -1,0 +1,319 @@
+#include "sim/backends/elector_program.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/backends/elector_answer.h"
+#include "sim/backends/guard.h"
+#include "sim/base/quantity.h"
+
+/* An elector that causes so many calls itself within so short a time would stop the run's clock. */
+enum { OWN_CALLS_MAX = 1000 };
+#define OWN_CALLS_NS (10 * NS_PER_MS)
+/* For guard_call: no call of an elector is rehearsed, so all may have one id. */
+#define CALL_ID UINT64_C(0xe1ec)
+
+struct program {
+    struct elector_greeting greeting; /* first, and its rules are first in it */
+    char *file;
+    struct link link;
+    bool *taken; /* by the number that the program knows a node by */
+    size_t node_count, node_room;
+    struct text question, log;
+    struct line line;
+    struct error error, failure;
+    bool answered;
+};
+
+struct node {
+    struct program *program;
+    struct elector_config config;
+    size_t number;        /* its id is not enough: two clusters may run side by side */
+    struct metadata told; /* what the program knows */
+    uint64_t wake_ns;
+    uint64_t own_calls, own_calls_ns; /* since then */
+    bool failed;
+};
+
+/* ---- questions ---- */
+
+static void add_brokers(struct text *text, const char *before, const struct metadata_layout *layout,
+                        uint32_t partition, uint16_t set)
+{
+    add(text, before);
+    for (uint32_t i = 0, count = 0; i < layout->stride; i++)
+        if (set & metadata_at(i))
+            add_whole(text, count++ ? "," : "", metadata_replica(layout, partition, i));
+    add(text, "]");
+}
+
+static void add_start(struct text *text, const struct elector_config *config)
+{
+    const struct metadata_layout *layout = config->metadata->layout;
+    add_whole(text, ",\"id\":", config->id);
+    add_whole(text, ",\"timeout\":", config->options.timeout_ns);
+    add_whole(text, ",\"heartbeat\":", config->options.heartbeat_ns);
+    add_whole(text, ",\"check\":", config->options.check_ns);
+    add_whole(text, ",\"rebalance\":", config->options.rebalance_ns);
+    add(text, ",\"partitions\":[");
+    for (uint32_t i = 0; i < layout->partition_count; i++) {
+        add_whole(text, i ? ",{\"partition\":" : "{\"partition\":", i);
+        add_brokers(text, ",\"replicas\":[", layout, i, metadata_all(layout, i));
+        add_whole(text, ",\"min_insync\":", metadata_topic(layout, i)->min_insync);
+        add_truth(text, ",\"unclean\":", metadata_topic(layout, i)->unclean);
+        add(text, "}");
+    }
+    add(text, "]");
+}
+
+/* Every write but the first counts a partition's epoch. */
+static void add_changed_partitions(struct text *text, const struct metadata *told,
+                                   const struct metadata *now)
+{
+    for (uint32_t i = 0, count = 0; i < now->layout->partition_count; i++) {
+        const struct metadata_partition *was = &told->partitions[i], *is = &now->partitions[i];
+        if (was->assigned == is->assigned && was->partition_epoch == is->partition_epoch)
+            continue;
+        add_whole(text, count++ ? ",{\"partition\":" : "{\"partition\":", i);
+        add_whole(text, ",\"leader\":", is->leader);
+        add_brokers(text, ",\"isr\":[", now->layout, i, is->isr);
+        add_whole(text, ",\"leader_epoch\":", is->leader_epoch);
+        add_whole(text, ",\"partition_epoch\":", is->partition_epoch);
+        add(text, "}");
+    }
+}
+
+static void add_changed_brokers(struct text *text, const struct metadata *told,
+                                const struct metadata *now)
+{
+    for (uint32_t id = 1, count = 0; id <= now->layout->broker_count; id++) {
+        const struct metadata_broker *was = &told->brokers[id], *is = &now->brokers[id];
+        if (was->epoch == is->epoch && was->fenced == is->fenced)
+            continue;
+        add_whole(text, count++ ? ",{\"broker\":" : "{\"broker\":", id);
+        add_whole(text, ",\"epoch\":", is->epoch);
+        add_whole(text, ",\"incarnation\":", is->incarnation);
+        add_truth(text, ",\"fenced\":", is->fenced);
+        add(text, "}");
+    }
+}
+
+static void add_applied(struct text *text, struct node *node)
+{
+    const struct metadata *now = node->config.metadata;
+    bool changed = now->digest != node->told.digest;
+    add_whole(text, ",\"index\":", now->applied);
+    add(text, ",\"partitions\":[");
+    if (changed)
+        add_changed_partitions(text, &node->told, now);
+    add(text, "],\"brokers\":[");
+    if (changed) {
+        add_changed_brokers(text, &node->told, now);
+        metadata_copy(&node->told, now);
+    }
+    add(text, "]");
+}
+
+static void add_log_ends(struct text *text, const struct elector_config *config, uint32_t broker)
+{
+    const struct metadata_layout *layout = config->metadata->layout;
+    add(text, ",\"log_ends\":[");
+    for (uint32_t i = 0, count = 0; i < layout->partition_count; i++)
+        if (metadata_bit(layout, i, broker)) {
+            add_whole(text, count++ ? ",[" : "[", i);
+            add_whole(text, ",", config->log_end(config->host, broker, i));
+            add(text, "]");
+        }
+    add(text, "]");
+}
+
+static void add_fields(struct text *text, struct node *node, const struct elector_input *input)
+{
+    bool of_partition = input->kind == ELECTOR_ALTER_ISR || input->kind == ELECTOR_ELECT ||
+                        input->kind == ELECTOR_PRODUCED || input->kind == ELECTOR_STREAM;
+    if (input->broker)
+        add_whole(text, ",\"broker\":", input->broker);
+    if (of_partition && input->partition != ELECTOR_ALL)
+        add_whole(text, ",\"partition\":", input->partition);
+    if (input->kind == ELECTOR_START) {
+        add_start(text, &node->config);
+    } else if (input->kind == ELECTOR_ROLE) {
+        add_truth(text, ",\"leads\":", input->leads);
+        add_whole(text, ",\"leader\":", input->leader);
+        add_whole(text, ",\"term\":", input->term);
+        add_whole(text, ",\"index\":", input->applied);
+    } else if (input->kind == ELECTOR_APPLIED) {
+        add_applied(text, node);
+    } else if (input->kind == ELECTOR_HEARTBEAT) {
+        add_whole(text, ",\"incarnation\":", input->incarnation);
+        add_whole(text, ",\"applied\":", input->applied);
+        add_truth(text, ",\"stops\":", input->stops);
+        if (node->program->greeting.takes_log_ends)
+            add_log_ends(text, &node->config, input->broker);
+    } else if (input->kind == ELECTOR_ALTER_ISR) {
+        add_whole(text, ",\"leader_epoch\":", input->leader_epoch);
+        add_whole(text, ",\"partition_epoch\":", input->partition_epoch);
+        add_brokers(text, ",\"isr\":[", node->told.layout, input->partition, input->isr);
+    } else if (input->kind == ELECTOR_ELECT) {
+        add_truth(text, ",\"preferred\":", input->prefers);
+        add_truth(text, ",\"unclean\":", input->unclean);
+    }
+}
+
+static const char *call_of(const struct elector_input *input)
+{
+    static const char *const calls[] = {
+        [ELECTOR_START] = "start",         [ELECTOR_TIMEOUT] = "time",
+        [ELECTOR_ROLE] = "role",           [ELECTOR_APPLIED] = "applied",
+        [ELECTOR_PRODUCED] = "produced",   [ELECTOR_STREAM] = "stream",
+        [ELECTOR_HEARTBEAT] = "heartbeat", [ELECTOR_ALTER_ISR] = "alter_isr",
+        [ELECTOR_DROPPED] = "dropped",     [ELECTOR_ELECT] = "elect"};
+    must(input->kind < countof(calls)); /* a scenario with a reassignment is refused */
+    return calls[input->kind];
+}
+
+/* ---- the process ---- */
+
+static void exchange(void *context)
+{
+    struct program *program = context;
+    program->answered =
+        link_ask(&program->link, &program->question, &program->line, &program->error);
+}
+
+static bool ask(struct program *program)
+{
+    const char *ended = guard_call(guard_of_process(), CALL_ID, exchange, program);
+    return ended ? refuse(&program->error, "%s", ended) : program->answered;
+}
+
+static bool start_process(struct program *program, struct elector_greeting *greeting)
+{
+    text_clear(&program->question);
+    add_whole(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
+    add(&program->question, "}");
+    return link_start(&program->link, program->file, &program->error) && ask(program) &&
+           elector_greeting_read(greeting, &program->line, &program->error);
+}
+
+/* ---- a node's elector ---- */
+
+static bool keeps_time_moving(struct node *node, const struct elector_input *input)
+{
+    if (input->now_ns >= node->own_calls_ns + OWN_CALLS_NS) {
+        node->own_calls_ns = input->now_ns;
+        node->own_calls = 0;
+    }
+    node->own_calls += input->kind == ELECTOR_TIMEOUT || input->kind == ELECTOR_DROPPED ||
+                       input->kind == ELECTOR_APPLIED;
+    return node->own_calls <= OWN_CALLS_MAX + node->told.layout->partition_count * UINT64_C(4) ||
+           refuse(
+               &node->program->error, "%s without end",
+               input->kind == ELECTOR_TIMEOUT
+                   ? "asked to be woken at once; \"wake\" is a time, not a delay, and so was called"
+                   : "proposed again at once, and so was called");
+}
+
+static bool call(struct node *node, const struct elector_input *input,
+                 struct elector_output *output)
+{
+    struct program *program = node->program;
+    struct text *question = &program->question;
+    if (input->kind == ELECTOR_START && !link_is_ready(&program->link) &&
+        !start_process(program, &(struct elector_greeting){0}))
+        return false;
+    text_clear(question);
+    add(question, "{\"call\":\"");
+    add(question, call_of(input));
+    add_whole(question, "\",\"node\":", node->number);
+    add_whole(question, ",\"now\":", input->now_ns);
+    add_fields(question, node, input);
+    add(question, "}");
+    const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
+                                          &program->log};
+    return keeps_time_moving(node, input) && ask(program) &&
+           elector_answer_read(&answer, &program->line, &program->error);
+}
+
+static void step(void *self, const struct elector_input *input, struct elector_output *output)
+{
+    struct node *node = self;
+    struct program *program = node->program;
+    if (node->failed)
+        return;
+    if (input->kind == ELECTOR_TIMEOUT)
+        node->wake_ns = UINT64_MAX;
+    text_clear(&program->log);
+    node->failed = !call(node, input, output);
+    output->log = program->log.count ? text_of(&program->log) : NULL;
+    if (!node->failed) {
+        output->deadline_ns = max_u64(node->wake_ns, input->now_ns);
+        return;
+    }
+    link_spoil(&program->link);
+    refuse(&program->failure, "%.300s (in the call \"%s\")", program->error.text, call_of(input));
+    output->failure = program->failure.text;
+}
+
+/* The least number that no other node has, so that a program forgets those that were. */
+static size_t take_number(struct program *program)
+{
+    size_t number = 0;
+    while (number < program->node_count && program->taken[number])
+        number++;
+    if (number == program->node_count)
+        program->taken = make_room(program->taken, &program->node_room, ++program->node_count,
+                                   sizeof *program->taken);
+    program->taken[number] = true;
+    return number;
+}
+
+static void *open_node(void *memory, const struct elector_config *config)
+{
+    struct program *program = (struct program *)(uintptr_t)config->rules;
+    struct node *node = memory ? memory : allocate(1, sizeof *node);
+    *node = (struct node){program, *config, memory ? node->number : take_number(program),
+                          node->told, .wake_ns = UINT64_MAX};
+    metadata_open(&node->told, config->metadata->layout);
+    return node;
+}
+
+static void close_node(void *self)
+{
+    struct node *node = self;
+    node->program->taken[node->number] = false;
+    metadata_close(&node->told);
+    free(node);
+}
+
+/* ---- the life of a program ---- */
+
+const struct elector_rules *elector_program_open(const char *file, uint64_t build,
+                                                 struct error *error)
+{
+    struct program *program = allocate(1, sizeof *program);
+    struct elector_rules *rules = &program->greeting.rules;
+    program->file = copy_text(file);
+    if (!start_process(program, &program->greeting)) {
+        refuse(error, "%.200s %.250s (in the call \"hello\")", file, program->error.text);
+        elector_program_close(rules);
+        return NULL;
+    }
+    rules->build = build;
+    rules->open = open_node;
+    rules->step = step;
+    rules->close = close_node;
+    return rules;
+}
+
+void elector_program_close(const struct elector_rules *rules)
+{
+    struct program *program = (struct program *)(uintptr_t)rules;
+    link_end(&program->link);
+    text_close(&program->question);
+    text_close(&program->log);
+    free(program->line.bytes);
+    free(program->taken);
+    free(program->file);
+    free(program);
+}

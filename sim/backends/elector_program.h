@@ -1,0 +1,15 @@
+/* A user's partition elector: a program that answers each line of JSON with one line.
+ * docs/own-elector.md has the calls. */
+#ifndef SIM_BACKENDS_ELECTOR_PROGRAM_H
+#define SIM_BACKENDS_ELECTOR_PROGRAM_H
+
+#include "raft/electors/elector.h"
+#include "sim/base/base.h"
+
+/* Starts the program and reads its greeting. NULL: `error` says what is wrong with it. One process
+ * runs the electors of all nodes. */
+const struct elector_rules *elector_program_open(const char *file, uint64_t build,
+                                                 struct error *error);
+void elector_program_close(const struct elector_rules *rules);
+
+#endif

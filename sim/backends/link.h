@@ -1,0 +1,57 @@
+/* A process of a user's program, which answers each line with one line. */
+#ifndef SIM_BACKENDS_LINK_H
+#define SIM_BACKENDS_LINK_H
+
+#include <string.h>
+
+#include "sim/backends/child.h"
+#include "sim/base/text.h"
+
+/* {0} has no process. */
+struct link {
+    struct child child;
+    struct lease *lease; /* in memory that forked processes share */
+};
+
+/* An answer, without its line break. */
+struct line {
+    char *bytes;
+    size_t size, room;
+};
+
+/* A process runs, nobody else talks to it, and it has answered all that it was asked. */
+bool link_is_ready(const struct link *link);
+/* Ends the process that it has, and starts another. */
+bool link_start(struct link *link, const char *file, struct error *error);
+/* Ends the question's line, and sends it. False: `error` says what the program did instead. */
+bool link_ask(const struct link *link, struct text *question, struct line *answer,
+              struct error *error);
+/* Its answer was wrong, so the next run gets a new process. */
+void link_spoil(const struct link *link);
+void link_end(struct link *link);
+
+/* ---- questions: printf would take most of the time ---- */
+
+static inline void add(struct text *text, const char *words)
+{
+    text_bytes(text, words, strlen(words));
+}
+
+static inline void add_whole(struct text *text, const char *before, uint64_t value)
+{
+    char digits[20];
+    size_t at = sizeof digits;
+    do
+        digits[--at] = (char)('0' + value % 10);
+    while (value /= 10);
+    add(text, before);
+    text_bytes(text, digits + at, sizeof digits - at);
+}
+
+static inline void add_truth(struct text *text, const char *before, bool truth)
+{
+    add(text, before);
+    add(text, truth ? "true" : "false");
+}
+
+#endif

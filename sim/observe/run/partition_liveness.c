@@ -1,0 +1,181 @@
+#include "sim/observe/run/partition_liveness.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/cluster/faults.h"
+#include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/partition_episode.h"
+
+/* The leader's session ends; then a restarted replica waits for its old session to end, registers,
+ * catches up and is unfenced, with a heartbeat for each step. */
+uint64_t partition_patience_ns(const struct scenario *scenario)
+{
+    enum { SESSIONS = 2, HEARTBEATS = 3, RAFT_TIMEOUTS = 2 };
+    const struct elector_options *options = &scenario->elector_options;
+    const struct raft_options *raft = &scenario->nodes[1].options;
+    return SESSIONS * (options->timeout_ns + options->check_ns) +
+           HEARTBEATS * options->heartbeat_ns +
+           RAFT_TIMEOUTS * raft_longest_timeout(raft) * timer_unit_ns(raft) +
+           scenario->connections.recovery_ns;
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct metadata_partition *is =
+        &cluster->brokers->items[record->node].metadata.partitions[record->index];
+    if (is->isr | is->elr)
+        ((struct partition_liveness *)state)->eligible[record->index] = is->isr | is->elr;
+}
+
+void partition_liveness_open(struct partition_liveness *state, const struct cluster_state *cluster)
+{
+    const struct scenario *scenario = cluster->scenario;
+    const struct elector_options *options = &scenario->elector_options;
+    size_t count = scenario->layout.partition_count;
+    state->due_ns = NS_MAX;
+    state->stuck[0] = '\0';
+    if (!count || !cluster_knows(cluster, KNOWS_REPLICAS))
+        return;
+    /* With such settings no broker keeps its session, whatever the elector does. */
+    if (scenario->elector->liveness == ELECTOR_BY_HEARTBEAT &&
+        (!options->heartbeat_ns || options->heartbeat_ns >= options->timeout_ns))
+        return;
+    state->due_ns = partition_patience_ns(scenario);
+    state->eligible = make_room(state->eligible, &state->room, count, sizeof *state->eligible);
+    memset(state->eligible, 0, count * sizeof *state->eligible);
+    cluster_subscribe(cluster, KINDS(RECORD_PARTITION_CHANGED),
+                      (struct subscription){.observe = observe, .state = state});
+}
+
+void partition_liveness_close(struct partition_liveness *state)
+{
+    free(state->eligible);
+}
+
+/* ---- one partition ---- */
+
+static bool is_heard(const struct cluster_state *cluster, uint32_t broker, uint32_t controller)
+{
+    return broker_runs(cluster, broker) && link_up(cluster, broker, controller);
+}
+
+static bool is_healthy(const struct cluster_state *cluster, uint32_t id, uint32_t controller)
+{
+    const struct broker *broker = &cluster->brokers->items[id];
+    return liveness_can_talk(cluster, id, controller) && !broker->silenced && !broker->stops &&
+           !cluster->nodes[id]->apply_stalls && !has_lost_disk(cluster, id) &&
+           cluster->nodes[id]->term == cluster->nodes[controller]->term;
+}
+
+/* A new partition may be given to any replica. 0: none is healthy. */
+static uint32_t healthy_replica(const struct partition_liveness *state,
+                                const struct cluster_state *cluster, uint32_t partition)
+{
+    const struct metadata_layout *layout = cluster->brokers->layout;
+    uint16_t set = state->eligible[partition];
+    set = set ? set : metadata_all(layout, partition);
+    for (uint32_t i = 0; i < layout->stride; i++) {
+        uint32_t id = metadata_replica(layout, partition, i);
+        if (set & metadata_at(i) && is_healthy(cluster, id, health_of(cluster)->serving))
+            return id;
+    }
+    return 0;
+}
+
+/* What the controller's metadata shows of the step that is missing. */
+static void add_reason(const struct cluster_state *cluster, uint32_t partition, uint32_t replica,
+                       struct text *text)
+{
+    uint32_t controller = health_of(cluster)->serving;
+    const struct metadata *metadata = &cluster->brokers->items[controller].metadata;
+    const struct metadata_partition *is = &metadata->partitions[partition];
+    const struct metadata_broker *known = &metadata->brokers[replica];
+    const char *name = node_name(cluster, replica), *leader = node_name(cluster, is->leader);
+    bool sessions = cluster->brokers->rules->liveness == ELECTOR_BY_HEARTBEAT;
+    if (is->leader && !is_heard(cluster, is->leader, controller))
+        text_add(text, "its leader %s is %s but was not %s", leader,
+                 broker_runs(cluster, is->leader) ? "cut off" : "down",
+                 sessions && !metadata->brokers[is->leader].fenced ? "fenced" : "replaced");
+    else if (sessions &&
+             (!known->epoch || known->incarnation != cluster->nodes[replica]->incarnation))
+        text_add(text, "%s was not registered%s", name, known->epoch ? " after its restart" : "");
+    else if (sessions && known->fenced)
+        text_add(text, "%s was not unfenced", name);
+    else if (!is->assigned)
+        text_add(text, "the partition was never created");
+    else if (is->leader)
+        text_add(text, "its leader %s is fenced, or restarted and not registered", leader);
+    else if (is->has_isr && !(is->isr | is->elr))
+        text_add(text, "its ISR was emptied");
+    else
+        text_add(text, "%s is available but was not elected", name);
+}
+
+/* A leader that the controller still hears need not be replaced, whatever else is wrong with it. */
+static bool is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
+                     uint32_t partition, uint64_t since_ns)
+{
+    uint32_t leader = partition_leader(cluster, partition);
+    if (leader && is_heard(cluster, leader, health_of(cluster)->serving))
+        return false;
+    uint32_t replica = healthy_replica(state, cluster, partition);
+    if (!replica)
+        return false;
+    struct text text = {0};
+    text_add(&text, "%s got no leader in %s from %s, although %s was in sync and healthy: ",
+             partition_name(cluster->scenario, partition).text,
+             harm_time(cluster->now_ns - since_ns).text, short_at(since_ns).text,
+             node_name(cluster, replica));
+    add_reason(cluster, partition, replica, &text);
+    snprintf(state->stuck, sizeof state->stuck, "%s", text_of(&text));
+    text_close(&text);
+    return true;
+}
+
+/* Of the partitions that have been without a working leader since before this time. */
+static bool any_is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
+                         const struct measures *measures, uint64_t before_ns)
+{
+    const struct partition_gap *gaps;
+    const struct partition_episode *episodes;
+    for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++)
+        if (gaps[i].to_ns == NS_MAX && !gaps[i].waits && gaps[i].from_ns <= before_ns &&
+            is_stuck(state, cluster, gaps[i].partition, gaps[i].from_ns))
+            return true;
+    for (uint32_t i = 0, count = measures_partitions(measures, &episodes); i < count; i++)
+        if (episodes[i].cause == PARTITION_LOST_START && episodes[i].outcome == PARTITION_OPEN &&
+            is_stuck(state, cluster, episodes[i].partition, 0))
+            return true;
+    return false;
+}
+
+/* Any change of the cluster starts the wait anew, so what holds now has held all the time. */
+void partition_liveness_due(struct partition_liveness *state, struct liveness *liveness,
+                            const struct cluster_state *cluster, const struct measures *measures)
+{
+    enum { LOOKS = 4 }; /* in one wait */
+    const struct health *health = health_of(cluster);
+    uint64_t patience_ns = partition_patience_ns(cluster->scenario), until_ns;
+    uint64_t quiet_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
+    state->due_ns = max_u64(quiet_ns + patience_ns, cluster->now_ns + patience_ns / LOOKS);
+    if (cluster->now_ns < quiet_ns + patience_ns) {
+        state->due_ns = quiet_ns + patience_ns;
+        return;
+    }
+    if (!health->serving || !any_is_stuck(state, cluster, measures, cluster->now_ns - patience_ns))
+        return;
+    if (liveness_needs(liveness, cluster,
+                       &until_ns)) { /* the controller may not get its writes done */
+        state->stuck[0] = '\0';
+        return;
+    }
+    state->due_ns = NS_MAX;
+    if (cluster->brokers->rules->build && !liveness->absent) {
+        liveness->absent = true;
+        liveness->partition = state->stuck;
+    }
+}
