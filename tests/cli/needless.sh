@@ -78,8 +78,8 @@ tells "are too few" "has 3 samples, too few for a rate per month"
 # ---- what short runs do not have is never called safe ----
 
 measure "delays that are harmless alone, but overlap" 1 \
-    --set 'chaos=[{"every": {"exponential": "10m"}, "do": "delay", "add": "380ms", "for": "2m"}]'
-measure "the same delays, which never overlap" 0 --set 'chaos=[{"every": "10m", "do": "delay", "add": "380ms", "for": "2m"}]'
+    --set 'chaos=[{"every": {"exponential": "10m"}, "do": "delay", "add": "150ms", "for": "2m"}]'
+measure "the same delays, which never overlap" 0 --set 'chaos=[{"every": "10m", "do": "delay", "add": "150ms", "for": "2m"}]'
 measure "long losses that are harmless alone" 1 \
     --set 'chaos=[{"every": {"exponential": "24h"}, "do": "loss", "probability": 0.3, "for": "1h"}]'
 measure "a long delay of very few messages" 1 \

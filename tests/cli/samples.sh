@@ -12,8 +12,6 @@ rejects() { data "${@:3}" && refused "$1" "$2" run net.json; } # claim, sentence
 
 data '0.5ms\n2ms\n31.25ms\n'
 wanted=$(hash_of_run)
-rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
-rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
 expect "a list of durations is read" 0 "$program" run net.json
 tells "run prints the number of samples" "rtt from data (3 samples)"
 holds "a complete file gets no note" lacks "Note"
@@ -43,7 +41,11 @@ tells "it is counted too" "Skipped 1 empty cell."
 
 rejects "two columns of durations are ambiguous" 'data:1:10: both "min_ms" and "max_ms"' 'n,min_ms,max_ms\n1,2,3\n'
 rejects "a delay without a unit competes with a column that has one" 'data:1:9: both' 'time_ms,rtt\n1000,2\n'
-rejects "a header needs a unit" "data:1:1: expected a duration such as" 'n,value\n1,2\n'
+rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
+rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
+rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
+rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
+rejects "a header needs a unit" "data:1:1: expected a duration such as" 'n,took\n1,2\n'
 rejects "a unit is never guessed" "data:2:3: missing unit" 'n,rtt\n1,2\n'
 rejects "a comma that may separate thousands is ambiguous" "data:3:2: this comma" 'rtt_us\n900\n"1,250"\n'
 rejects "decimal points and commas cannot be mixed" "data:3:3: some numbers" 'n;rtt_us\n1;1.250\n2;0,5\n'
@@ -79,8 +81,6 @@ rejects "a reply that is cut off is an error" "data:2:1: expected a reply" "$(re
 
 data '1ms\n4ms\n17ms\n'
 wanted=$(hash_of_run)
-rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
-rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
 reads "Windows's ping is read" '\r\nPinging 192.0.2.7 with 32 bytes of data:\r\n' \
     'Reply from 192.0.2.7: bytes=32 time<1ms TTL=125\r\nRequest timed out.\r\n' \
     'Reply from 192.0.2.1: Destination host unreachable.\r\nReply from 192.0.2.7: bytes=32 time=4ms TTL=125\r\n' \

@@ -68,7 +68,9 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     if (!variant_read(&check->saved, file, same ? now->text : baseline->text, NULL, error) ||
         (!baseline->text && check->saved.digest != baseline->plan &&
          !drop_judging_keys(&check->saved, file, error)))
-        return refuse(error, "%s: this raftsim cannot read the saved scenario; save it again",
+        return refuse(error,
+                      "%s: this raftsim cannot read the saved scenario; give the --backend or "
+                      "--elector that it was saved with, or save it again",
                       check->path);
     if (check->saved.digest != baseline->plan)
         return refuse(error, "%s: saved for another version of %s; save it again", check->path,
@@ -89,7 +91,9 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         check->fresh_last - check->fresh_first != baseline->last - baseline->first)
         return refuse(error, "--seeds: expected as many as were saved, %s",
                       short_count(baseline->last - baseline->first + 1).text);
-    bool runs_saved = check->is_fresh || baseline->plan != check->now->digest;
+    /* With the same text, only the build of a user's program differs, and the old one is gone. */
+    bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
+    bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
     if (runs_saved && !read_saved(check, error))
         return false;
     check->runs = allocate(1, sizeof *check->runs);
@@ -245,7 +249,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
-    check->model_changed = !same;
+    bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest;
+    check->model_changed = !same && !new_build;
     if (check->model_changed)
         judge_saved_harms(check);
     check->verdict = gate(check, before);

@@ -49,7 +49,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         !is->has_isr || !is->leader)
         return;
     uint16_t leader = metadata_bit(metadata->layout, partition, is->leader);
-    if (!(leader & is->isr))
+    bool of_isr = record->detail == METADATA_ISR_SHRINK || record->detail == METADATA_ISR_EXPAND;
+    if (!(leader & is->isr) && of_isr)
+        blame(
+            cluster, partition, is,
+            "a change of the ISR alone left out this leader, as a request of an earlier one would");
+    else if (!(leader & is->isr))
         blame(cluster, partition, is, "is not among its replicas in sync");
     else if (before.eligible && !(leader & before.eligible) &&
              record->detail != METADATA_REASSIGNED &&

@@ -1,0 +1,83 @@
+# A user's partition elector: the suite finds its mistakes, and its failures are reported as its own.
+. tests/cli/lib/claims.sh
+. tests/cli/lib/elector_mistakes.sh
+example=examples/own-elector/elector.py
+down=scenarios/elector/elector-broker-stays-down.json
+
+if at_full_speed; then
+    expect "the example passes the whole suite" 0 "$program" test --elector $example
+fi
+caught() # mistake, exit status, scenario, words in the first ten lines
+{
+    expect "the mistake $1 is caught" "$2" "$program" test "scenarios/elector/elector-$3.json" --runs 4 \
+        --elector "$(with_mistake "$1")"
+    head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
+    tells "  and the first lines point to it" "$4"
+}
+caught no-epoch 3 broker-stays-down "in leader epoch 0, in which"
+caught any-replica 3 only-a-lagging-replica-is-left "was not in sync when it was chosen"
+caught elects-dead 3 broker-stays-down "is fenced and still in the ISR"
+caught fenced-joins 3 fenced-broker-asked-into-isr "is fenced and still in the ISR"
+caught stale-isr 3 late-isr-request "a change of the ISR alone left out"
+caught empty-isr 4 last-replica-returns "its ISR was emptied"
+caught no-return 4 last-replica-returns "is available but was not elected"
+caught no-sessions 4 controller-and-broker-down "is down but was not fenced"
+
+expect "a run is the same twice" 0 "$program" run $down --elector $example --verify
+tells "and names the elector" "elector example (build " "--elector $example"
+lazy=$(with_mistake no-sessions)
+both=scenarios/elector/elector-controller-and-broker-down.json
+expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s
+expect "explain" 0 "$program" explain $both --elector "$lazy"
+tells "blames the elector" "is down but was not fenced"
+holds "and tries no other settings" lacks "WHAT WOULD"
+expect "no leader is required while no in-sync replica is healthy" 0 "$program" run $down --elector $example \
+    --set 'timeline=[{"at": "15s", "do": "crash", "node": ["b1", "b2", "b3"]}]' --set 'expect={"safety": "holds"}'
+tells "but such a run is not called live" "Raft is live"
+expect "a built-in elector that leaves a partition without a leader keeps its exit status" 0 "$program" run $down \
+    --set elector.rules=chronik-head --set 'expect={}' --set duration=3m --set 'clients=[]'
+tells "and is not called live either" "partitions not live"
+
+# ---- a program that fails ----
+
+fails() # claim, what it does on the call "role", words
+{
+    printf '#!/bin/sh\nwhile read -r line; do case $line in\n*hello*) echo %s;;\n*role*) %s;;\n*) echo %s;;\nesac; done\n' \
+        "'{\"elector\": 1, \"name\": \"bad\"}'" "$2" "'${4:-{\}}'" >"$folder/bad.sh"
+    chmod +x "$folder/bad.sh"
+    expect "$1" 3 "$program" run $down --elector "$folder/bad.sh"
+    tells "  as the elector's failure" "ELECTOR FAILED" "$3"
+}
+fails "an exit is reported" "exit 1" 'ended without an answer (in the call "role")'
+fails "a line that is not JSON is reported" "echo starting" "is not JSON"
+fails "a misspelled key is reported" "echo '{\"propse\": []}'" 'did you mean "propose"'
+fails "a leader that is no replica is reported" \
+    "echo '{\"propose\": [{\"do\": \"change\", \"changes\": [{\"partition\": 0, \"partition_epoch\": 0, \"leader\": 5, \"isr\": []}]}]}'" \
+    "of which it is no replica"
+fails "a timer that stops the clock is reported" "echo '{}'" '"wake" is a time' '{"wake": 5}'
+for liveness in heartbeat stream produce; do
+    LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs 6 \
+        --elector tests/cli/lib/wild_elector.py --set continue_after=until-loss >"$folder/out" 2>&1
+    holds "nonsense with the liveness $liveness fails the run, not raftsim" grep -q '^[34]$' <<<$?
+done
+
+refused "a scenario without topics is refused" 'no "topics"' run scenarios/leader-crash.json --elector $example
+refused "a scenario starts no program" "add --elector" run $down --set elector.rules=./$example
+refused "a Raft program is no elector" 'in the call "hello"' run $down --elector examples/own-raft/minimal.py
+refused "an operator's request needs an elector that takes it" 'does not take "elect"' run $down --elector $example \
+    --set 'timeline=[{"at": "9s", "do": "elect", "topic": "orders"}]'
+
+# ---- stores and baselines ----
+
+cp $example "$folder/mine.py" && cp $down "$folder/down.json"
+mine=(--elector "$folder/mine.py")
+expect "a sweep is stored" 0 "$program" sweep "$folder/down.json" "${mine[@]}" --runs 3 --store "$folder/runs.db"
+expect "and a baseline saved" 0 "$program" baseline save "$folder/down.json" "${mine[@]}" --runs 12
+echo "# another build" >>"$folder/mine.py"
+expect "another build is not added to the store" 2 "$program" sweep "$folder/down.json" "${mine[@]}" --runs 6 \
+    --store "$folder/runs.db"
+expect "but is checked against the baseline" 0 "$program" baseline check "$folder/down.json" "${mine[@]}"
+sed -i 's/heard > self.timeout/heard > 2 * self.timeout/' "$folder/mine.py"
+expect "which a slower build fails" 1 "$program" baseline check "$folder/down.json" "${mine[@]}"
+cp $example "$folder/mine.py"
+expect "compare gives it to one side" 6 "$program" compare "$folder/down.json" --with-elector "$folder/mine.py" --runs 3 --strict
