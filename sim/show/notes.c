@@ -80,14 +80,34 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
     }
 }
 
+static void add_note(cJSON *list, const char *name, const char *text)
+{
+    cJSON *item = cJSON_CreateObject();
+    cJSON_AddStringToObject(item, "name", name);
+    cJSON_AddStringToObject(item, "text", text);
+    cJSON_AddItemToArray(list, item);
+}
+
 void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
     struct text text = {0};
     cJSON *list = cJSON_AddArrayToObject(object, "notes");
-    for (const struct note *note = NULL; (note = next(scenario, note, &text));) {
-        cJSON *item = cJSON_CreateObject();
-        cJSON_AddStringToObject(item, "name", note->name);
-        cJSON_AddStringToObject(item, "text", text_of(&text));
-        cJSON_AddItemToArray(list, item);
-    }
+    for (const struct note *note = NULL; (note = next(scenario, note, &text));)
+        add_note(list, note->name, text_of(&text));
+}
+
+void silent_node_print(struct silent_node silence, struct doc *doc)
+{
+    if (!*silence.text)
+        return;
+    text_add(doc_paragraph(doc, "", 4), "%s", silence.text);
+    doc_paint(doc, PAINT_WARN);
+}
+
+void silent_node_add_json(cJSON *object, struct silent_node silence)
+{
+    cJSON *list = cJSON_GetObjectItem(object, "notes");
+    if (*silence.text)
+        add_note(list ? list : cJSON_AddArrayToObject(object, "notes"), "silent-node",
+                 silence.text);
 }

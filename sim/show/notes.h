@@ -5,6 +5,7 @@
 
 #include <cjson/cJSON.h>
 
+#include "sim/observe/measure/silent_node.h"
 #include "sim/scenario/scenario.h"
 #include "sim/show/document.h"
 
@@ -13,5 +14,10 @@ bool scenario_has_notes(const struct scenario *scenario);
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
+
+/* The note "silent-node" is about one run. These add nothing if no node was silent. */
+void silent_node_print(struct silent_node silence, struct doc *doc);
+/* Appends to the list "notes", which is added if it is missing. */
+void silent_node_add_json(cJSON *object, struct silent_node silence);
 
 #endif

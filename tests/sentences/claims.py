@@ -694,6 +694,12 @@ def not_written(page, voters):
                for voter in voters)
 
 
+@claim("^{ns} got the request, but sent no answer")
+def unanswered(page, voters):
+    kind = "prevote" if page.campaign["prevote"] else "vote"
+    return all(messages(page, "delivered", kind, node=voter, **{"from": page.node}) for voter in voters)
+
+
 @claim("^The campaign failed at {t}")
 def failed(page, at):
     return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)

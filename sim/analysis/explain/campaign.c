@@ -54,7 +54,9 @@ enum answer answer_of(const struct campaign *campaign, const struct ballot *ball
         return ANSWER_UNASKED;
     if (ballot->held)
         return ANSWER_HELD;
-    return ballot->voted && ballot->answered_ns == NONE_NS ? ANSWER_DISK : ANSWER_TRAVELS;
+    if (ballot->arrived_ns == NONE_NS || ballot->answered_ns != NONE_NS || ballot->answer_lost)
+        return ANSWER_TRAVELS;
+    return ballot->writing && !ballot->written ? ANSWER_DISK : ANSWER_UNANSWERED;
 }
 
 const char *answer_counted(enum answer answer)

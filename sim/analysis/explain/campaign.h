@@ -27,6 +27,7 @@
     X(REPLY_LOST, "granted, but the answer was lost", "granted it, but the answer got lost")       \
     X(HELD, "voter stood still", "hung")                                                           \
     X(DISK, "answer waited for a disk", "had not written its vote yet")                            \
+    X(UNANSWERED, "arrived, but no answer was sent", "got the request, but sent no answer")        \
     X(TRAVELS, "still on the way", "had not answered yet")                                         \
     X(UNASKED, "never asked", "never got a request")
 

@@ -9,6 +9,7 @@
 #include "sim/analysis/explain/harms.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
 
 uint32_t longest_episode(const struct explain *explain)
@@ -287,7 +288,8 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         text_add(text, " %s", text_of(&split));
     text_close(&split);
     connections_gist(explain, at, text);
-    failures_text(explain, at, text);
+    if (!*silent_node_find(explain->run->silence, explain->cluster).text)
+        failures_text(explain, at, text);
     host_text(explain, at ? episode->lost : 1, text);
 }
 

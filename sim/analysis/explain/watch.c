@@ -297,7 +297,7 @@ static void watch_vote(struct watch *watch, const struct record *record)
     const uint64_t *at = map_find(&watch->by_term, record->term << 1, record->peer);
     struct ballot *ballot = at ? ballot_in(watch, (uint32_t)*at, record->node) : NULL;
     if (ballot)
-        ballot->voted = true;
+        *(record->kind == RECORD_WRITE ? &ballot->writing : &ballot->written) = true;
 }
 
 static void watch_refusal(struct watch *watch, const struct cluster_state *cluster,
@@ -475,7 +475,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         watch_process(&watch->nodes[record->node], record);
     }
     quorum_watch(watch, cluster, record);
-    if (record->kind == RECORD_VOTED)
+    if (record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE)
         watch_vote(watch, record);
     if (record->kind <= RECORD_LOST)
         observe_message(watch, cluster, record);

@@ -35,7 +35,7 @@ struct ballot {
     bool answer_lost;
     uint8_t note;                /* enum raft_note_kind of the refusal, if `refused` */
     bool refused, granted, held; /* held: the voter stood still when it was asked */
-    bool voted;                  /* in its memory; the answer waits until that is on disk */
+    bool writing, written;       /* the voter asked its disk to store the vote; the disk has it */
     uint64_t sent_ns, arrived_ns, answered_ns, heard_ns;
     /* refusals. voted: for whom; log: the voter's last term and index; lease, leader: whom it
      * follows, and since when it has not heard from it; stale: its term; priority: its own */

@@ -3,6 +3,7 @@
 #define SIM_ANALYSIS_SUITE_CASES_H
 
 #include "sim/analysis/store/store.h"
+#include "sim/observe/measure/silent_node.h"
 #include "sim/show/results.h"
 
 /* What came of a scenario, the gravest first: id, name, exit status, what JUnit calls it. An error
@@ -91,11 +92,12 @@ struct suite_case {
     /* Sets, without the harms that only follow from a graver one. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
-    struct results results;   /* of the sweep, or else of the own seed */
-    const char *change;       /* against the baseline, in a word; or NULL */
-    struct text change_words; /* what changed; or empty */
-    uint64_t work_ns;         /* of all its runs */
-    uint64_t weight;          /* what a run of it may cost, for estimates */
+    struct silent_node silence; /* of the own seed */
+    struct results results;     /* of the sweep, or else of the own seed */
+    const char *change;         /* against the baseline, in a word; or NULL */
+    struct text change_words;   /* what changed; or empty */
+    uint64_t work_ns;           /* of all its runs */
+    uint64_t weight;            /* what a run of it may cost, for estimates */
 };
 
 struct suite {

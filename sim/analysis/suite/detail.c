@@ -5,6 +5,7 @@
 
 #include "sim/analysis/suite/parts.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
 enum { COLUMNS = 80, MISSED_SHOWN = 3 };
@@ -242,6 +243,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
     const struct run *run = report->run;
     const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
     const struct judge *loss = stream_find_loss(run->cluster->stream);
+    silent_node_print(silent_node_find(run->silence, run->cluster), doc);
     if (one->swarm)
         text_add(doc_paragraph(doc, "", 4), "%s", run->scenario->description);
     switch (run->verdict) {

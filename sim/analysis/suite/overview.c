@@ -140,6 +140,7 @@ cJSON *overview_tree(const struct overview *overview)
         }
         if (suite_noted(one))
             notes_add_json(row, suite_noted(one));
+        silent_node_add_json(row, one->silence);
         cJSON_AddItemToArray(rows, row);
     }
     text_close(&headline);

@@ -15,6 +15,7 @@ struct suite_result {
     bool loses; /* committed data */
     uint32_t key_size, detail_size, line;
     uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
+    struct silent_node silence;             /* the same */
     uint64_t work_ns;
 };
 

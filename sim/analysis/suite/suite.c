@@ -151,6 +151,7 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     }
     one->unexpected |= head.unexpected;
     one->outweighed |= head.outweighed;
+    one->silence = head.own ? head.silence : one->silence;
     must(at <= result->size);
     one->work_ns += head.work_ns;
     struct bytes rest = {.data = result->data + at, .size = result->size - at};

@@ -281,6 +281,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.own) {
         head.kind = try_own(state, one, scenario, &report);
         head.harms = one->swarm ? 0 : run->account.harms & ~harms_implied(run->account.harms);
+        head.silence = silent_node_find(run->silence, run->cluster);
         head.outweighed = run->account.outweighed;
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {

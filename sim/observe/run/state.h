@@ -84,6 +84,7 @@ struct run {
     struct measures *measures;
     void **invariant_states;
     struct liveness liveness;
+    struct silence_watch *silence;
     const struct scenario *scenario;
     uint64_t seed;
     enum run_end end;

@@ -9,6 +9,7 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/quorum.h"
 #include "sim/observe/judge/witness.h"
+#include "sim/observe/measure/silent_node.h"
 
 struct run *run_new(void)
 {
@@ -36,6 +37,7 @@ void run_free(struct run *run)
     free(run->findings);
     free(run->asked);
     measures_free(run->measures);
+    silent_node_free(run->silence);
     health_close(&run->observers);
     chains_close(&run->observers);
     witness_close(&run->observers);
@@ -82,6 +84,7 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     subscribe_invariants(run);
     measures_open(run->measures, cluster);
     run->edge_ns = measures_next_edge_ns(run->measures);
+    silent_node_open(&run->silence, cluster);
     if (options && options->subscribe)
         options->subscribe(options->context, cluster);
     health_open(cluster);

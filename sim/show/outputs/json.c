@@ -153,6 +153,7 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddNumberToObject(object, "exit_status", verdict_status(run->verdict));
     tree_add_harms(object, run);
     notes_add_json(object, run->scenario);
+    silent_node_add_json(object, silent_node_find(run->silence, run->cluster));
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);

@@ -175,6 +175,7 @@ void page_verdict(const struct page *page)
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
     if (explained)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
+    silent_node_print(silent_node_find(run->silence, run->cluster), page->doc);
     notes_print(run->scenario, NULL, page->doc);
     doc_print(page->doc, "\n");
     results_lines(&results, page->doc);

@@ -22,6 +22,7 @@ struct advice {
     struct scenario scenario; /* with them */
     struct trials trials;
     struct variant before;
+    bool silent;   /* a node's own code is at fault (silent_node.h), so no cure was tried */
     bool at_floor; /* no more was lost than in an ordinary failover */
     /* The faults and conditions without any one of which the harm does not happen. */
     struct lines necessary;

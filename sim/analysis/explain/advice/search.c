@@ -8,6 +8,7 @@
 #include "sim/analysis/change/change.h"
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/base/quantity.h"
+#include "sim/observe/measure/silent_node.h"
 
 /* The budget grows with --seeds, and allows a long run a few others. */
 enum { EVENTS_A_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
@@ -405,12 +406,15 @@ void advice_find(const struct explain *explain, struct advice *advice)
         explain, advice, run_new(),
         max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_A_SEED)};
     struct cures singles;
-    *advice = (struct advice){0};
+    *advice =
+        (struct advice){.silent = *silent_node_find(explain->run->silence, explain->cluster).text};
     if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;
         advice->at_floor = before->ordinary && !before->missed;
         necessary_find(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
+    }
+    if (advice->before.tried && !advice->silent) {
         cures_list(&singles, search.run, &advice->trials.aim);
         screen(&search, &singles, SINGLES_SHARE);
         screen_pairs(&search);

@@ -259,7 +259,11 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
 {
     const struct cure *cures = advice->cures.items;
     bool any = advice->cures.count && cures[0].helps, missed = false;
-    if (!advice->before.tried)
+    if (advice->silent)
+        text_add(lines_add(lines, "the code"),
+                 "Fix the silent node first. No setting was tried, because it would only hide the "
+                 "bug.");
+    if (!advice->before.tried || advice->silent)
         return;
     if (advice->subject == SUBJECT_CALM) {
         struct text *text = lines_add(lines, "long run");

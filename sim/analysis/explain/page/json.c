@@ -259,6 +259,7 @@ void explain_json(const struct report *report, struct watch *watch,
     } else {
         watch_go(watch, NS_MAX);
         explain_episodes(&explain);
+        silent_node_add_json(tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
     }
     struct text replay = {0};

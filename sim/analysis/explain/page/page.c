@@ -112,6 +112,7 @@ static void head(const struct explain *explain, const struct advice *advice)
     struct text *line = doc_paragraph(page->doc, "", 0);
     text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
     headline_text(explain, line);
+    silent_node_print(silent_node_find(explain->run->silence, explain->cluster), page->doc);
     notes_print(page->scenario, NULL, page->doc);
     necessary_text(advice, doc_paragraph(page->doc, "\n", 2));
     gist_text(explain, doc_paragraph(page->doc, "\n", 2));

@@ -257,6 +257,7 @@ static void add_run(const struct facts *facts, cJSON *tree)
     cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
+    silent_node_add_json(tree, silent_node_find(run->silence, run->cluster));
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run->verdict == VERDICT_PASS);

@@ -1,0 +1,22 @@
+/* Finds a node of a user's library that never does something that Raft requires: it never sends its
+ * requests, never answers, or never campaigns. The built-in cores are not watched. */
+#ifndef SIM_OBSERVE_MEASURE_SILENT_NODE_H
+#define SIM_OBSERVE_MEASURE_SILENT_NODE_H
+
+#include "sim/cluster/state.h"
+
+struct silence_watch;
+
+/* "n3 campaigned 9 times and sent no message. ..."; empty if no node was silent. */
+struct silent_node {
+    char text[240];
+};
+
+/* `*watch` is NULL, or that of the last run. It stays NULL until a run has a library. */
+void silent_node_open(struct silence_watch **watch, const struct cluster_state *cluster);
+void silent_node_free(struct silence_watch *watch);
+/* Of the run so far. */
+struct silent_node silent_node_find(const struct silence_watch *watch,
+                                    const struct cluster_state *cluster);
+
+#endif

@@ -1,0 +1,55 @@
+# A node of a user's library that never sends, replies or campaigns is named in the first lines.
+. tests/cli/lib/libraries.sh
+
+plan three '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "expect": {"liveness": "holds"}}'
+three=$folder/three.json
+unsent() { library "$1" "s/^    node->host->send\\(node->sim, &message\\);/    if (!($2))\\n    &/"; } # name, which messages
+begins() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
+noted() { jq -e "$1"' | any(.name == "silent-node")' "$folder/out"; }
+
+unsent mute 1
+for command in run explain test; do
+    "$program" $command "$three" --backend "$folder/libmute.so" >"$folder/out"
+    holds "$command begins with a node that sends nothing" begins 'n[123] campaigned [0-9]+ times and sent no message'
+    "$program" $command "$three" --backend "$folder/libmute.so" --format json >"$folder/out"
+    holds "  and has it in its JSON" noted '(.notes // .rows[0].notes)'
+done
+
+unsent voter 'message.kind == RAFTSIM_VOTE_REPLY'
+"$program" explain "$three" --backend "$folder/libvoter.so" >"$folder/out"
+holds "a node that never sends its vote is named" begins 'granted [0-9]+ votes and sent no reply'
+tells "  its ballot is unanswered" "got the request, but sent no answer"
+holds "  its disk is not blamed" lacks -E 'disk|written'
+tells "  and no setting is tried" "No setting was tried"
+holds "  or advised" lacks 'cluster.raft'
+
+names() # claim, which messages are not sent, sentence, flags ...
+{
+    unsent some "$2"
+    "$program" run "$three" --backend "$folder/libsome.so" "${@:4}" >"$folder/out"
+    holds "$1" begins "$3"
+}
+names "so is a node that never acknowledges" 'message.kind == RAFTSIM_APPEND_REPLY' 'received [0-9]+ appends and sent no'
+names "so is a leader that sends no append" 'message.kind == RAFTSIM_APPEND' 'elections? and sent no append or heartbeat'
+names "so is a node that asks for no pre-vote" 1 'pre-votes? and sent no message' --set cluster.raft.pre_vote=true
+names "so is a node that answers no pre-vote" 'message.kind == RAFTSIM_PREVOTE_REPLY' \
+    'asked for [0-9]+ pre-votes and sent no reply' --set cluster.raft.pre_vote=true
+names "one silent node is named although the run passes" 'node->start.id == 3' 'PASS.* n3 .* sent no message'
+
+library idle 's/^            campaign\(node, 0\);/            reset_timer(node);/'
+"$program" run "$three" --backend "$folder/libidle.so" >"$folder/out"
+holds "a node that never campaigns is named" begins 'n1 heard no leader for 3 s and never campaigned.* at most 300 ms'
+
+library minimal ''
+excused() # claim, action
+{
+    "$program" explain "$three" --backend "$folder/libminimal.so" --set "timeline=[$2]" --seeds 1 >"$folder/out"
+    holds "$1" lacks 'Check that your code'
+}
+excused "a paused node is not silent" '{"at": "1ms", "do": "pause", "node": "n3"}'
+excused "nor is a node that is cut off" '{"at": "0s", "do": "isolate", "node": "n3"}'
+excused "nor is a node whose clock is slow" '{"at": "0s", "do": "isolate", "node": "n3"},
+ {"at": "0s", "do": "clock-drift", "node": "n3", "ppm": -990000, "for": "2900ms"}'
+excused "nor is a node whose disk hangs" '{"at": "0s", "do": "disk-stall", "node": ["n2", "n3"], "blocks": "writes"},
+ {"at": "1ms", "do": "campaign", "node": "n1"}'
+tells "  there the disk is blamed" "had not written its vote yet"
