@@ -19,8 +19,8 @@ expect "so does a library without reads and snapshots" 0 "$program" test library
     --junit "$folder/junit.xml"
 holds "  what it cannot run is named" said '^skipped .* reads-in-a-storm'
 holds "  with the reason" said 'does not support reads'
-holds "  and counted" said '^15 passed, 0 failed, 12 skipped$'
-holds "  also for JUnit" grep -q 'skipped="12"' "$folder/junit.xml"
+holds "  and counted" said '^15 passed, 0 failed, 13 skipped$'
+holds "  also for JUnit" grep -q 'skipped="13"' "$folder/junit.xml"
 tells "  and so is an option that it ignores" 'Not tested, because the library ignores these options: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
 expect "a scenario that is named is never skipped" 2 "$program" test reads-in-a-storm --backend "$plain"
