@@ -696,8 +696,9 @@ def not_written(page, voters):
 
 @claim("^{ns} got the request, but sent no answer")
 def unanswered(page, voters):
-    kind = "prevote" if page.campaign["prevote"] else "vote"
-    return all(messages(page, "delivered", kind, node=voter, **{"from": page.node}) for voter in voters)
+    return all(messages(page, "delivered", "vote", node=voter, **{"from": page.node})
+               and not page.facts.find("sent", kind="vote_reply", node=voter, to=page.node, term=page.campaign["term"])
+               for voter in voters)
 
 
 @claim("^The campaign failed at {t}")

@@ -54,7 +54,9 @@ enum answer answer_of(const struct campaign *campaign, const struct ballot *ball
         return ANSWER_UNASKED;
     if (ballot->held)
         return ANSWER_HELD;
-    if (ballot->arrived_ns == NONE_NS || ballot->answered_ns != NONE_NS || ballot->answer_lost)
+    /* A late answer to a pre-vote may be counted for the next pre-vote of the same term. */
+    if (campaign->prevote || ballot->arrived_ns == NONE_NS || ballot->answered_ns != NONE_NS ||
+        ballot->answer_lost)
         return ANSWER_TRAVELS;
     return ballot->writing && !ballot->written ? ANSWER_DISK : ANSWER_UNANSWERED;
 }
