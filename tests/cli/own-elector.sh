@@ -30,7 +30,7 @@ both=scenarios/elector/elector-controller-and-broker-down.json
 expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s
 expect "explain" 0 "$program" explain $both --elector "$lazy"
 tells "blames the elector" "is down but was not fenced"
-holds "and tries no other settings" lacks "WHAT WOULD"
+tells "and tries no other settings" "Fix the elector first"
 expect "no leader is required while no in-sync replica is healthy" 0 "$program" run $down --elector $example \
     --set 'timeline=[{"at": "15s", "do": "crash", "node": ["b1", "b2", "b3"]}]' --set 'expect={"safety": "holds"}'
 tells "but such a run is not called live" "Raft is live"

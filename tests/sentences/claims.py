@@ -694,6 +694,13 @@ def not_written(page, voters):
                for voter in voters)
 
 
+@claim("^{ns} got the request, but sent no answer")
+def unanswered(page, voters):
+    return all(messages(page, "delivered", "vote", node=voter, **{"from": page.node})
+               and not page.facts.find("sent", kind="vote_reply", node=voter, to=page.node, term=page.campaign["term"])
+               for voter in voters)
+
+
 @claim("^The campaign failed at {t}")
 def failed(page, at):
     return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)

@@ -86,6 +86,7 @@ struct run {
     void **invariant_states;
     struct liveness liveness;
     struct partition_liveness partition_liveness;
+    struct silence_watch *silence;
     const struct scenario *scenario;
     uint64_t seed;
     enum run_end end;

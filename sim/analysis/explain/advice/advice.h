@@ -22,7 +22,8 @@ struct advice {
     struct scenario scenario; /* with them */
     struct trials trials;
     struct variant before;
-    bool at_floor; /* no more was lost than in an ordinary failover */
+    const char *buggy; /* the user's code that is at fault, so no cure was tried; or NULL */
+    bool at_floor;     /* no more was lost than in an ordinary failover */
     /* The faults and conditions without any one of which the harm does not happen. */
     struct lines necessary;
     bool partly_known;                 /* the budget did not allow to take all away */
