@@ -459,6 +459,13 @@ struct raft_progress {
     uint64_t match_before; /* 0 if the leader has just begun to track the follower */
 };
 
+/* What a user's library reported in a step. The host passes it on as a record. */
+struct raft_report {
+    uint8_t kind; /* the host's enum record_kind */
+    uint32_t peer;
+    uint64_t index, value; /* a logged line: value is where it begins in raft_view.lines */
+};
+
 /* What everyone may look at. The backend keeps it current; the pointer is good until close. */
 struct raft_view {
     enum raft_role role;
@@ -470,9 +477,11 @@ struct raft_view {
     uint64_t configured;   /* index of the entry that `members` come from; 0: those of open() */
     uint32_t
         transferee; /* of a leader; of one that has resigned on TRANSFER, its first successor */
-    uint32_t progress_count;
+    uint32_t progress_count, report_count;
     const struct raft_members *members;
     const struct raft_progress *progress; /* of the last step; a backend need not show any */
+    const struct raft_report *reports;    /* the same */
+    const char *lines;
 };
 
 struct raft_backend {

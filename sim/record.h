@@ -118,7 +118,18 @@
     X(MATCH_INDEX, "match_index", 0, "follower", "index", "before", NONE,                          \
       "a library's leader changed the match index of a follower")                                  \
     X(NEXT_INDEX, "next_index", 0, "follower", "index", "match", NONE,                             \
-      "a library's leader has this next index for a follower; said when either index changes")
+      "a library's leader has this next index for a follower; said when either index changes")     \
+    X(MACHINE_STARTED, "machine_started", 0, "", "index", "", NONE,                                \
+      "a library's state machine starts from its snapshot, which ends at this index")              \
+    X(MACHINE_RESTORED, "machine_restored", 0, "", "index", "", NONE,                              \
+      "a library's state machine takes a leader's snapshot, which ends at this index")             \
+    X(MACHINE_APPLIED, "machine_applied", 0, "", "index", "command", NONE,                         \
+      "a library's state machine applied an entry")                                                \
+    X(APPLIED_BACK, "applied_back", 0, "", "index", "before", NONE,                                \
+      "a library reported a lower applied index than before")                                      \
+    X(WRONG_VOTER, "wrong_voter", 0, "member", "index", "counted", NONE,                           \
+      "a library's voters differ in this member from those of its log up to an index")             \
+    X(USER_LOG, "user_log", 0, "", "", "line", NONE, "the user's code logged a line")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

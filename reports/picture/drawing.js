@@ -371,6 +371,21 @@ function drawCommands(scene) {
   }
 }
 
+/* Dots below the lanes, as many as have room: lines that the user's code logged. */
+function drawLogged(scene) {
+  const {g, ink, run, logged} = scene, {records} = run, past = [];
+  g.fillStyle = ink.tell;
+  for (let k = firstThat(logged, i => records.at[i] >= scene.from); k < logged.length; k++) {
+    const i = logged[k], node = records.node[i], x = xOf(scene, records.at[i]);
+    if (records.at[i] > scene.to) break;
+    if (!node || x < (past[node] ?? 0) + 6) continue;
+    past[node] = x;
+    const y = laneOf(scene, node) + BAND / 2 + 10;
+    g.fillRect(x - 1.5, y - 1.5, 3, 3);
+    scene.hits.push({box: [x - 4, y - 4, x + 4, y + 4], record: i});
+  }
+}
+
 /* ---- messages ---- */
 
 /* From the sender's band to the receiver's; what is lost ends before it. */
@@ -600,6 +615,7 @@ function draw(scene) {
   drawLanes(scene);
   drawWrites(scene);
   drawCommands(scene);
+  drawLogged(scene);
   drawWaits(scene);
   drawLeads(scene);
   drawPartitions(scene);

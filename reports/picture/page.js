@@ -338,16 +338,17 @@ async function main() {
     TERM = 'epoch';
     for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;
   }
-  const COMMANDS = [kinds.proposed, kinds.proposal_dropped], commands = [];
+  const COMMANDS = [kinds.proposed, kinds.proposal_dropped], commands = [], logged = [];
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
   const marks = [];
   for (let i = 0; i < records.count; i++) {
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);
     if (COMMANDS.includes(records.kind[i])) commands.push(i);
+    if (records.kind[i] === kinds.user_log) logged.push(i);
   }
   const canvas = $('picture'), scene = {
-    run, marks, commands, canvas, g: canvas.getContext('2d'), overview: $('overview'),
+    run, marks, commands, logged, canvas, g: canvas.getContext('2d'), overview: $('overview'),
     scale: makeScale(run, marks), events: findEvents(run), lanes: placeLanes(facts), cursor: 0,
     story: new Set(), chosen: -1, routine: false, view: {from: 0, to: 1},
   };

@@ -1,5 +1,6 @@
 #include "sim/backends/answer.h"
 
+#include <cjson/cJSON.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,8 +47,8 @@ const char *call_name(uint32_t input)
 static const char *ability_name(uint32_t number)
 {
     enum { INPUTS = RAFTSIM_JOINT_CHANGE + 1 - RAFTSIM_CAMPAIGN };
-    static const char *const settings[] = {"pre_vote", "check_quorum", "snapshot", "append_limits",
-                                           "step_down_on_removal"};
+    static const char *const settings[] = {"pre_vote",      "check_quorum",         "snapshot",
+                                           "append_limits", "step_down_on_removal", "apply"};
     if (number < INPUTS)
         return call_name(RAFTSIM_CAMPAIGN + number);
     return number < INPUTS + countof(settings) ? settings[number - INPUTS] : NULL;
@@ -436,7 +437,6 @@ bool greeting_read(struct greeting *greeting, const char *line, size_t size, str
 struct reading {
     struct answer *answer;
     struct raftsim_state *state;
-    bool applied; /* the line says so itself */
 };
 
 static bool take_save(struct cursor *cursor, struct answer *answer)
@@ -549,6 +549,48 @@ static bool take_progress(struct cursor *cursor, void *context)
            (skip(cursor, ']') || wrong(cursor, "expected ]"));
 }
 
+/* [index, value] */
+static bool take_apply(struct cursor *cursor, void *context)
+{
+    struct answer *answer = context;
+    answer->applies = make_room(answer->applies, &answer->apply_room, answer->apply_count + 1,
+                                sizeof *answer->applies);
+    struct applied_entry *entry = &answer->applies[answer->apply_count++];
+    entry->value = 0;
+    return (skip(cursor, '[') || unexpected(cursor, "apply", "[index, value]")) &&
+           take_whole(cursor, "apply", &entry->index) &&
+           (skip(cursor, ',') || wrong(cursor, "expected a command or null")) &&
+           (peek(cursor) == 'n' ? skip_word(cursor) : take_whole(cursor, "apply", &entry->value)) &&
+           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+}
+
+static bool take_voter(struct cursor *cursor, void *context)
+{
+    struct answer *answer = context;
+    answer->voters = make_room(answer->voters, &answer->voter_room, answer->voter_count + 1,
+                               sizeof *answer->voters);
+    return take_small(cursor, "voters", &answer->voters[answer->voter_count++]);
+}
+
+/* A string that cannot be decoded, such as half of a surrogate pair, is logged as it stands. */
+static bool take_log_line(struct cursor *cursor, void *context)
+{
+    struct text *lines = context;
+    struct piece string;
+    if (peek(cursor) != '"')
+        return unexpected(cursor, "log", "a string");
+    if (!take_value(cursor, &string))
+        return false;
+    cJSON *decoded = cJSON_ParseWithLength(string.at, string.size);
+    if (decoded)
+        text_add(lines, "%s", decoded->valuestring);
+    else
+        text_bytes(lines, inside(string).at, inside(string).size);
+    text_bytes(lines, "", 1);
+    cJSON_Delete(decoded);
+    return true;
+}
+
 static bool take_append(struct cursor *cursor, uint32_t key, void *context)
 {
     struct answer *answer = context;
@@ -621,6 +663,9 @@ enum {
     COMPACT,
     SAVE_COMMIT,
     PROGRESS,
+    APPLY,
+    VOTERS,
+    LOG,
     RESTORE
 };
 
@@ -651,7 +696,7 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
     case COMMIT:
         return take_whole(cursor, "commit", &state->commit);
     case APPLIED:
-        reading->applied = true;
+        answer->shows_applied = true;
         return take_whole(cursor, "applied", &state->applied);
     case REFUSED:
         return take_small(cursor, "refused", &state->refused);
@@ -671,6 +716,13 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
     case PROGRESS:
         answer->shows_progress = true;
         return take_list(cursor, "progress", take_progress, answer);
+    case APPLY:
+        return take_list(cursor, "apply", take_apply, answer);
+    case VOTERS:
+        answer->shows_voters = true;
+        return take_list(cursor, "voters", take_voter, answer);
+    case LOG:
+        return take_list(cursor, "log", take_log_line, &answer->lines);
     default:
         return take_small(cursor, "restore", &answer->restores);
     }
@@ -697,19 +749,22 @@ bool answer_read(struct answer *answer, const char *line, size_t size, struct ra
                                        [COMPACT] = "compact",
                                        [SAVE_COMMIT] = "save_commit",
                                        [PROGRESS] = "progress",
+                                       [APPLY] = "apply",
+                                       [VOTERS] = "voters",
+                                       [LOG] = "log",
                                        [RESTORE] = "restore",
                                        NULL};
     struct cursor cursor = {line, line, line + size, error};
-    struct reading reading = {answer, state, false};
+    struct reading reading = {answer, state};
     answer->saves = answer->saves_commit = answer->appends = answer->shows_progress = false;
     answer->entry_count = answer->message_count = answer->change_count = answer->read_count = 0;
     answer->from = answer->wake = answer->compact = 0;
-    answer->restores = answer->progress_count = 0;
+    answer->restores = answer->progress_count = answer->apply_count = answer->voter_count = 0;
+    answer->shows_applied = answer->shows_voters = false;
+    text_clear(&answer->lines);
     state->refused = 0;
     if (!take_line(&cursor, keys, take_member, &reading))
         return false;
-    if (!reading.applied)
-        state->applied = state->commit;
     for (uint32_t i = 0; i < answer->entry_count; i++) {
         struct raftsim_entry *entry = &answer->entries[i];
         if (entry->kind == RAFTSIM_COMMAND) {
@@ -730,5 +785,8 @@ void answer_close(struct answer *answer)
     free(answer->changes);
     free(answer->reads);
     free(answer->progress);
+    free(answer->applies);
+    free(answer->voters);
+    text_close(&answer->lines);
     *answer = (struct answer){0};
 }

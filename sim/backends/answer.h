@@ -3,7 +3,7 @@
 #define SIM_BACKENDS_ANSWER_H
 
 #include "sim/backends/raftsim_node.h"
-#include "sim/base/base.h"
+#include "sim/base/text.h"
 
 /* Its arrays are kept from answer to answer. What they point to is in the line. */
 struct answer {
@@ -27,6 +27,14 @@ struct answer {
     struct raftsim_progress *progress;
     uint32_t progress_count;
     size_t progress_room;
+    bool shows_applied, shows_voters;
+    struct applied_entry {
+        uint64_t index, value;
+    } * applies;
+    uint32_t *voters;
+    uint32_t apply_count, voter_count;
+    size_t apply_room, voter_room;
+    struct text lines;      /* to log, each with its NUL */
     uint64_t wake, compact; /* 0: no request */
 };
 

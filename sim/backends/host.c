@@ -13,10 +13,13 @@
 #include "sim/backends/progress.h"
 #include "sim/base/base.h"
 #include "sim/base/text.h"
+#include "sim/record.h"
 
 enum {
     STEP_BYTES_MAX = 64 << 20,  /* what one step may send */
     STEP_ENTRIES_MAX = 1 << 20, /* what one call may append */
+    STEP_LINES_MAX = 1 << 20,   /* bytes that one step may log; further lines are dropped */
+    LINE_BYTES_MAX = 256,       /* more than a page shows of one */
     SAME_TIME_MAX = 100000      /* steps of one kind at one instant: time would stand still */
 };
 
@@ -60,9 +63,14 @@ struct hosted {
     struct raftsim_state state; /* after the last step */
     struct hosted_log log;
     struct hosted_progress progress;
-    uint64_t changed_from;     /* the log, by this step; 0: not */
-    uint64_t snapshot_index;   /* the library has forgotten the log up to there; 0: nothing */
-    uint64_t restored_index;   /* of the last snapshot that it took from a leader */
+    uint64_t changed_from;       /* the log, by this step; 0: not */
+    uint64_t snapshot_index;     /* the library has forgotten the log up to there; 0: nothing */
+    uint64_t restored_index;     /* of the last snapshot that it took from a leader */
+    uint64_t offered_index;      /* of the last snapshot that it received */
+    struct raft_set voters;      /* those in `state`, if it shows any */
+    struct raft_report *reports; /* of this step */
+    size_t report_room;
+    struct text lines;         /* that this step logged, each with its NUL */
     struct unstored *unstored; /* oldest first */
     size_t unstored_count, unstored_room;
     uint64_t ticket;      /* of the last write */
@@ -92,6 +100,26 @@ __attribute__((format(printf, 2, 3))) static void fail(struct hosted *hosted, co
     va_start(arguments, format);
     vsnprintf(hosted->output->failure, sizeof hosted->output->failure, format, arguments);
     va_end(arguments);
+}
+
+static void report(struct hosted *hosted, struct raft_report report)
+{
+    hosted->view.reports = hosted->reports =
+        make_room(hosted->reports, &hosted->report_room, hosted->view.report_count + 1,
+                  sizeof *hosted->reports);
+    hosted->reports[hosted->view.report_count++] = report;
+}
+
+static bool reports_applies(const struct hosted *hosted)
+{
+    return hosted->library->version >= 5 && hosted->library->takes >> RAFTSIM_APPLY & 1;
+}
+
+/* The state machine is replaced by a snapshot up to this index. */
+static void report_snapshot(struct hosted *hosted, enum record_kind kind, uint64_t index)
+{
+    if (reports_applies(hosted))
+        report(hosted, (struct raft_report){.kind = (uint8_t)kind, .index = index});
 }
 
 /* ---- calls by the library ---- */
@@ -254,6 +282,8 @@ static void host_compact(void *sim, uint64_t index)
              index, stored_to(hosted));
     else if (index > hosted->snapshot_index)
         hosted->snapshot_index = index;
+    if (index == hosted->offered_index)
+        report_snapshot(hosted, RECORD_MACHINE_RESTORED, index);
 }
 
 static void host_restore(void *sim)
@@ -269,6 +299,30 @@ static void host_restore(void *sim)
     note_change(hosted,
                 hosted_log_unpack(&hosted->log, message->index, body + log_offset(message->bytes)));
     hosted->snapshot_index = hosted->restored_index = message->index;
+    report_snapshot(hosted, RECORD_MACHINE_RESTORED, message->index);
+}
+
+static void host_apply(void *sim, uint64_t index, uint64_t value)
+{
+    struct hosted *hosted = sim;
+    if (!reports_applies(hosted))
+        fail(hosted, "called apply, which it does not list in `takes`");
+    else if (hosted->view.report_count > hosted->log.last + STEP_ENTRIES_MAX * UINT64_C(2))
+        fail(hosted, "applied far more entries in one step than its log has");
+    else
+        report(hosted, (struct raft_report){RECORD_MACHINE_APPLIED, 0, index, value});
+}
+
+static void host_log(void *sim, const char *line)
+{
+    struct hosted *hosted = sim;
+    size_t size = strnlen(line, LINE_BYTES_MAX), at = hosted->lines.count;
+    if (at > STEP_LINES_MAX)
+        return;
+    text_bytes(&hosted->lines, line, size - (size > 0 && line[size - 1] == '\n'));
+    text_bytes(&hosted->lines, "", 1);
+    hosted->view.lines = hosted->lines.data;
+    report(hosted, (struct raft_report){.kind = RECORD_USER_LOG, .value = at});
 }
 
 /* ---- calls of the library ---- */
@@ -284,6 +338,8 @@ static const struct raftsim_host host = {
     .compact = host_compact,
     .restore = host_restore,
     .save_commit = host_save_commit,
+    .apply = host_apply,
+    .log = host_log,
 };
 
 static void call_crash(void *context)
@@ -350,6 +406,7 @@ static void call_open(struct hosted *hosted)
         .snapshot_keep = hosted->config.snapshot_keep,
         .step_down_on_removal = options->step_down_on_removal,
     };
+    report_snapshot(hosted, RECORD_MACHINE_STARTED, after);
     hosted->node = hosted->library->open(&host, hosted, &start);
     free(entries);
     if (!hosted->node)
@@ -369,6 +426,8 @@ static void call_receive(struct hosted *hosted, struct raftsim_input *input)
         .size = received->bytes,
         .body = hosted->input->body,
     };
+    if (message.kind == RAFTSIM_SNAPSHOT)
+        hosted->offered_index = message.index;
     input->kind = RAFTSIM_RECEIVE;
     input->message = &message;
     hosted->library->step(hosted->node, input);
@@ -466,6 +525,18 @@ static void check_progress(struct hosted *hosted)
     }
 }
 
+/* Runs within the guarded call too. */
+static void read_voters(struct hosted *hosted)
+{
+    const struct raftsim_state *state = &hosted->state;
+    hosted->voters = (struct raft_set){{0}};
+    for (uint32_t i = 0; i < state->voter_count && !hosted->failed; i++)
+        if (is_node(hosted, state->voters[i]))
+            raft_set_add(&hosted->voters, state->voters[i]);
+        else
+            fail(hosted, "counts node %u as a voter, which does not exist", state->voters[i]);
+}
+
 static void call_library(void *context)
 {
     struct hosted *hosted = context;
@@ -477,6 +548,8 @@ static void call_library(void *context)
     if (!hosted->failed)
         hosted->library->state(hosted->node, &hosted->state);
     check_progress(hosted);
+    if (hosted->state.voters)
+        read_voters(hosted);
 }
 
 /* ---- results of a step ---- */
@@ -699,6 +772,16 @@ static void update_members(struct hosted *hosted)
             hosted_log_members(log, &hosted->first_members, index, &hosted->view.configured);
 }
 
+static void compare_voters(struct hosted *hosted)
+{
+    for (uint32_t id = 1; id <= hosted->config.nodes; id++) {
+        bool counted = raft_set_has(&hosted->voters, id);
+        if (counted != raft_set_has(&hosted->members.voters, id))
+            report(hosted,
+                   (struct raft_report){RECORD_WRONG_VOTER, id, hosted->view.configured, counted});
+    }
+}
+
 static void update_view(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
@@ -713,11 +796,15 @@ static void update_view(struct hosted *hosted)
     view->last = hosted->log.last;
     view->changed_from = hosted->changed_from;
     update_members(hosted);
+    if (state->voters)
+        compare_voters(hosted);
     hosted_progress_update(&hosted->progress, state, hosted->config.id, view);
     uint64_t timeout_ns = state->timeout_ns ? state->timeout_ns : hosted->wait_ns;
     if (timeout_ns != hosted->timeout_ns)
         view->timeout = timeout_ns / timer_unit_ns(options);
     hosted->timeout_ns = timeout_ns;
+    if (state->applied < view->applied)
+        report(hosted, (struct raft_report){RECORD_APPLIED_BACK, 0, state->applied, view->applied});
     if (state->applied > view->applied)
         hosted->output->apply_to = view->applied = state->applied;
 }
@@ -786,6 +873,16 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     text_close(&text);
 }
 
+/* The view of a failed step is out of date, so no rule may judge that step's reports. */
+static void keep_only_lines(struct hosted *hosted)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < hosted->view.report_count; i++)
+        if (hosted->reports[i].kind == RECORD_USER_LOG)
+            hosted->reports[kept++] = hosted->reports[i];
+    hosted->view.report_count = kept;
+}
+
 static void step(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct hosted *hosted = self;
@@ -793,7 +890,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     hosted->output = output;
     hosted->writes = false;
     hosted->changed_from = hosted->view.changed_from = 0;
-    hosted->view.progress_count = 0;
+    hosted->view.progress_count = hosted->view.report_count = 0;
+    text_clear(&hosted->lines);
     if (!hosted->failed) {
         uint32_t steps = input->now_ns == hosted->instant.at_ns ? hosted->instant.steps : 0;
         hosted->call = chance_draw(input->chance_key + input->now_ns, steps);
@@ -813,6 +911,7 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         if (!stands_still(&hosted->instant))
             add_occasion(input, output);
         add_last_output(hosted, output);
+        keep_only_lines(hosted);
         output->end = RAFT_FAILED;
         return;
     }
@@ -844,6 +943,9 @@ static void *open(void *memory, const struct raft_config *config,
                               .members = *config->members,
                               .log = kept.log,
                               .progress = kept.progress,
+                              .reports = kept.reports,
+                              .report_room = kept.report_room,
+                              .lines = kept.lines,
                               .snapshot_index = durable_snapshot(kept.snapshot_index, durable),
                               .unstored = kept.unstored,
                               .unstored_room = kept.unstored_room,
@@ -886,6 +988,8 @@ static void close_host(void *self)
     free_node(hosted);
     hosted_log_close(&hosted->log);
     hosted_progress_close(&hosted->progress);
+    text_close(&hosted->lines);
+    free(hosted->reports);
     free(hosted->unstored);
     free(hosted);
 }

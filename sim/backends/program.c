@@ -59,6 +59,7 @@ struct node {
     struct raftsim_state state;
     struct raftsim_progress *progress; /* of `state` */
     size_t progress_room;
+    uint64_t shown_applied, highest_applied; /* by its answers; with those taken from `commit` */
 };
 
 static struct link *link_of(struct node *node)
@@ -219,10 +220,28 @@ static void keep_progress(struct node *node, const struct answer *answer)
     }
 }
 
+/* An answer without "applied" has applied all that is committed. That is only a default, so a later
+ * answer goes back only if it is below what the program itself has shown. */
+static void keep_applied(struct node *node, const struct answer *answer)
+{
+    uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
+    if (answer->shows_applied && applied < node->shown_applied)
+        return;
+    if (answer->shows_applied)
+        node->shown_applied = applied;
+    node->state.applied = node->highest_applied = max_u64(node->highest_applied, applied);
+}
+
 static void do_answer(struct node *node)
 {
     const struct answer *answer = &node->program->answer;
+    static const uint32_t nobody;
     keep_progress(node, answer);
+    keep_applied(node, answer);
+    node->state.voters = !answer->shows_voters ? NULL : answer->voters ? answer->voters : &nobody;
+    node->state.voter_count = answer->voter_count;
+    for (size_t at = 0; at < answer->lines.count; at += strlen(answer->lines.data + at) + 1)
+        node->host->log(node->sim, answer->lines.data + at);
     if (answer->saves_commit)
         node->host->save_commit(node->sim, answer->commit);
     if (answer->saves)
@@ -231,6 +250,8 @@ static void do_answer(struct node *node)
         node->host->restore(node->sim);
     if (answer->appends)
         node->host->append(node->sim, answer->from, answer->entries, answer->entry_count);
+    for (uint32_t i = 0; i < answer->apply_count; i++)
+        node->host->apply(node->sim, answer->applies[i].index, answer->applies[i].value);
     if (answer->compact > 0)
         node->host->compact(node->sim, answer->compact);
     for (uint32_t i = 0; i < answer->read_count; i++)

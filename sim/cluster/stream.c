@@ -18,6 +18,7 @@ void stream_open(struct stream *stream)
     stream->judge.broken = stream->stopped = false;
     stream->deadline_ns = 0;
     stream->damage_count = 0;
+    stream->user_line_count = stream->user_lines_unbroken = 0;
     empty_group(&stream->first);
     memset(stream->fates, 0, sizeof stream->fates);
     trace_hash_open(&stream->hash);
@@ -31,6 +32,7 @@ void stream_free(struct stream *stream)
         free(group);
     }
     free(stream->damage);
+    free(stream->user_lines);
 }
 
 static inline void notify_group(void *subscribers, const struct cluster_state *cluster,

@@ -66,6 +66,8 @@ struct stream {
     struct judge *damage; /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
     size_t damage_room;
+    struct user_line *user_lines; /* sim/cluster/user_log.h; NULL until one is logged */
+    uint64_t user_line_count, user_lines_unbroken; /* of this run; before a rule broke */
     /* The driver takes a step at that time. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;

@@ -34,7 +34,7 @@ struct output {
     const char *name;
     const char *help;
     bool needs_film;
-    void (*record)(const struct scenario *scenario, const struct record *record, FILE *out);
+    void (*record)(const struct cluster_state *cluster, const struct record *record, FILE *out);
     void (*write)(const struct report *report, FILE *out);
 };
 

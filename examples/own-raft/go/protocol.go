@@ -31,6 +31,9 @@ const (
 	AppendLimits Name = "append_limits"        // Call.MaxEntries and MaxInflight
 	StepDown     Name = "step_down_on_removal" // Call.StepDown
 
+	// Apply says that the library fills Answer.Applies, so its state machine is checked.
+	Apply Name = "apply"
+
 	// TCP is a need: messages to a peer arrive in order and at most once.
 	TCP Name = "tcp"
 	// WaitForDisk is a need: after an answer that writes, the node's next call is Stored.
@@ -91,6 +94,9 @@ type Answer struct {
 	Wake    time.Duration `json:"wake,omitempty"`    // call Time then; 0: as asked before
 	Refused bool          `json:"refused,omitempty"` // the request has no effect
 
+	Applies []AppliedEntry `json:"apply,omitempty"` // needs Apply in Library.Takes
+	Lines   []string       `json:"log,omitempty"`   // shown beside a failure
+
 	// SaveCommit stores the commit index. It starts no write: it is durable with the next Save or
 	// Append, those of this answer included.
 	SaveCommit uint64 `json:"save_commit,omitempty"`
@@ -106,6 +112,7 @@ type Answer struct {
 	Transferee uint64        `json:"transferee"`         // the leader hands over to this node; 0: none
 	Timeout    time.Duration `json:"timeout"`            // the election timeout in force; 0: until Wake
 	Progress   []Progress    `json:"progress,omitempty"` // optional, of a leader; empty: as before
+	Voters     []uint64      `json:"voters,omitempty"`   // optional: those that the node really counts
 }
 
 // Role is a node's part in the protocol.

@@ -53,6 +53,11 @@ type Ballot struct{ Term, Vote uint64 }
 // ReadIndex lets a node answer a read once it has applied the log up to Index.
 type ReadIndex struct{ Read, Index uint64 }
 
+// AppliedEntry is an entry that the node's state machine has applied. Command is 0 if it has none.
+type AppliedEntry struct{ Index, Command uint64 }
+
+func (e AppliedEntry) MarshalJSON() ([]byte, error) { return marshalList(e.Index, e.Command) }
+
 // Progress is what a leader knows of a follower's log (figure 2 of the Raft paper).
 type Progress struct{ Node, Next, Match uint64 }
 

@@ -466,6 +466,8 @@ static void observe_message(struct watch *watch, const struct cluster_state *clu
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct watch *watch = state;
+    if (record->kind == RECORD_USER_LOG) /* many lines would push the causes out of `seen` */
+        return;
     if (is_kept(record))
         watch->seen[watch->seen_count++ % SEEN_MAX] = (struct seen){*record, watch->step};
     if (record->node) {

@@ -78,7 +78,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
               RECORD_FOLLOWS, RECORD_VOTED, RECORD_REFUSED, RECORD_STEPPED_DOWN,
               RECORD_TRANSFERRING, RECORD_CONNECTED, RECORD_DISCONNECTED);
     const struct keep *keep = state;
-    output_trace.record(keep->scenario, record, keep->trace.stream);
+    output_trace.record(cluster, record, keep->trace.stream);
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END)
         write_fault(keep->faults.stream, cluster, record);
     if (!keep->narrates || !kinds_have(logged, record->kind))

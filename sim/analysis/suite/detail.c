@@ -269,5 +269,6 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
     case VERDICT_COUNT:
         break;
     }
+    page_user_log(&page);
     write_commands(suite, one, &page);
 }

@@ -68,11 +68,10 @@ static void write_line(void *state, const struct cluster_state *cluster,
                        const struct record *record)
 {
     const struct watch *watch = state;
-    (void)cluster;
     if (watch->trace.stream)
-        output_trace.record(watch->scenario, record, watch->trace.stream);
+        output_trace.record(cluster, record, watch->trace.stream);
     if (watch->lines)
-        output_trace.record(watch->scenario, record, watch->lines);
+        output_trace.record(cluster, record, watch->lines);
 }
 
 static void subscribe(void *context, const struct cluster_state *cluster)

@@ -1,5 +1,6 @@
 #include "sim/cluster/world/node.h"
 
+#include "sim/cluster/user_log.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
 #include "sim/cluster/world/clock.h"
@@ -120,9 +121,8 @@ static void emit_log(struct world *world, struct node *node)
     }
 }
 
-/* Not inlined: only libraries show progress. */
-__attribute__((noinline)) static void emit_progress(struct world *world, const struct node *node,
-                                                    const struct raft_progress *progress)
+static void emit_progress(struct world *world, const struct node *node,
+                          const struct raft_progress *progress)
 {
     struct record record = {.kind = RECORD_MATCH_INDEX,
                             .node = node->state.id,
@@ -136,6 +136,26 @@ __attribute__((noinline)) static void emit_progress(struct world *world, const s
     record.index = progress->next;
     record.value = progress->match;
     world_emit(world, record);
+}
+
+/* Not inlined: only libraries show progress and make reports. */
+__attribute__((noinline)) static void emit_reports(struct world *world, const struct node *node)
+{
+    const struct raft_view *view = node->state.view;
+    for (uint32_t i = 0; i < view->progress_count; i++)
+        emit_progress(world, node, &view->progress[i]);
+    for (uint32_t i = 0; i < view->report_count; i++) {
+        const struct raft_report *report = &view->reports[i];
+        if (report->kind == RECORD_USER_LOG)
+            cluster_log(&world->state, node->state.id, view->lines + report->value);
+        else
+            world_emit(world, (struct record){.kind = report->kind,
+                                              .node = node->state.id,
+                                              .peer = report->peer,
+                                              .term = node->state.term,
+                                              .index = report->index,
+                                              .value = report->value});
+    }
 }
 
 /* What a step reports becomes a record. */
@@ -203,8 +223,8 @@ __attribute__((always_inline)) static inline void emit_changes(struct world *wor
         emit_log(world, node);
     if (view->configured != node->configured)
         emit_members(world, node);
-    for (uint32_t i = 0; i < view->progress_count; i++)
-        emit_progress(world, node, &view->progress[i]);
+    if (view->progress_count | view->report_count)
+        emit_reports(world, node);
     if (view->transferee != node->transferee) {
         node->transferee = view->transferee;
         world_emit(world, (struct record){.kind = RECORD_TRANSFERRING,

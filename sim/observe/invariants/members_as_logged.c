@@ -66,11 +66,29 @@ static void judge_campaign(const struct cluster_state *cluster, const struct rec
                 node_name(cluster, record->node), (unsigned long long)log->changes[i].index);
 }
 
+static void judge_voter(const struct cluster_state *cluster, const struct record *record)
+{
+    const char *name = node_name(cluster, record->node), *peer = node_name(cluster, record->peer);
+    const char *counts = record->value ? "counts" : "does not count";
+    const char *part = part_of(cluster->nodes[record->node]->view->members, record->peer);
+    if (record->index)
+        cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
+                      "%s %s %s as a voter, but after the membership change at index %llu, which "
+                      "it reports as in effect, %s is %s",
+                      name, counts, peer, (unsigned long long)record->index, peer, part);
+    else
+        cluster_break(cluster, invariant_members_as_logged.name, record->node, 0,
+                      "%s %s %s as a voter, but %s is %s until a membership change is in effect",
+                      name, counts, peer, peer, part);
+}
+
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     (void)state;
     if (record->kind == RECORD_CAMPAIGN)
         judge_campaign(cluster, record);
+    else if (record->kind == RECORD_WRONG_VOTER)
+        judge_voter(cluster, record);
     else
         judge_members(cluster, record);
 }
@@ -80,6 +98,7 @@ const struct invariant invariant_members_as_logged = {
     .help = "a node uses the configuration that the changes in its log give",
     .source = "Ongaro's thesis, section 4.1",
     .needs = KNOWS_LOGS,
-    .kinds = KINDS(RECORD_MEMBERS, RECORD_CAMPAIGN, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER),
+    .kinds = KINDS(RECORD_MEMBERS, RECORD_CAMPAIGN, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
+                   RECORD_WRONG_VOTER),
     .observe = observe,
 };

@@ -24,11 +24,12 @@ struct evidence {
 static const uint8_t *const rare_kinds =
     KINDS(RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_CANDIDATE, RECORD_BECAME_LEADER,
           RECORD_VOTED, RECORD_STEPPED_DOWN, RECORD_WRITE_LOST, RECORD_STARTED, RECORD_CRASHED,
-          RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_TRUNCATED);
+          RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_TRUNCATED, RECORD_MACHINE_STARTED,
+          RECORD_MACHINE_RESTORED, RECORD_APPLIED_BACK, RECORD_WRONG_VOTER);
 static const uint8_t *const frequent_kinds =
     KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_WRITE, RECORD_DURABLE,
           RECORD_METADATA_APPLIED, RECORD_APPENDED, RECORD_HIGH_WATERMARK, RECORD_ACKED,
-          RECORD_MATCH_INDEX, RECORD_NEXT_INDEX);
+          RECORD_MATCH_INDEX, RECORD_NEXT_INDEX, RECORD_MACHINE_APPLIED);
 
 /* Records of one partition, which is their index. */
 static const uint8_t *const partition_kinds =
@@ -262,6 +263,11 @@ static const char *const sentences[RECORD_KINDS] = {
     [RECORD_SNAPSHOT_RESTORED] = "$n restores a snapshot up to index $i",
     [RECORD_MATCH_INDEX] = "$n has match index $i for $p, before $v, in term $t",
     [RECORD_NEXT_INDEX] = "$n has next index $i for $p, match index $v, in term $t",
+    [RECORD_MACHINE_STARTED] = "the state machine of $n starts at index $i",
+    [RECORD_MACHINE_RESTORED] = "the state machine of $n takes a snapshot up to index $i",
+    [RECORD_MACHINE_APPLIED] = "the state machine of $n applies entry $i",
+    [RECORD_APPLIED_BACK] = "$n reports the applied index $i, before $v",
+    [RECORD_WRONG_VOTER] = "$n and its log disagree on whether $p is a voter",
 };
 
 static void add_wait(const struct record *stall, struct text *text)

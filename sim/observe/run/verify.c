@@ -17,6 +17,8 @@ static void keep(void *state, const struct cluster_state *cluster, const struct 
 {
     struct emitted *emitted = state;
     (void)cluster;
+    if (record->kind == RECORD_USER_LOG) /* a line may be logged once per process */
+        return;
     emitted->items =
         make_room(emitted->items, &emitted->room, emitted->count + 1, sizeof *emitted->items);
     emitted->items[emitted->count++] = *record;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/cluster/user_log.h"
 #include "sim/observe/measure/partition_episode.h"
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
@@ -13,7 +14,8 @@ enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 /* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
 static const uint8_t *const quiet_kinds = KINDS(
     RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED, RECORD_METADATA_APPLIED,
-    RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED, RECORD_ACKED, RECORD_SERVED);
+    RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED, RECORD_ACKED, RECORD_SERVED,
+    RECORD_MACHINE_STARTED, RECORD_MACHINE_APPLIED, RECORD_APPLIED_BACK, RECORD_WRONG_VOTER);
 static const uint8_t *const unseen_kinds =
     KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END);
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
@@ -22,7 +24,7 @@ static const uint8_t *const routine_kinds =
     KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_STALLED, RECORD_WRITE, RECORD_DURABLE,
           RECORD_PROPOSED, RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED,
           RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
-          RECORD_PARTITION_LEFT);
+          RECORD_PARTITION_LEFT, RECORD_USER_LOG);
 static const uint8_t *const move_kinds =
     KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
 /* A message that leads to one of these is worth an arrow. */
@@ -239,6 +241,8 @@ void film_finish(struct film *film, const struct record *evidence, size_t count)
             if (record_same(&shot->record, &evidence[k]))
                 shot->flags |= SHOT_EVIDENCE;
         shot->dropped = is(shot, quiet_kinds) && !(shot->flags & SHOT_EVIDENCE);
+        if (shot->record.kind == RECORD_USER_LOG)
+            shot->dropped = !user_log_line(film->run->cluster, shot->record.value);
     }
     keep_rest(film);
     find_causes_and_arrows(film);

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/cluster/user_log.h"
 #include "sim/show/output.h"
 
 /* A line is made here and handed over whole; names longer than a line's room cannot occur. */
@@ -108,8 +109,20 @@ static void put_detail(struct line *line, enum record_detail detail, const struc
         field_switch(line, "prevote", record->prevote);
 }
 
-static void write_record(const struct scenario *scenario, const struct record *record, FILE *out)
+/* Its control characters are escaped already. */
+static void put_user_line(struct line *line, const char *text)
 {
+    put_key(line, "text");
+    put(line, "\"");
+    for (; *text; text++)
+        put(line, *text == '"' ? "\\\"" : *text == '\\' ? "\\\\" : (char[]){*text, '\0'});
+    put(line, "\"");
+}
+
+static void write_record(const struct cluster_state *cluster, const struct record *record,
+                         FILE *out)
+{
+    const struct scenario *scenario = cluster->scenario;
     const struct record_info *info = record_info(record->kind);
     struct line line;
     line.count = 0;
@@ -125,6 +138,8 @@ static void write_record(const struct scenario *scenario, const struct record *r
     if (*info->value)
         field_number(&line, info->value, record->value);
     put_detail(&line, info->detail, record);
+    if (record->kind == RECORD_USER_LOG)
+        put_user_line(&line, user_log_line(cluster, record->value)->text);
     put(&line, "}\n");
     fwrite(line.text, 1, line.count, out);
 }

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/cluster/user_log.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/terminal/page.h"
 
@@ -34,10 +35,31 @@ void page_broken_rules(const struct page *page)
         rule_lines(page, "then rule", &cluster->stream->damage[i]);
 }
 
+void page_user_log(const struct page *page)
+{
+    const struct run *run = page->report->run;
+    const struct user_line *found[USER_LINES_SHOWN];
+    bool failed = run->cluster->stream->judge.broken || run->verdict != VERDICT_PASS;
+    size_t count = failed ? user_log_last(run->cluster, found) : 0;
+    bool epochs = page->doc->epochs;
+    if (count)
+        text_add(doc_paragraph(page->doc, "", 4), "last logged:");
+    for (size_t i = 0; i < count; i++) {
+        doc_print(page->doc, "        %s  ", short_instant(found[i]->at_ns).text);
+        page->doc->epochs = false; /* the user's words stay as they are */
+        text_add(doc_paragraph(page->doc, "", 0), "%s: %s", node_name(run->cluster, found[i]->node),
+                 found[i]->text);
+    }
+    doc_print(page->doc, "%s", "");
+    page->doc->epochs = epochs;
+}
+
 void page_violation(const struct page *page)
 {
-    if (!page->report->run->cluster->stream->judge.broken)
-        return;
-    page_broken_rules(page);
-    report_replay(page->report, page_command(page, "    again"));
+    bool broken = page->report->run->cluster->stream->judge.broken;
+    if (broken)
+        page_broken_rules(page);
+    page_user_log(page);
+    if (broken)
+        report_replay(page->report, page_command(page, "    again"));
 }

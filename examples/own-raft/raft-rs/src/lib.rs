@@ -1,24 +1,18 @@
 //! Runs unmodified raft-rs in raftsim: a `RawNode` with asynchronous writes.
 
-mod convert;
 mod store;
 
 use std::collections::VecDeque;
 use std::ffi::CStr;
 use std::mem::take;
-use std::ops::RangeInclusive;
 
-use raft::prelude::{ConfState, Config, Entry, HardState, MessageType, RawNode, Ready};
+use raft::prelude::{Entry, MessageType, RawNode, Ready};
 use raft::prelude::{SnapshotMetadata, SnapshotStatus};
-use raft::{StateRole, INVALID_ID, NO_LIMIT};
-use raftsim_node::{Ability, Host, Input, Node, Progress, Refused, Role, Start, State, Ticker};
+use raft::{StateRole, INVALID_ID};
+use raftsim_node::raft_rs::{convert, ElectionTimeout};
+use raftsim_node::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
 
 use store::Store;
-
-/// About the size of an entry with a command: raft-rs limits an append by bytes, not by entries.
-const ENTRY_BYTES: u64 = 16;
-/// raft-rs always limits the appends in flight, and reserves memory for that many.
-const MANY_INFLIGHT: usize = 1 << 13;
 
 /// A `Ready` whose entries or snapshot are not durable yet.
 struct Write {
@@ -29,10 +23,7 @@ struct Write {
 struct RaftRs {
     raw: RawNode<Store>,
     ticker: Ticker,
-    timeouts: RangeInclusive<u64>,
-    /// The election timeout in ticks, and the term and role for which it was drawn.
-    timeout: usize,
-    drawn_for: Option<(u64, StateRole)>,
+    timeout: ElectionTimeout,
     writes: VecDeque<Write>,
     /// Followers that were sent a snapshot since the last tick.
     snapshots_sent: Vec<u64>,
@@ -57,19 +48,18 @@ impl Node for RaftRs {
         Ability::Snapshots,
         Ability::AppendLimits,
         Ability::StepDownOnRemoval,
+        Ability::Apply,
     ];
 
     fn open(host: &Host, start: Start) -> Self {
         let ticker = Ticker::start(host, &start);
-        let config = config(&start, &ticker);
+        let config = convert::config(&start, &ticker);
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let raw = RawNode::new(&config, load(&start), &logger);
         let mut node = Self {
             raw: raw.unwrap_or_else(|error| panic!("raft-rs refuses to start: {error}")),
             ticker,
-            timeouts: config.election_tick as u64..=config.max_election_tick as u64 - 1,
-            timeout: 0,
-            drawn_for: None,
+            timeout: ElectionTimeout::new(&config),
             writes: VecDeque::new(),
             snapshots_sent: Vec::new(),
             snapshot_index: start.snapshot_index,
@@ -101,87 +91,28 @@ impl Node for RaftRs {
     }
 
     fn state(&self) -> State {
-        let raft = &self.raw.raft;
         let applied = self.raw.store().applied.index;
-        let followers = (raft.prs().iter())
-            .filter(|(&id, _)| raft.state == StateRole::Leader && id != raft.id)
-            .map(|(&id, progress)| Progress {
-                node: id as u32,
-                next: progress.next_idx,
-                matched: progress.matched,
-            });
         State {
-            role: match raft.state {
-                StateRole::Follower => Role::Follower,
-                StateRole::PreCandidate => Role::PreCandidate,
-                StateRole::Candidate => Role::Candidate,
-                StateRole::Leader => Role::Leader,
-            },
-            term: raft.term,
-            vote: raft.vote as u32,
-            leader: raft.leader_id as u32,
-            commit: raft.raft_log.committed,
             applied,
-            timeout_ns: self.ticker.duration_ns(self.timeout),
             members_index: applied,
-            transferee: raft.lead_transferee.unwrap_or(INVALID_ID) as u32,
-            progress: followers.collect(),
+            timeout_ns: self.ticker.duration_ns(self.timeout.ticks()),
+            ..convert::state(&self.raw.raft)
         }
     }
 }
 
-fn config(start: &Start, ticker: &Ticker) -> Config {
-    Config {
-        id: start.id.into(),
-        election_tick: ticker.ticks(start.election_min_ns),
-        max_election_tick: ticker.ticks(start.election_max_ns) + 1,
-        heartbeat_tick: ticker.ticks(start.heartbeat_ns),
-        applied: start.snapshot_index,
-        pre_vote: start.pre_vote,
-        check_quorum: start.check_quorum,
-        max_size_per_msg: match start.max_entries {
-            0 => NO_LIMIT,
-            1 => 0,
-            entries => entries * ENTRY_BYTES,
-        },
-        max_inflight_msgs: match start.max_inflight {
-            0 => MANY_INFLIGHT,
-            appends => appends as usize,
-        },
-        ..Config::default()
-    }
-}
-
 fn load(start: &Start) -> Store {
-    let ids = |nodes: &[u32]| nodes.iter().map(|&id| id.into()).collect();
-    let hard_state = HardState {
-        term: start.term,
-        vote: start.vote.into(),
-        commit: start.commit,
-        ..Default::default()
-    };
-    // A demoted voter votes until the joint configuration ends.
-    let (demoted, learners): (Vec<u32>, Vec<u32>) = start
-        .learners
-        .iter()
-        .partition(|&id| start.outgoing.contains(id));
-    let members = ConfState {
-        voters: ids(&start.voters),
-        learners: ids(&learners),
-        learners_next: ids(&demoted),
-        voters_outgoing: ids(&start.outgoing),
-        auto_leave: !start.outgoing.is_empty(),
-        ..Default::default()
-    };
     let snapshot = SnapshotMetadata {
         index: start.snapshot_index,
         term: start.snapshot_term,
-        conf_state: Some(members).into(),
+        conf_state: Some(convert::members(start)).into(),
         ..Default::default()
     };
-    let entries = (start.snapshot_index + 1..).zip(&start.entries);
-    let entries = entries.map(|(index, entry)| convert::from_sim(index, entry));
-    Store::new(hard_state, snapshot, entries.collect())
+    Store::new(
+        convert::hard_state(start),
+        snapshot,
+        convert::entries(start),
+    )
 }
 
 impl RaftRs {
@@ -191,7 +122,9 @@ impl RaftRs {
             self.raw.report_snapshot(follower, SnapshotStatus::Finish);
         }
         for _ in 0..self.ticker.advance(host, now_ns) {
-            self.raw.raft.set_randomized_election_timeout(self.timeout);
+            self.raw
+                .raft
+                .set_randomized_election_timeout(self.timeout.ticks());
             self.raw.tick();
             self.handle_readies(host);
         }
@@ -221,7 +154,7 @@ impl RaftRs {
             }
             self.advance_apply();
         }
-        self.draw_timeout(host);
+        self.timeout.update(host, &self.raw.raft);
     }
 
     fn write(&mut self, host: &Host, ready: &mut Ready) {
@@ -278,6 +211,7 @@ impl RaftRs {
                 raft.become_follower(raft.term, INVALID_ID);
             }
         }
+        host.apply(entry.index, convert::command(entry));
         let store = self.raw.mut_store();
         (store.applied.index, store.applied.term) = (entry.index, entry.term);
         if self.snapshot_every > 0 && entry.index - self.snapshot_index >= self.snapshot_every {
@@ -292,17 +226,6 @@ impl RaftRs {
         let (applied, log) = (self.raw.store().applied.index, &self.raw.raft.raft_log);
         if log.applied < applied && applied <= log.persisted {
             self.raw.advance_apply_to(applied);
-        }
-    }
-
-    /// raft-rs draws a timeout from the thread's generator at each new term or role, except that of
-    /// a pre-candidate. This draw replaces it before each tick, so that a seed repeats.
-    fn draw_timeout(&mut self, host: &Host) {
-        let (term, role) = (self.raw.raft.term, self.raw.raft.state);
-        if self.drawn_for.replace((term, role)) != Some((term, role))
-            && role != StateRole::PreCandidate
-        {
-            self.timeout = host.random(self.timeouts.clone()) as usize;
         }
     }
 }

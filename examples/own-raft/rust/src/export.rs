@@ -3,17 +3,18 @@
 
 use std::cell::Cell;
 use std::ffi::c_void;
+use std::ptr::null;
 
 use crate::{panics, sys};
-use crate::{Change, Entry, Host, Input, Message, MessageKind, Node, Payload, Progress, Start};
+use crate::{Change, Entry, Host, Input, Message, MessageKind, Node, Payload, Start, State};
 
 struct Process<N> {
     host: Host,
     /// `None` after a panic, which may have left the node inconsistent.
     node: Option<N>,
     refused: bool,
-    /// raftsim reads this array after `state` has returned.
-    progress: Cell<Vec<Progress>>,
+    /// raftsim reads the arrays of the last state after `state` has returned.
+    shown: Cell<State>,
 }
 
 impl sys::Library {
@@ -53,7 +54,7 @@ unsafe extern "C" fn open<N: Node>(
         host,
         node,
         refused: false,
-        progress: Cell::default(),
+        shown: Cell::default(),
     };
     Box::into_raw(Box::new(process)).cast()
 }
@@ -92,8 +93,10 @@ unsafe extern "C" fn state<N: Node>(process: *const c_void, raw: *mut sys::State
         transferee: state.transferee,
         progress: state.progress.as_ptr(),
         progress_count: state.progress.len() as u32,
+        voters: state.voters.as_ref().map_or(null(), Vec::as_ptr),
+        voter_count: state.voters.as_ref().map_or(0, Vec::len) as u32,
     };
-    process.progress.set(state.progress);
+    process.shown.set(state);
 }
 
 /// A killed process runs no destructors, so a panic in one says nothing about the library.

@@ -90,6 +90,18 @@ impl Host {
         unsafe { (self.calls.restore)(self.sim) }
     }
 
+    /// The node's state machine has applied this entry, and its command if it has one. Report every
+    /// entry, or only the commands. Needs [`Ability::Apply`](crate::Ability::Apply).
+    pub fn apply(&self, index: u64, command: Option<u64>) {
+        unsafe { (self.calls.apply)(self.sim, index, command.unwrap_or(0)) }
+    }
+
+    /// Logs a line, which is shown beside a failure and in the picture.
+    pub fn log(&self, line: &str) {
+        let line = CString::new(line.replace('\0', " ")).unwrap_or_default();
+        unsafe { (self.calls.log)(self.sim, line.as_ptr()) }
+    }
+
     pub(crate) fn fail(&self, why: &str) {
         let why = CString::new(why.replace(char::is_control, " ")).unwrap_or_default();
         unsafe { (self.calls.fail)(self.sim, why.as_ptr()) }

@@ -8,13 +8,17 @@
 mod export;
 mod host;
 mod panics;
+#[cfg(feature = "raft-rs")]
+pub mod raft_rs;
 mod sys;
+mod testing;
 mod ticker;
 mod types;
 
 pub use host::Host;
 #[doc(hidden)]
 pub use sys::Library;
+pub use testing::test;
 pub use ticker::Ticker;
 pub use types::*;
 

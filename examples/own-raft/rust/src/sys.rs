@@ -2,7 +2,7 @@
 
 use std::ffi::{c_char, c_void};
 
-pub const VERSION: u32 = 4;
+pub const VERSION: u32 = 5;
 
 pub const COMMAND: u32 = 0;
 pub const EMPTY: u32 = 1;
@@ -67,6 +67,8 @@ pub struct Host {
     pub compact: unsafe extern "C" fn(Sim, u64),
     pub restore: unsafe extern "C" fn(Sim),
     pub save_commit: unsafe extern "C" fn(Sim, u64),
+    pub apply: unsafe extern "C" fn(Sim, u64, u64),
+    pub log: unsafe extern "C" fn(Sim, *const c_char),
 }
 
 #[repr(C)]
@@ -124,6 +126,8 @@ pub struct State {
     pub transferee: u32,
     pub progress: *const crate::Progress,
     pub progress_count: u32,
+    pub voters: *const u32,
+    pub voter_count: u32,
 }
 
 #[repr(C)]
@@ -169,11 +173,11 @@ mod tests {
             layout!(Message, "raftsim_message", body),
             layout!(Change, "raftsim_change", node),
             layout!(Entry, "raftsim_entry", data),
-            layout!(Host, "raftsim_host", save_commit),
+            layout!(Host, "raftsim_host", log),
             layout!(Start, "raftsim_start", step_down_on_removal),
             layout!(Input, "raftsim_input", change_count),
             layout!(Progress, "raftsim_progress", next),
-            layout!(State, "raftsim_state", progress_count),
+            layout!(State, "raftsim_state", voter_count),
             layout!(Library, "raftsim_library", needs),
         ];
         let numbers = [
@@ -189,6 +193,7 @@ mod tests {
                 "RAFTSIM_STEP_DOWN_ON_REMOVAL",
                 Ability::StepDownOnRemoval as usize,
             ),
+            ("RAFTSIM_APPLY", Ability::Apply as usize),
             ("RAFTSIM_OTHER_MESSAGE", MessageKind::Other as usize),
             ("RAFTSIM_LEADER", Role::Leader as usize),
         ];

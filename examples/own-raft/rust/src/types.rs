@@ -13,6 +13,8 @@ pub enum Ability {
     Snapshots,
     AppendLimits,
     StepDownOnRemoval,
+    /// The library calls [`Host::apply`](crate::Host::apply), so its state machine is checked.
+    Apply,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -178,4 +180,6 @@ pub struct State {
     pub transferee: u32,
     /// A leader may list its followers here, for the safety rules.
     pub progress: Vec<Progress>,
+    /// The voters that the node really counts; in a joint configuration, the new ones.
+    pub voters: Option<Vec<u32>>,
 }

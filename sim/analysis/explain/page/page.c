@@ -179,6 +179,7 @@ static void all_of_it(const struct explain *explain)
     head(explain, &advice);
     violation_lines(explain, &lines);
     section(&explain->page, "HOW THE RULE WAS BROKEN", &lines);
+    page_user_log(&explain->page);
     if (partitions_are_worst(explain)) {
         partitions(explain);
         advice_section(explain, &advice);

@@ -3,6 +3,7 @@
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/map.h"
+#include "sim/cluster/user_log.h"
 #include "sim/show/epochs.h"
 
 /* Texts that many records share: "n1 votes for n2 in term 3". Text 0 is empty. */
@@ -61,9 +62,13 @@ static uint32_t sentence_of(const struct facts *facts, struct pool *pool, const 
     struct text text = {0};
     struct told told = {facts->report, facts->watch};
     const char *node = facts->report->run->scenario->nodes[record->node].name;
-    if (!has_plain_words(record, node, &text))
+    bool users = record->kind == RECORD_USER_LOG;
+    if (users)
+        text_add(&text, "%s logs: %s", node,
+                 user_log_line(facts->report->run->cluster, record->value)->text);
+    else if (!has_plain_words(record, node, &text))
         told_record(&told, record, &text);
-    if (scenario_is_kraft(facts->report->run->scenario))
+    if (!users && scenario_is_kraft(facts->report->run->scenario))
         say_epochs(&text);
     *known = pool_add(pool, &text);
     text_close(&text);

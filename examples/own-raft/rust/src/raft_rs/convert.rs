@@ -1,9 +1,101 @@
-//! Entries and messages of raft-rs as raftsim sees them, and back.
+//! Settings, state, entries and messages of raft-rs as raftsim sees them, and back.
 
 use protobuf::Message as _;
 use raft::prelude::{ConfChangeSingle, ConfChangeType, ConfChangeV2};
-use raft::prelude::{Entry, EntryType, Message, MessageType};
-use raftsim_node::{self as sim, Change, Host, MessageKind, Payload};
+use raft::prelude::{ConfState, Config, Entry, EntryType, HardState, Message, MessageType};
+use raft::{Raft, StateRole, Storage, INVALID_ID, NO_LIMIT};
+
+use crate::{
+    self as sim, Change, Host, MessageKind, Payload, Progress, Role, Start, State, Ticker,
+};
+
+/// About the size of an entry with a command: raft-rs limits an append by bytes, not by entries.
+const ENTRY_BYTES: u64 = 16;
+/// raft-rs always limits the appends in flight, and reserves memory for that many.
+const MANY_INFLIGHT: usize = 1 << 13;
+
+pub fn config(start: &Start, ticker: &Ticker) -> Config {
+    Config {
+        id: start.id.into(),
+        election_tick: ticker.ticks(start.election_min_ns),
+        max_election_tick: ticker.ticks(start.election_max_ns) + 1,
+        heartbeat_tick: ticker.ticks(start.heartbeat_ns),
+        applied: start.snapshot_index,
+        pre_vote: start.pre_vote,
+        check_quorum: start.check_quorum,
+        max_size_per_msg: match start.max_entries {
+            0 => NO_LIMIT,
+            1 => 0,
+            entries => entries * ENTRY_BYTES,
+        },
+        max_inflight_msgs: match start.max_inflight {
+            0 => MANY_INFLIGHT,
+            appends => appends as usize,
+        },
+        ..Config::default()
+    }
+}
+
+pub fn hard_state(start: &Start) -> HardState {
+    HardState {
+        term: start.term,
+        vote: start.vote.into(),
+        commit: start.commit,
+        ..Default::default()
+    }
+}
+
+/// The members as of the snapshot.
+pub fn members(start: &Start) -> ConfState {
+    let ids = |nodes: &[u32]| nodes.iter().map(|&id| id.into()).collect();
+    // A demoted voter votes until the joint configuration ends.
+    let (demoted, learners): (Vec<u32>, Vec<u32>) = start
+        .learners
+        .iter()
+        .partition(|&id| start.outgoing.contains(id));
+    ConfState {
+        voters: ids(&start.voters),
+        learners: ids(&learners),
+        learners_next: ids(&demoted),
+        voters_outgoing: ids(&start.outgoing),
+        auto_leave: !start.outgoing.is_empty(),
+        ..Default::default()
+    }
+}
+
+/// The log after the snapshot.
+pub fn entries(start: &Start) -> Vec<Entry> {
+    let entries = (start.snapshot_index + 1..).zip(&start.entries);
+    entries
+        .map(|(index, entry)| from_sim(index, entry))
+        .collect()
+}
+
+/// All that raft-rs knows. The caller adds `applied`, `members_index` and `timeout_ns`.
+pub fn state<S: Storage>(raft: &Raft<S>) -> State {
+    let followers = (raft.prs().iter())
+        .filter(|(&id, _)| raft.state == StateRole::Leader && id != raft.id)
+        .map(|(&id, progress)| Progress {
+            node: id as u32,
+            next: progress.next_idx,
+            matched: progress.matched,
+        });
+    State {
+        role: match raft.state {
+            StateRole::Follower => Role::Follower,
+            StateRole::PreCandidate => Role::PreCandidate,
+            StateRole::Candidate => Role::Candidate,
+            StateRole::Leader => Role::Leader,
+        },
+        term: raft.term,
+        vote: raft.vote as u32,
+        leader: raft.leader_id as u32,
+        commit: raft.raft_log.committed,
+        transferee: raft.lead_transferee.unwrap_or(INVALID_ID) as u32,
+        progress: followers.collect(),
+        ..Default::default()
+    }
+}
 
 pub fn conf_change(changes: &[Change]) -> ConfChangeV2 {
     let single = |change: &Change| {
@@ -34,6 +126,12 @@ pub fn number(bytes: &[u8]) -> u64 {
     u64::from_le_bytes(bytes.try_into().expect("the adapter passed 8 bytes"))
 }
 
+/// `None` for an empty entry or a membership change.
+pub fn command(entry: &Entry) -> Option<u64> {
+    (entry.entry_type == EntryType::EntryNormal && !entry.data.is_empty())
+        .then(|| number(&entry.data))
+}
+
 pub fn to_sim(entry: &Entry) -> sim::Entry {
     let change = |single: &ConfChangeSingle| match single.change_type {
         ConfChangeType::AddNode => Change::AddVoter(single.node_id as u32),
@@ -42,8 +140,7 @@ pub fn to_sim(entry: &Entry) -> sim::Entry {
     };
     let payload = match conf_change_in(entry) {
         Some(members) => Payload::Members(members.changes.iter().map(change).collect()),
-        None if entry.data.is_empty() => Payload::Empty,
-        None => Payload::Command(number(&entry.data)),
+        None => command(entry).map_or(Payload::Empty, Payload::Command),
     };
     sim::Entry {
         term: entry.term,

@@ -1,0 +1,4 @@
+//! A server with a synchronous raft-rs loop, and the glue that runs it in raftsim.
+
+mod glue;
+pub mod server;

@@ -1,0 +1,181 @@
+//! Runs a Ready loop that waits for each write.
+
+use std::ffi::CStr;
+
+use raft::prelude::{ConfChangeV2, ConfState, Config, Entry, HardState, Message, RawNode};
+use raft::Storage;
+
+use super::{convert, ElectionTimeout};
+use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
+
+/// A server around a `RawNode`, without snapshots. Export it as `Synchronous<YourServer>`.
+pub trait Loop {
+    /// The server's name on pages and in stores.
+    const NAME: &'static CStr;
+    type Storage: Storage;
+
+    /// Starts the server with the scenario's settings, at first and after each crash.
+    fn start(config: Config, disk: Disk) -> Self;
+    /// raftsim reads the node's state here, and replaces its random election timeout.
+    fn raw(&mut self) -> &mut RawNode<Self::Storage>;
+    fn tick(&mut self);
+    fn receive(&mut self, message: Message);
+    /// The command must become the data of an entry unchanged.
+    fn propose(&mut self, command: Vec<u8>) -> raft::Result<()>;
+    fn change_members(&mut self, change: ConfChangeV2) -> raft::Result<()>;
+    /// Handles all that is ready. It is called after each of the other calls.
+    fn drive(&mut self, io: &mut Io);
+}
+
+/// What survived the last crash.
+pub struct Disk {
+    pub hard_state: HardState,
+    /// The members before the first entry.
+    pub members: ConfState,
+    pub entries: Vec<Entry>,
+}
+
+/// The server's disk, network and log. A write returns at once, but all that the server sends
+/// after it waits until it is durable, as if it had blocked.
+pub struct Io<'a> {
+    host: &'a Host,
+    done: &'a mut Done,
+}
+
+/// What the server has done through its [`Io`].
+struct Done {
+    term_and_vote: (u64, u64),
+    applied: u64,
+    /// A write of this step is not durable yet.
+    writing: bool,
+}
+
+impl Io<'_> {
+    pub fn send(&mut self, message: &Message) {
+        convert::send(self.host, message, true);
+    }
+
+    /// Replaces the log from the first of these entries on.
+    pub fn append(&mut self, entries: &[Entry]) {
+        if let Some(first) = entries.first() {
+            let converted: Vec<_> = entries.iter().map(convert::to_sim).collect();
+            self.host.append(first.index, &converted);
+            self.done.writing = true;
+        }
+    }
+
+    /// A change of only the commit index is not synced: it is durable with the next write.
+    pub fn save(&mut self, state: &HardState) {
+        if self.done.term_and_vote != (state.term, state.vote) {
+            self.done.term_and_vote = (state.term, state.vote);
+            self.host.save(state.term, state.vote as u32);
+            self.done.writing = true;
+        }
+        self.host.save_commit(state.commit);
+    }
+
+    /// Call this for every entry that the state machine applies, also an empty one or a membership
+    /// change.
+    pub fn applied(&mut self, entry: &Entry) {
+        self.host.apply(entry.index, convert::command(entry));
+        self.done.applied = entry.index;
+    }
+
+    /// Logs a line, which is shown beside a failure and in the picture.
+    pub fn log(&mut self, line: &str) {
+        self.host.log(line);
+    }
+}
+
+/// Makes a [`Node`] of a [`Loop`].
+pub struct Synchronous<L> {
+    server: L,
+    ticker: Ticker,
+    timeout: ElectionTimeout,
+    done: Done,
+    state: State,
+}
+
+impl<L: Loop> Synchronous<L> {
+    fn drive(&mut self, host: &Host) {
+        let done = &mut self.done;
+        self.server.drive(&mut Io { host, done });
+        let raft = &self.server.raw().raft;
+        self.timeout.update(host, raft);
+        let before = std::mem::replace(&mut self.state, convert::state(raft));
+        let state = &mut self.state;
+        state.timeout_ns = self.ticker.duration_ns(self.timeout.ticks());
+        if done.writing {
+            // A real server would still be blocked, so what follows the write has not happened.
+            (state.commit, state.applied) = (before.commit, before.applied);
+            (state.members_index, state.voters) = (before.members_index, before.voters);
+        } else {
+            let voters = raft.prs().conf().to_conf_state().voters;
+            state.applied = done.applied.max(raft.raft_log.applied);
+            state.members_index = done.applied;
+            state.voters = Some(voters.into_iter().map(|id| id as u32).collect());
+        }
+        // raft-rs 0.7.0 breaks `next-above-match`, which no loop can prevent.
+        state.progress.clear();
+    }
+}
+
+impl<L: Loop> Node for Synchronous<L> {
+    const NAME: &'static CStr = L::NAME;
+    const TAKES: &'static [Ability] = &[
+        Ability::Change,
+        Ability::PreVote,
+        Ability::CheckQuorum,
+        Ability::Apply,
+    ];
+    const WAITS_FOR_DISK: bool = true;
+
+    fn open(host: &Host, start: Start) -> Self {
+        let ticker = Ticker::start(host, &start);
+        let config = convert::config(&start, &ticker);
+        let disk = Disk {
+            hard_state: convert::hard_state(&start),
+            members: convert::members(&start),
+            entries: convert::entries(&start),
+        };
+        let mut node = Self {
+            timeout: ElectionTimeout::new(&config),
+            server: L::start(config, disk),
+            ticker,
+            done: Done {
+                term_and_vote: (start.term, start.vote.into()),
+                applied: 0,
+                writing: false,
+            },
+            state: State::default(),
+        };
+        node.drive(host);
+        node
+    }
+
+    fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused> {
+        let mut result = Ok(());
+        match input {
+            Input::Time => {
+                // Like most timers, it drops the ticks that it missed while it was blocked.
+                self.ticker.advance(host, now_ns);
+                let raft = &mut self.server.raw().raft;
+                raft.set_randomized_election_timeout(self.timeout.ticks());
+                self.server.tick();
+            }
+            Input::Receive(message) => self.server.receive(convert::received(message)),
+            Input::Stored(_) => self.done.writing = false,
+            Input::Propose(value) => result = self.server.propose(value.to_le_bytes().into()),
+            Input::Change(changes) => {
+                result = self.server.change_members(convert::conf_change(&changes));
+            }
+            Input::Campaign | Input::Transfer(_) | Input::Read(_) => return Err(Refused),
+        }
+        self.drive(host);
+        result.map_err(|_| Refused)
+    }
+
+    fn state(&self) -> State {
+        self.state.clone()
+    }
+}

@@ -1,0 +1,40 @@
+//! Election timeouts that repeat with the seed.
+
+use std::ops::RangeInclusive;
+
+use raft::{Config, Raft, StateRole, Storage};
+
+use crate::Host;
+
+/// raft-rs draws a timeout from the thread's generator at each new term or role, except that of a
+/// pre-candidate. Pass [`ticks`](Self::ticks) to `set_randomized_election_timeout` before each tick
+/// to replace it.
+pub struct ElectionTimeout {
+    range: RangeInclusive<u64>,
+    ticks: usize,
+    drawn_for: Option<(u64, StateRole)>,
+}
+
+impl ElectionTimeout {
+    pub fn new(config: &Config) -> Self {
+        Self {
+            range: config.min_election_tick() as u64..=config.max_election_tick() as u64 - 1,
+            ticks: 0,
+            drawn_for: None,
+        }
+    }
+
+    /// Call this after each step.
+    pub fn update<S: Storage>(&mut self, host: &Host, raft: &Raft<S>) {
+        let now = Some((raft.term, raft.state));
+        if std::mem::replace(&mut self.drawn_for, now) != now
+            && raft.state != StateRole::PreCandidate
+        {
+            self.ticks = host.random(self.range.clone()) as usize;
+        }
+    }
+
+    pub fn ticks(&self) -> usize {
+        self.ticks
+    }
+}

@@ -1,0 +1,113 @@
+/* Judges a library's own state machine. The position is counted here, from the snapshot at each
+ * start, because a node that skips entries often has a wrong counter too. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/observe/judge/observer.h"
+
+struct machine {
+    bool reported;     /* the library calls `apply` */
+    bool every_entry;  /* it has reported an empty entry, so it does not report only commands */
+    uint64_t started;  /* index of the snapshot that it started from */
+    uint64_t applied;  /* it has dealt with all entries up to here */
+    uint64_t snapshot; /* it may jump to this index: that of the last snapshot from a leader */
+};
+
+struct machines {
+    struct machine of[RAFT_NODES_MAX + 1];
+};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    struct machines *machines = state;
+    memset(machines->of, 0, (cluster->node_count + 1) * sizeof *machines->of);
+}
+
+/* 0: the entry is no command. */
+static uint64_t command_of(struct raft_entry entry)
+{
+    return entry.id < RAFT_OWN ? entry.id : 0;
+}
+
+/* The node has moved on, and will not apply the entries up to `to`. */
+static void pass_over(struct machine *machine, const struct cluster_state *cluster,
+                      const struct record *record, uint64_t to)
+{
+    const struct node_state *node = cluster->nodes[record->node];
+    if (to >= machine->snapshot)
+        machine->applied = max_u64(machine->applied, machine->snapshot);
+    uint64_t index = machine->applied + 1, last = min_u64(to, node->view->last);
+    while (index <= last && !machine->every_entry && !command_of(node_entry(node, index)))
+        index++;
+    bool restarted = node->incarnation > 1 && machine->applied == machine->started;
+    if (index <= last)
+        cluster_break(cluster, invariant_applied_in_order.name, record->node, 0,
+                      "%s skipped entry %" PRIu64 "%s: its state machine was at index %" PRIu64
+                      " when it %s %" PRIu64,
+                      node_name(cluster, record->node), index,
+                      restarted ? " after its restart" : "", machine->applied,
+                      record->kind == RECORD_APPLIED ? "reported the applied index"
+                                                     : "applied entry",
+                      record->index);
+    machine->applied = max_u64(machine->applied, to);
+}
+
+static void on_apply(struct machine *machine, const struct cluster_state *cluster,
+                     const struct record *record)
+{
+    const char *rule = invariant_applied_in_order.name, *name = node_name(cluster, record->node);
+    const struct node_state *node = cluster->nodes[record->node];
+    uint64_t index = record->index;
+    if (index == 0 || index > node->view->last) {
+        cluster_break(cluster, rule, record->node, 0,
+                      "%s applied entry %" PRIu64 ", which is not in its log", name, index);
+        return;
+    }
+    if (index <= machine->applied)
+        cluster_break(cluster, rule, record->node, 0,
+                      "%s repeated entry %" PRIu64
+                      ": its state machine was already at index %" PRIu64,
+                      name, index, machine->applied);
+    pass_over(machine, cluster, record, index - 1);
+    struct raft_entry entry = node_entry(node, index);
+    if (record->value != command_of(entry))
+        cluster_break(cluster, rule, record->node, 0,
+                      "%s applied command %" PRIu64 " as entry %" PRIu64
+                      ", but its log has %" PRIu64 " there (0 is no command)",
+                      name, record->value, index, command_of(entry));
+    machine->every_entry |= entry.id == 0;
+    machine->applied = max_u64(machine->applied, index);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct machine *machine = &((struct machines *)state)->of[record->node];
+    if (record->kind == RECORD_MACHINE_STARTED) {
+        machine->reported = true;
+        machine->started = machine->applied = machine->snapshot = record->index;
+    } else if (record->kind == RECORD_MACHINE_RESTORED) {
+        machine->snapshot = record->index;
+    } else if (record->kind == RECORD_MACHINE_APPLIED) {
+        on_apply(machine, cluster, record);
+    } else if (record->kind == RECORD_APPLIED_BACK) {
+        cluster_break(cluster, invariant_applied_in_order.name, record->node, 0,
+                      "the applied index of %s went back from %" PRIu64 " to %" PRIu64
+                      " without a restart",
+                      node_name(cluster, record->node), record->value, record->index);
+    } else if (machine->reported) {
+        pass_over(machine, cluster, record, record->index);
+    }
+}
+
+const struct invariant invariant_applied_in_order = {
+    .name = "applied-in-order",
+    .help = "a library's state machine applies each entry once and in order, where it reports them",
+    .source = "Raft paper, figure 2: rules for all servers",
+    .of_libraries = true,
+    .needs = KNOWS_LOGS,
+    .kinds = KINDS(RECORD_MACHINE_STARTED, RECORD_MACHINE_RESTORED, RECORD_MACHINE_APPLIED,
+                   RECORD_APPLIED_BACK, RECORD_APPLIED),
+    .state_size = sizeof(struct machines),
+    .open = open,
+    .observe = observe,
+};
