@@ -8,7 +8,7 @@ use raft::Storage;
 use super::{convert, ElectionTimeout};
 use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
 
-/// A server around a `RawNode`, without snapshots. Export it as `Synchronous<YourServer>`.
+/// A server around a `RawNode`, without snapshots or reads. Export it as `Synchronous<YourServer>`.
 pub trait Loop {
     /// The server's name on pages and in stores.
     const NAME: &'static CStr;
@@ -23,6 +23,9 @@ pub trait Loop {
     /// The command must become the data of an entry unchanged.
     fn propose(&mut self, command: Vec<u8>) -> raft::Result<()>;
     fn change_members(&mut self, change: ConfChangeV2) -> raft::Result<()>;
+    fn transfer_leader(&mut self, to: u64) {
+        self.raw().transfer_leader(to);
+    }
     /// Handles all that is ready. It is called after each of the other calls.
     fn drive(&mut self, io: &mut Io);
 }
@@ -98,7 +101,7 @@ pub struct Synchronous<L> {
 
 impl<L: Loop> Synchronous<L> {
     fn drive(&mut self, host: &Host) {
-        let done = &mut self.done;
+        let (done, commit) = (&mut self.done, self.server.raw().raft.raft_log.committed);
         self.server.drive(&mut Io { host, done });
         let raft = &self.server.raw().raft;
         self.timeout.update(host, raft);
@@ -107,7 +110,7 @@ impl<L: Loop> Synchronous<L> {
         state.timeout_ns = self.ticker.duration_ns(self.timeout.ticks());
         if done.writing {
             // A real server would still be blocked, so what follows the write has not happened.
-            (state.commit, state.applied) = (before.commit, before.applied);
+            (state.commit, state.applied) = (commit, before.applied);
             (state.members_index, state.voters) = (before.members_index, before.voters);
         } else {
             let voters = raft.prs().conf().to_conf_state().voters;
@@ -123,9 +126,12 @@ impl<L: Loop> Synchronous<L> {
 impl<L: Loop> Node for Synchronous<L> {
     const NAME: &'static CStr = L::NAME;
     const TAKES: &'static [Ability] = &[
+        Ability::Transfer,
         Ability::Change,
+        Ability::JointChange,
         Ability::PreVote,
         Ability::CheckQuorum,
+        Ability::AppendLimits,
         Ability::Apply,
     ];
     const WAITS_FOR_DISK: bool = true;
@@ -169,7 +175,8 @@ impl<L: Loop> Node for Synchronous<L> {
             Input::Change(changes) => {
                 result = self.server.change_members(convert::conf_change(&changes));
             }
-            Input::Campaign | Input::Transfer(_) | Input::Read(_) => return Err(Refused),
+            Input::Transfer(to) => self.server.transfer_leader(to.into()),
+            Input::Campaign | Input::Read(_) => return Err(Refused),
         }
         self.drive(host);
         result.map_err(|_| Refused)
