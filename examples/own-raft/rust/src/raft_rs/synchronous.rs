@@ -8,7 +8,7 @@ use raft::Storage;
 use super::{convert, ElectionTimeout};
 use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
 
-/// A server around a `RawNode`, without snapshots or reads. Export it as `Synchronous<YourServer>`.
+/// A server around a `RawNode`, without snapshots, reads or joint changes. Export it as `Synchronous<YourServer>`.
 pub trait Loop {
     /// The server's name on pages and in stores.
     const NAME: &'static CStr;
@@ -101,7 +101,7 @@ pub struct Synchronous<L> {
 
 impl<L: Loop> Synchronous<L> {
     fn drive(&mut self, host: &Host) {
-        let (done, commit) = (&mut self.done, self.server.raw().raft.raft_log.committed);
+        let done = &mut self.done;
         self.server.drive(&mut Io { host, done });
         let raft = &self.server.raw().raft;
         self.timeout.update(host, raft);
@@ -110,7 +110,7 @@ impl<L: Loop> Synchronous<L> {
         state.timeout_ns = self.ticker.duration_ns(self.timeout.ticks());
         if done.writing {
             // A real server would still be blocked, so what follows the write has not happened.
-            (state.commit, state.applied) = (commit, before.applied);
+            (state.commit, state.applied) = (before.commit, before.applied);
             (state.members_index, state.voters) = (before.members_index, before.voters);
         } else {
             let voters = raft.prs().conf().to_conf_state().voters;
@@ -125,10 +125,11 @@ impl<L: Loop> Synchronous<L> {
 
 impl<L: Loop> Node for Synchronous<L> {
     const NAME: &'static CStr = L::NAME;
+    // No joint changes: a loop begins and ends one in a single step, and raftsim would not see the
+    // commit in between.
     const TAKES: &'static [Ability] = &[
         Ability::Transfer,
         Ability::Change,
-        Ability::JointChange,
         Ability::PreVote,
         Ability::CheckQuorum,
         Ability::AppendLimits,
