@@ -74,6 +74,14 @@ expect "test" 3 "$program" test "$folder/restart.json" --backend "$folder/libfai
 tells "  shows them too" "n3: $shown"
 expect "explain" 0 "$program" explain "$folder/restart.json" --backend "$folder/libfailing.so"
 holds "  shows five, and none of its trials" test "$(cat "$folder/out" "$folder/err" | grep -c '<b>')" -eq 5
+"$program" plot "$folder/restart.json" --backend "$folder/libfailing.so" --out "$folder/pictures" >"$folder/out"
+holds "the picture has the lines, as data and never as markup" python3 - "$folder/pictures" "n3 logs: $shown" <<'END'
+import base64, json, pathlib, re, sys, zlib
+page = next(pathlib.Path(sys.argv[1]).glob("*.html")).read_text()
+packed = re.search(r'id="data">(.*?)</script>', page, re.S).group(1)
+facts = json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
+sys.exit(sys.argv[2] not in facts["sentences"] or '<b>"term"' in page)
+END
 library dies 's/^    node->state.refused = 0;/&\n    node->host->log(node->sim, "last words");\n    node->host->fail(node->sim, "no");/'
 expect "a library that fails" 3 run restart dies
 tells "  has the lines of that call shown" "n1: last words"
@@ -96,7 +104,7 @@ run_script() { script one "$1" && "$program" run "$folder/plain.json" --backend 
 expect "a program may report what it applies, and its voters" 0 run_script 'reply["voters"] = [1, 2, 3]'
 expect "a program that skips an entry fails" 3 run_script \
     'reply["apply"] = [one for one in reply["apply"] if one[0] != 3]; reply["log"] = ["caf\\u00e9\\tnoir"]'
-tells "  with the entry and its lines" "skipped entry 3" 'café\'
+tells "  with the entry and its lines" "skipped entry 3" café
 expect "a program's applied index must not go back" 3 run_script 'reply["applied"] = node.commit % 4'
 tells "  which is said" "went back from 3 to 0"
 expect "  but may be below the default of an earlier answer" 0 run_script \

@@ -52,7 +52,8 @@ class Progress(c.Structure):
 class State(c.Structure):
     _fields_ = [("role", U32), ("vote", U32), ("leader", U32), ("refused", U32), ("term", U64), ("commit", U64),
                 ("applied", U64), ("timeout_ns", U64), ("members_index", U64), ("transferee", U32),
-                ("progress", c.POINTER(Progress)), ("progress_count", U32)]
+                ("progress", c.POINTER(Progress)), ("progress_count", U32), ("voters", c.POINTER(U32)),
+                ("voter_count", U32)]
 
 
 SAVE = c.CFUNCTYPE(None, PTR, U64, U32)
