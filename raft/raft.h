@@ -430,7 +430,8 @@ struct raft_output {
     uint64_t apply_to;    /* committed entries up to here may be applied; 0: none new */
     uint64_t deadline_ns; /* TIMEOUT is due then, by the node's own clock; UINT64_MAX: never */
     enum raft_end end;
-    char failure[200]; /* FAILED: what it did, for a person */
+    char failure[200];        /* FAILED: what it did, for a person */
+    uint8_t own_from, own_to; /* the part of `failure` that the library wrote itself, or 0 and 0 */
 };
 
 /* Appends a message with `body_size` bytes of body, zeroed (rounded up to 8). The pointer is good

@@ -26,7 +26,8 @@ LAYERS = """
     sim/analysis/explain/advice sim/analysis/explain/page/picture
     sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
     sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
-    sim/analysis/shrink sim/analysis/explore sim/analysis/suite sim/analysis/report sim/analysis/report/charts
+    sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
+    sim/analysis/report sim/analysis/report/charts
     sim/analysis/live sim/cli sim/cli/commands
     tests/*
 """.split()
@@ -49,7 +50,7 @@ PRODUCT = "raft/* sim/*"
 EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
-    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/cli/commands
+    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/suite/smallest.c sim/cli/commands
     sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),

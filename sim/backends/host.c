@@ -89,6 +89,7 @@ __attribute__((format(printf, 2, 3))) static void fail(struct hosted *hosted, co
     if (hosted->failed)
         return;
     hosted->failed = true;
+    hosted->output->own_from = hosted->output->own_to = 0;
     va_start(arguments, format);
     vsnprintf(hosted->output->failure, sizeof hosted->output->failure, format, arguments);
     va_end(arguments);
@@ -215,9 +216,21 @@ static uint64_t host_random(void *sim, uint64_t low, uint64_t high)
     return low;
 }
 
+/* From that position on, the failure is in the library's own words. */
+static void mark_own_words(struct raft_output *output, size_t from)
+{
+    output->own_to = (uint8_t)strlen(output->failure);
+    output->own_from = (uint8_t)min_u64(from, output->own_to);
+}
+
 static void host_fail(void *sim, const char *why)
 {
-    fail(sim, HOST_GAVE_UP "%s", why);
+    static const char gave_up[] = "cannot go on: ";
+    struct hosted *hosted = sim;
+    if (hosted->failed)
+        return;
+    fail(hosted, "%s%s", gave_up, why);
+    mark_own_words(hosted->output, strlen(gave_up));
 }
 
 void host_failed(void *sim, const char *what)
@@ -776,13 +789,16 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     struct text text = {0};
     if (!*line)
         return;
-    text_add(&text, "%s" HOST_LAST_OUTPUT "\"", output->failure);
+    text_add(&text, "%s; its last output: \"", output->failure);
+    size_t quote = text.count - 1;
     text_escape(&text, line);
     text_add(&text, "\"");
     size_t size = min_u64(text.count, sizeof output->failure - 1);
     while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* within a character */
         size--;
     snprintf(output->failure, sizeof output->failure, "%.*s", (int)size, text.data);
+    if (quote < size)
+        mark_own_words(output, quote);
     text_close(&text);
 }
 

@@ -5,11 +5,6 @@
 #include "raft/raft.h"
 #include "sim/backends/raftsim_node.h"
 
-/* In the words of a failure, before the last line that the library printed. */
-#define HOST_LAST_OUTPUT "; its last output: "
-/* Before the reason that the library gave to `fail`. */
-#define HOST_GAVE_UP "cannot go on: "
-
 /* The library must outlive the backend. */
 struct raft_backend host_backend(const struct raftsim_library *library);
 

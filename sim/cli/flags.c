@@ -334,6 +334,20 @@ bool take_strict(void *field, const char *argument, struct error *error)
     return add_setting(field, SETTING_STRICT, error);
 }
 
+/* All of them make one list, which replaces the scenario's. */
+bool take_accept(void *field, const char *argument, struct error *error)
+{
+    struct settings_flag *flag = field;
+    char *item = flag->accept_item;
+    size_t size = strlen(item), end = size ? size - 1 : 0, room = sizeof flag->accept_item - end;
+    if (!invariant_find(argument))
+        return refuse(error, "expected a safety rule (see raftsim list invariants), got '%.60s'",
+                      argument);
+    if ((size_t)snprintf(item + end, room, "%s\"%s\"]", size ? "," : "accept=[", argument) >= room)
+        return refuse(error, "too many rules");
+    return size || add_setting(flag, item, error);
+}
+
 bool take_until_failover(void *field, const char *argument, struct error *error)
 {
     (void)argument;

@@ -57,6 +57,7 @@ struct settings_flag {
     uint32_t backend_count;
     uint64_t max_events; /* 0: not given */
     char max_events_item[32];
+    char accept_item[1024];   /* of all --accept; empty: not given */
     char deployed_item[4096]; /* of --settings; empty: not given */
 };
 /* The row of every command that runs a scenario; `member` is its struct settings_flag. */
@@ -99,6 +100,14 @@ struct settings_flag {
     {                                                                                              \
         "strict", NULL, "fail a run that has a harm which its scenario does not expect",           \
             take_strict, offsetof(flags, member)                                                   \
+    }
+
+/* Likewise. */
+#define FLAG_ACCEPT(flags, member)                                                                 \
+    {                                                                                              \
+        "accept", "RULE",                                                                          \
+            "list this safety rule when it breaks, but go on and do not fail; may be repeated",    \
+            take_accept, offsetof(flags, member)                                                   \
     }
 
 /* The row of commands that compare failovers: short for the change until=failover. */
@@ -148,6 +157,7 @@ bool take_max_events(void *field, const char *argument,
 bool take_settings_file(void *field, const char *argument,
                         struct error *error);                             /* struct settings_flag */
 bool take_strict(void *field, const char *argument, struct error *error); /* struct settings_flag */
+bool take_accept(void *field, const char *argument, struct error *error);
 bool take_until_failover(void *field, const char *argument,
                          struct error *error); /* struct settings_flag */
 bool take_backend(void *field, const char *argument,

@@ -17,7 +17,7 @@ void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
     stream->deadline_ns = 0;
-    stream->damage_count = 0;
+    stream->damage_count = stream->accepted_count = 0;
     empty_group(&stream->first);
     memset(stream->fates, 0, sizeof stream->fates);
     trace_hash_open(&stream->hash);
@@ -31,6 +31,7 @@ void stream_free(struct stream *stream)
         free(group);
     }
     free(stream->damage);
+    free(stream->accepted);
 }
 
 static inline void notify_group(void *subscribers, const struct cluster_state *cluster,
@@ -133,22 +134,48 @@ const struct judge *stream_find_loss(const struct stream *stream)
     return NULL;
 }
 
+static bool accepts(const struct scenario *scenario, const char *rule)
+{
+    for (uint32_t i = 0; i < scenario->accept.count; i++)
+        if (strcmp(scenario->accept.items[i].name, rule) == 0)
+            return true;
+    return false;
+}
+
+static struct judge *add_accepted(struct stream *stream, const char *rule)
+{
+    for (uint32_t i = 0; i < stream->accepted_count; i++)
+        if (strcmp(stream->accepted[i].rule, rule) == 0)
+            return NULL;
+    stream->accepted = make_room(stream->accepted, &stream->accepted_room,
+                                 stream->accepted_count + 1, sizeof *stream->accepted);
+    return &stream->accepted[stream->accepted_count++];
+}
+
+/* Where the break is recorded. NULL: a rule is recorded once, however often it breaks. */
+static struct judge *add_break(const struct cluster_state *cluster, const char *rule)
+{
+    struct stream *stream = cluster->stream;
+    if (accepts(cluster->scenario, rule))
+        return add_accepted(stream, rule);
+    if (stream->judge.broken && (stream->stopped || stream_find_break(stream, rule)))
+        return NULL;
+    if (!continues_after(cluster->scenario, rule))
+        stream->stopped = true;
+    if (!stream->judge.broken)
+        return &stream->judge;
+    stream->damage = make_room(stream->damage, &stream->damage_room, stream->damage_count + 1,
+                               sizeof *stream->damage);
+    return &stream->damage[stream->damage_count++];
+}
+
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...)
 {
-    struct stream *stream = cluster->stream;
-    struct judge *judge = &stream->judge;
-    /* A rule is recorded once, however often it breaks. */
-    if (judge->broken && (stream->stopped || stream_find_break(stream, rule)))
+    struct judge *judge = add_break(cluster, rule);
+    if (!judge)
         return;
-    if (judge->broken) {
-        stream->damage = make_room(stream->damage, &stream->damage_room, stream->damage_count + 1,
-                                   sizeof *stream->damage);
-        judge = &stream->damage[stream->damage_count++];
-    }
     *judge = (struct judge){.broken = true, .rule = rule, .at_ns = cluster->now_ns};
-    if (!continues_after(cluster->scenario, rule))
-        stream->stopped = true;
     if (a)
         raft_set_add(&judge->nodes, a);
     if (b)
@@ -157,6 +184,20 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     va_start(arguments, format);
     vsnprintf(judge->detail, sizeof judge->detail, format, arguments);
     va_end(arguments);
+}
+
+void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
+                            const struct raft_output *output)
+{
+    struct judge *judge = &cluster->stream->judge;
+    const char *name = node_name(cluster, id);
+    bool first = !judge->broken, own = output->own_to > 0;
+    cluster_break(cluster, LIBRARY_FAILED, id, 0, "%s %s", name, output->failure);
+    if (!first)
+        return;
+    size_t size = strlen(judge->detail), before = strlen(name) + 1;
+    judge->own_from = (uint16_t)min_u64(before + (own ? output->own_from : 0), size);
+    judge->own_to = (uint16_t)(own ? min_u64(before + output->own_to, size) : size);
 }
 
 const char *rule_headline(const char *rule)

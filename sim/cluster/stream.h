@@ -23,6 +23,7 @@ struct judge {
     uint64_t at_ns;
     struct raft_set nodes;
     char detail[240];
+    uint16_t own_from, own_to; /* the part of `detail` that a failed library wrote, or 0 and 0 */
 };
 
 /* Who wants to see records. */
@@ -66,6 +67,9 @@ struct stream {
     struct judge *damage; /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
     size_t damage_room;
+    struct judge *accepted; /* rules that broke and that the scenario accepts; never in `judge` */
+    uint32_t accepted_count;
+    size_t accepted_room;
     /* The driver takes a step at that time. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;
@@ -100,9 +104,12 @@ stream_emit(struct stream *stream, const struct cluster_state *cluster, struct r
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription);
 /* An invariant is broken: the run ends after this event, unless the scenario continues after that
- * rule. `a` and `b` are ids of nodes, 0 = none. */
+ * rule or accepts it. `a` and `b` are ids of nodes, 0 = none. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...) __attribute__((format(printf, 5, 6)));
+/* The node's library cannot go on (RAFT_FAILED). */
+void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
+                            const struct raft_output *output);
 
 /* How the rule was broken, first or later; NULL: it was not. */
 const struct judge *stream_find_break(const struct stream *stream, const char *rule);

@@ -112,6 +112,9 @@ const struct field scenario_fields[] = {
           "safety rules that do not end the run when they break, to see what follows; until-loss: "
           "all but those that show lost data"),
      AT(continue_after)},
+    {PART("accept", read_names, "safety_rules",
+          "safety rules that are known to break: the run goes on, lists them and does not fail"),
+     AT(accept)},
     {PART("expected_harms", read_names, "harms",
           "harms that the run may have, such as no-leader; `raftsim list harms` names them"),
      AT(expected_harms)},
@@ -333,6 +336,7 @@ static void close_rest(struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->window_count; i++)
         free(scenario->windows[i].name);
     close_names(&scenario->continue_after);
+    close_names(&scenario->accept);
     close_names(&scenario->expected_harms);
     free(scenario->clients);
     free(scenario->windows);

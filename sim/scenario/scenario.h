@@ -248,7 +248,7 @@ struct scenario {
     struct expectations expect, sweep_expect;
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
     struct ignored_options ignored;
-    struct given_names continue_after, expected_harms;
+    struct given_names continue_after, accept, expected_harms;
     bool strict; /* a harm that the scenario does not expect fails the run */
     bool seeds_given;
     uint64_t sweep_first, sweep_last; /* seeds, if given */

@@ -39,6 +39,13 @@ static void samples_left_out(const struct scenario *scenario, struct text *text)
 }
 
 /* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
+static void rules_accepted(const struct scenario *scenario, struct text *text)
+{
+    for (uint32_t i = 0; i < scenario->accept.count; i++)
+        text_add(text, "%s%s", i ? ", " : "a run that breaks an accepted rule does not fail: ",
+                 scenario->accept.items[i].name);
+}
+
 static const struct note {
     const char *name;
     void (*write)(const struct scenario *scenario, struct text *text);
@@ -46,6 +53,7 @@ static const struct note {
     {"nodes-without-zone", nodes_without_zone},
     {"topics-not-of-system", topics_of_another_system},
     {"samples-left-out", samples_left_out},
+    {"rules-accepted", rules_accepted}, /* stays last: see scenario_has_notes */
 };
 
 /* The next note that applies, or NULL, after which `text` is closed. Begin with NULL. */
@@ -65,9 +73,9 @@ static const struct note *next(const struct scenario *scenario, const struct not
 bool scenario_has_notes(const struct scenario *scenario)
 {
     struct text text = {0};
-    bool any = next(scenario, NULL, &text);
+    const struct note *first = next(scenario, NULL, &text);
     text_close(&text);
-    return any;
+    return first && first->write != rules_accepted; /* `test` lists those once for all scenarios */
 }
 
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)

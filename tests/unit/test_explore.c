@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/explore/explore.h"
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
 #include "sim/base/json.h"
 #include "sim/cluster/faults.h"
 #include "sim/scenario/read.h"

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/analysis/explore/steps.h"
+#include "sim/analysis/schedule/storm.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
@@ -16,7 +17,7 @@ enum { ROUND_FIRST = 128, ROUND_MAX = 4096, DEATHS_MAX = 10 };
 struct round {
     struct explore *explore;
     uint64_t first; /* seed of its first schedule */
-    uint64_t size;
+    uint64_t size;  /* jobs: for each seed its schedule, then its storms */
     struct ended {
         bool known;
         struct bytes result;
@@ -44,6 +45,7 @@ void explore_free(struct explore *explore)
         free(explore->harmed[id].name);
     free(explore->corpus);
     free(explore->found);
+    free(explore->failed);
     free(explore);
 }
 
@@ -92,9 +94,26 @@ static cJSON *changed(const struct explore *explore, cJSON *schedule, uint64_t s
     return next;
 }
 
+static char *storm_name(uint64_t seed)
+{
+    struct text text = {0};
+    text_add(&text, "s%" PRIu64, seed);
+    return text.data;
+}
+
+static bool names_storm(const struct explore *explore, const char *name, uint64_t *seed)
+{
+    uint64_t last;
+    return explore->storms && *name == 's' && seeds_parse(name + 1, seed, &last) && *seed == last;
+}
+
 static cJSON *named_schedule(const struct explore *explore, const char *name)
 {
     cJSON *schedule = NULL;
+    struct error error;
+    uint64_t storm;
+    if (names_storm(explore, name, &storm))
+        return storm_draw(&explore->swarm, storm, false, &error);
     while (*name) {
         char digits[24];
         uint64_t seed, last;
@@ -118,7 +137,8 @@ static cJSON *named_schedule(const struct explore *explore, const char *name)
 
 static bool is_same_rule(const struct discovery *one, const struct trial *trial)
 {
-    return one->end == trial->end && strcmp(one->rule, trial->rule) == 0;
+    return one->end == trial->end && strcmp(one->rule, trial->rule) == 0 &&
+           failure_equals(&one->failure, &trial->failure);
 }
 
 static bool is_within(uint64_t some, uint64_t all)
@@ -157,11 +177,13 @@ static void absorb(struct explore *explore, const struct trial *trial, struct di
     explore->found_count = kept;
 }
 
-static void add_discovery(struct explore *explore, const struct trial *trial, const char *text,
-                          char *name)
+static struct discovery *add_discovery(struct explore *explore, const struct trial *trial,
+                                       const char *text, char *name)
 {
-    struct discovery added = {
-        .end = trial->end, .schedules = 1, .first_at = explore->counts.schedules};
+    struct discovery added = {.end = trial->end,
+                              .failure = trial->failure,
+                              .schedules = 1,
+                              .first_at = explore->counts.schedules};
     absorb(explore, trial, &added);
     explore->found = make_room(explore->found, &explore->found_room, explore->found_count + 1,
                                sizeof *explore->found);
@@ -169,12 +191,13 @@ static void add_discovery(struct explore *explore, const struct trial *trial, co
     *one = added;
     memcpy(one->rule, trial->rule, sizeof one->rule);
     show(one, trial, text, name);
+    return one;
 }
 
 /* Of several with one cause the one with the fewest faults is shown, of these the first. Takes the
  * name. */
-static void take_discovery(struct explore *explore, const struct trial *trial, const char *text,
-                           char *name)
+static struct discovery *take_discovery(struct explore *explore, const struct trial *trial,
+                                        const char *text, char *name)
 {
     for (size_t i = 0; i < explore->found_count; i++) {
         struct discovery *one = &explore->found[i];
@@ -185,9 +208,9 @@ static void take_discovery(struct explore *explore, const struct trial *trial, c
             show(one, trial, text, name);
         else
             free(name);
-        return;
+        return one;
     }
-    add_discovery(explore, trial, text, name);
+    return add_discovery(explore, trial, text, name);
 }
 
 static void count_harms(struct explore *explore, const struct trial *trial, const char *name)
@@ -211,12 +234,15 @@ static void count_harms(struct explore *explore, const struct trial *trial, cons
 static void count(struct explore *explore, const struct trial *trial, const char *name)
 {
     struct explore_counts *counts = &explore->counts;
-    counts->schedules++;
+    bool is_storm = *name == 's';
+    counts->schedules += !is_storm || explore->name;
+    counts->storms += is_storm && !explore->name;
+    counts->accepted += trial->accepted;
     counts->changed += strchr(name, '+') != NULL;
     counts->events += trial->events;
     counts->simulated_ns += trial->simulated_ns;
     counts->by_end[trial->end]++;
-    counts->liveness_judged += trial->liveness_judged;
+    counts->liveness_judged += trial->liveness_judged && (!is_storm || explore->name);
     count_harms(explore, trial, name);
 }
 
@@ -251,29 +277,48 @@ static void keep(struct explore *explore, uint64_t seed)
 
 /* ---- results ---- */
 
-static void take_trial(struct explore *explore, uint64_t seed, const struct bytes *result)
+/* Takes the name. True: the schedule reached new states. */
+static bool take_result(struct explore *explore, char *name, const struct bytes *result)
 {
     struct trial trial;
     must(result->size >= sizeof trial);
     memcpy(&trial, result->data, sizeof trial);
     const unsigned char *states = result->data + sizeof trial;
     const unsigned char *text = states + trial.fresh_count * sizeof(uint32_t);
-    char *name = name_of(explore, seed);
     count(explore, &trial, name);
-    if (take_states(explore, &trial, states) && explore->mode == EXPLORE_DRAWN)
-        keep(explore, seed);
+    bool is_new = take_states(explore, &trial, states);
     if (trial.text_size)
         take_discovery(explore, &trial, (const char *)text, name);
     else
         free(name);
+    return is_new;
 }
 
-/* Its plan is told as it is: what ends raftsim cannot be made smaller within it. */
-static void take_death(struct explore *explore, uint64_t seed, const char *how)
+static void take_storm(struct explore *explore, uint64_t seed, const struct trial *trial)
+{
+    char *name = storm_name(seed);
+    size_t at = 0;
+    count(explore, trial, name);
+    free(name);
+    if (trial->end <= EXPLORE_HARMED)
+        return;
+    while (at < explore->failed_count && !trials_are_alike(&explore->failed[at].trial, trial))
+        at++;
+    if (at == explore->failed_count) {
+        explore->failed =
+            make_room(explore->failed, &explore->failed_room, at + 1, sizeof *explore->failed);
+        explore->failed[explore->failed_count++] =
+            (struct failed_storms){*trial, seed, 0, explore->counts.schedules};
+    }
+    explore->failed[at].count++;
+}
+
+/* Its plan is told as it is: what ends raftsim cannot be made smaller within it. Takes the name. */
+static void take_death(struct explore *explore, char *name, const char *how)
 {
     struct trial trial = {.end = EXPLORE_DIED};
-    cJSON *schedule = schedule_of(explore, seed);
-    char *text = json_text(schedule), *name = name_of(explore, seed);
+    cJSON *schedule = named_schedule(explore, name);
+    char *text = json_text(schedule);
     snprintf(trial.rule, sizeof trial.rule, "%s", how);
     snprintf(trial.cause, sizeof trial.cause, "this schedule");
     snprintf(trial.detail, sizeof trial.detail, "raftsim crashed: %s", how);
@@ -285,8 +330,8 @@ static void take_death(struct explore *explore, uint64_t seed, const char *how)
 
 /* ---- a round ---- */
 
-/* More is a storm of messages: the run is undecided. Wiped disks cause many of those in drawn
- * clusters, which are small, so there a storm is cut short sooner. */
+/* More is a flood of messages: the run is undecided. Wiped disks cause many of those in drawn
+ * clusters, which are small, so there a flood is cut short sooner. */
 static struct testbed *open_testbed(const struct explore *explore)
 {
     uint64_t usual = explore->swarm.hosts && !explore->swarm.base ? 300000 : 3000000;
@@ -300,10 +345,30 @@ static void *open_bed(void *context)
     return open_testbed(round->explore);
 }
 
-static void work(void *context, void *state, uint64_t job, struct bytes *result)
+struct job {
+    bool is_storm;
+    uint64_t seed; /* of the schedule, or of the storm */
+};
+
+/* Seed 1 has the storms from 1 on. */
+static struct job job_at(const struct round *round, uint64_t number)
+{
+    uint64_t storms = round->explore->storms, part = number % (storms + 1);
+    uint64_t seed = round->first + number / (storms + 1);
+    return (struct job){part > 0, part > 0 ? ((seed - 1) * storms + part) & WHOLE_MAX : seed};
+}
+
+static void work(void *context, void *state, uint64_t number, struct bytes *result)
 {
     const struct round *round = context;
-    cJSON *schedule = schedule_of(round->explore, round->first + job);
+    const struct job job = job_at(round, number);
+    if (job.is_storm) {
+        struct trial trial;
+        testbed_try_storm(state, &round->explore->swarm, job.seed, &trial);
+        bytes_add(result, &trial, sizeof trial);
+        return;
+    }
+    cJSON *schedule = schedule_of(round->explore, job.seed);
     testbed_try(state, schedule, result);
     cJSON_Delete(schedule);
 }
@@ -314,7 +379,7 @@ static void take(void *context, uint64_t job, const struct bytes *result)
     struct ended *end = &round->ends[job];
     end->known = true;
     bytes_add(&end->result, result->data, result->size);
-    round->explore->done++;
+    round->explore->done += !job_at(round, job).is_storm;
 }
 
 static void lost(void *context, uint64_t job, const char *why)
@@ -323,7 +388,7 @@ static void lost(void *context, uint64_t job, const char *why)
     struct ended *end = &round->ends[job];
     end->known = true;
     snprintf(end->died, sizeof end->died, "%s", why);
-    round->explore->done++;
+    round->explore->done += !job_at(round, job).is_storm;
 }
 
 static enum workers_stop tick(void *context)
@@ -333,24 +398,40 @@ static enum workers_stop tick(void *context)
     return explore->tick ? explore->tick(explore->context) : WORKERS_GO_ON;
 }
 
+static void take_job(struct explore *explore, struct job job, const struct ended *end)
+{
+    struct trial trial;
+    if (*end->died) {
+        take_death(explore, job.is_storm ? storm_name(job.seed) : name_of(explore, job.seed),
+                   end->died);
+    } else if (job.is_storm) {
+        must(end->result.size == sizeof trial);
+        memcpy(&trial, end->result.data, sizeof trial);
+        take_storm(explore, job.seed, &trial);
+    } else if (take_result(explore, name_of(explore, job.seed), &end->result) &&
+               explore->mode == EXPLORE_DRAWN) {
+        keep(explore, job.seed);
+    }
+}
+
+/* Only whole seeds count, so that a search which ran out of time can be repeated. */
 static void take_all(struct round *round)
 {
-    struct explore *explore = round->explore;
-    for (uint64_t i = 0; i < round->size && round->ends[i].known; i++) {
-        struct ended *end = &round->ends[i];
-        if (*end->died)
-            take_death(explore, round->first + i, end->died);
-        else
-            take_trial(explore, round->first + i, &end->result);
-    }
+    uint64_t known = 0;
+    while (known < round->size && round->ends[known].known)
+        known++;
+    known -= known % (round->explore->storms + 1);
+    for (uint64_t i = 0; i < known; i++)
+        take_job(round->explore, job_at(round, i), &round->ends[i]);
     for (uint64_t i = 0; i < round->size; i++)
         free(round->ends[i].result.data);
     free(round->ends);
 }
 
 /* True: all of it was done. */
-static bool run_round(struct explore *explore, uint64_t first, uint64_t size)
+static bool run_round(struct explore *explore, uint64_t first, uint64_t seeds)
 {
+    uint64_t size = seeds * (explore->storms + 1);
     struct round round = {.explore = explore, .first = first, .size = size};
     round.ends = allocate((size_t)size, sizeof *round.ends);
     struct workers plan = {.count = explore->jobs,
@@ -377,14 +458,14 @@ static bool run_named(struct explore *explore, struct error *error)
     if (!schedule)
         return refuse(error, "no schedule is called '%.60s'", explore->name);
     struct testbed *bed = open_testbed(explore);
-    testbed_try(bed, schedule, &result);
-    memcpy(&trial, result.data, sizeof trial);
-    const unsigned char *states = result.data + sizeof trial;
-    count(explore, &trial, explore->name);
-    take_states(explore, &trial, states);
-    if (trial.text_size)
-        take_discovery(explore, &trial, (const char *)states + trial.fresh_count * sizeof(uint32_t),
-                       copy_text(explore->name));
+    uint64_t seed;
+    if (names_storm(explore, explore->name, &seed)) {
+        testbed_try_storm(bed, &explore->swarm, seed, &trial);
+        take_storm(explore, seed, &trial);
+    } else {
+        testbed_try(bed, schedule, &result);
+        take_result(explore, copy_text(explore->name), &result);
+    }
     free(result.data);
     testbed_close(bed);
     cJSON_Delete(schedule);
@@ -406,12 +487,34 @@ static void run_rounds(struct explore *explore)
     }
 }
 
+static enum style storm_style(const struct explore *explore)
+{
+    return explore->swarm.base ? STYLE_STORM : STYLE_RECOVERY;
+}
+
+static void discover_storms(struct explore *explore, const struct failed_storms *failed)
+{
+    struct testbed *bed = open_testbed(explore);
+    struct trial trial = failed->trial;
+    char *name = storm_name(failed->seed);
+    cJSON *storm = named_schedule(explore, name);
+    bed->style = storm_style(explore);
+    char *text = testbed_reduce_storm(bed, storm, &trial);
+    struct discovery *one = take_discovery(explore, &trial, text, name);
+    one->schedules += failed->count - 1;
+    one->first_at = min_u64(one->first_at, failed->first_at);
+    free(text);
+    cJSON_Delete(storm);
+    testbed_close(bed);
+}
+
 static void discover_harm(struct explore *explore, enum harm_id id)
 {
     const struct harmed *harmed = &explore->harmed[id];
     struct testbed *bed = open_testbed(explore);
     struct trial trial;
     cJSON *schedule = named_schedule(explore, harmed->name);
+    bed->style = *harmed->name == 's' ? storm_style(explore) : STYLE_SCATTERED;
     char *text = testbed_reduce_harm(bed, schedule, id, &trial);
     if (!text) { /* a backend that does not repeat itself */
         trial = (struct trial){.end = EXPLORE_HARMED,
@@ -420,9 +523,9 @@ static void discover_harm(struct explore *explore, enum harm_id id)
         snprintf(trial.rule, sizeof trial.rule, "%s", harm_at(id)->name);
         text = json_text(schedule);
     }
-    add_discovery(explore, &trial, text, copy_text(harmed->name));
-    explore->found[explore->found_count - 1].schedules = harmed->schedules;
-    explore->found[explore->found_count - 1].first_at = harmed->first_at;
+    struct discovery *one = add_discovery(explore, &trial, text, copy_text(harmed->name));
+    one->schedules = harmed->schedules;
+    one->first_at = harmed->first_at;
     free(text);
     cJSON_Delete(schedule);
     testbed_close(bed);
@@ -434,6 +537,8 @@ bool explore_run(struct explore *explore, struct error *error)
         run_rounds(explore);
     else if (!run_named(explore, error))
         return false;
+    for (size_t i = 0; i < explore->failed_count; i++)
+        discover_storms(explore, &explore->failed[i]);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (explore->harmed[id].schedules)
             discover_harm(explore, id);
@@ -460,7 +565,7 @@ int explore_status(const struct explore *explore)
         return verdict_status(VERDICT_SAFETY);
     if (ends[EXPLORE_LIVENESS])
         return verdict_status(VERDICT_LIVENESS);
-    if (explore->strict && explore->counts.unexpected)
+    if (ends[EXPLORE_EXPECTATION] || (explore->strict && explore->counts.unexpected))
         return verdict_status(VERDICT_EXPECTATION);
     bool undecided = ends[EXPLORE_UNDECIDED] || !explore->counts.liveness_judged;
     return verdict_status(undecided ? VERDICT_UNDECIDED : VERDICT_PASS);

@@ -2,15 +2,16 @@
  * them on, and tells what was found once for each rule and cause.
  *
  * A schedule has a name: "812" is drawn from seed 812, "812+9003" is that one changed by the draws
- * of 9003, "17" of a systematic search is its 17th. What is found depends on the plan and on how
- * many schedules were run; not on jobs, nor on time. */
+ * of 9003, "17" of a systematic search is its 17th. "s812" is storm 812. Each seed of a
+ * drawn search also runs storms, which add no states and are not changed. What is found depends on
+ * the plan and on how many schedules were run; not on jobs, nor on time. */
 #ifndef SIM_ANALYSIS_EXPLORE_EXPLORE_H
 #define SIM_ANALYSIS_EXPLORE_EXPLORE_H
 
 #include <cjson/cJSON.h>
 
-#include "sim/analysis/explore/swarm.h"
 #include "sim/analysis/explore/trial.h"
+#include "sim/analysis/schedule/schedule.h"
 #include "sim/base/text.h"
 #include "sim/base/workers.h"
 
@@ -21,6 +22,7 @@ struct discovery {
     enum explore_end end;
     uint64_t needs; /* a bit for each kind of fault of its cause, then for what hosts do wrong */
     char rule[64];  /* "one-vote-per-term", "liveness", a harm's name, "signal 11" */
+    struct run_failure failure;
     char
         cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
     char detail[240];
@@ -40,6 +42,8 @@ struct kept {
 
 struct explore_counts {
     uint64_t schedules, changed;
+    uint64_t storms;   /* besides those schedules */
+    uint64_t accepted; /* schedules and storms in which an accepted rule broke */
     uint64_t by_end[EXPLORE_DIED + 1];
     uint64_t events, simulated_ns;
     uint64_t liveness_judged;
@@ -55,6 +59,12 @@ struct harmed {
     uint32_t faults;
 };
 
+/* The storms that failed alike. Only the first is reduced, after the search. */
+struct failed_storms {
+    struct trial trial;
+    uint64_t seed, count, first_at;
+};
+
 struct steps; /* sim/analysis/explore/steps.h: what a systematic search goes through */
 
 struct explore {
@@ -64,6 +74,7 @@ struct explore {
     const char *name;     /* of one schedule to run, or NULL */
     uint64_t first, last; /* seeds, or numbers of a systematic search */
     uint32_t jobs;
+    uint32_t storms;     /* for each seed */
     bool strict;         /* a harm that the scenario does not expect fails the search */
     uint64_t max_events; /* of a schedule; 0: its usual budget */
     /* Asked some ten times a second whether to go on; NULL: to the last. */
@@ -73,6 +84,8 @@ struct explore {
     /* What came of it. */
     struct explore_counts counts;
     struct harmed harmed[HARM_COUNT];
+    struct failed_storms *failed;
+    size_t failed_count, failed_room;
     struct coverage coverage;
     uint64_t reached_at[COVERAGE_STATES]; /* as a discovery's first_at; 0: never */
     uint64_t done; /* schedules, those of the round under way included: for progress */

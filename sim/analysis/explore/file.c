@@ -15,7 +15,9 @@ static void name_of(const struct discovery *one, char *name, size_t size)
 {
     char words[sizeof one->rule + sizeof one->cause + 2];
     size_t count = 0;
-    snprintf(words, sizeof words, "%s-%s", one->rule, one->cause);
+    /* A library may fail in two ways with one cause. */
+    snprintf(words, sizeof words, "%s-%s%s%s", one->rule, one->failure.library ? one->name : "",
+             one->failure.library ? "-" : "", one->cause);
     for (const char *letter = words; *letter && count + 1 < size; letter++) {
         if (isalnum((unsigned char)*letter))
             name[count++] = *letter;

@@ -21,6 +21,8 @@ static const char *verdict_of(enum explore_end end)
         return "HARM";
     case EXPLORE_UNDECIDED:
         return "UNDECIDED";
+    case EXPLORE_EXPECTATION:
+        return "RECOVERY";
     case EXPLORE_SAFETY:
         return "SAFETY";
     case EXPLORE_LIVENESS:
@@ -46,6 +48,8 @@ static uint32_t rank_of(const struct discovery *one)
         return 2 * harm_find(one->rule) + 2;
     if (one->end == EXPLORE_SAFETY || one->end == EXPLORE_LIVENESS)
         return 2 * (one->end == EXPLORE_SAFETY ? HARM_safety : HARM_no_leader) + 1;
+    if (one->end == EXPLORE_EXPECTATION)
+        return 2 * HARM_no_leader + 1;
     return one->end == EXPLORE_DIED ? 0 : RANK_LAST;
 }
 
@@ -86,15 +90,21 @@ static void print_headline(const struct explore *explore, struct doc *doc)
 {
     const struct explore_counts *counts = &explore->counts;
     enum light light = search_light(explore);
-    bool failed = counts->schedules > counts->by_end[EXPLORE_HELD] + counts->by_end[EXPLORE_HARMED];
+    bool failed = counts->schedules + counts->storms >
+                  counts->by_end[EXPLORE_HELD] + counts->by_end[EXPLORE_HARMED];
     const char *words = failed                                  ? "FOUND"
                         : explore->strict && counts->unexpected ? "HARM FOUND"
                         : light == LIGHT_RED                    ? "UNDECIDED"
                         : light == LIGHT_AMBER                  ? "PASS, but harm found"
                                                                 : "NOTHING FOUND";
-    doc_print(doc, "%s%s%s in %s schedule%s%s\n", doc_colour(doc, light_paint(light)), words,
-              doc_colour(doc, PAINT_NONE), short_count(counts->schedules).text,
-              counts->schedules == 1 ? "" : "s", failed ? ", each rule and cause once" : "");
+    doc_print(doc, "%s%s%s in %s", doc_colour(doc, light_paint(light)), words,
+              doc_colour(doc, PAINT_NONE), short_counted(counts->schedules, "schedule").text);
+    if (counts->storms)
+        doc_print(doc, " and %s", short_counted(counts->storms, "storm").text);
+    doc_print(doc, "%s\n", failed ? ", each rule and cause once" : "");
+    if (counts->accepted)
+        doc_print(doc, "An accepted rule broke in %s of them.\n",
+                  short_count(counts->accepted).text);
 }
 
 static void print_found(const struct explore_report *report, struct doc *doc)
@@ -236,6 +246,7 @@ static void add_example(const struct explore_report *report, size_t i, cJSON *it
 static cJSON *tree_of_failure(const struct explore_report *report, size_t i)
 {
     static const char *const verdicts[] = {[EXPLORE_UNDECIDED] = "undecided",
+                                           [EXPLORE_EXPECTATION] = "expectation",
                                            [EXPLORE_LIVENESS] = "liveness",
                                            [EXPLORE_SAFETY] = "safety",
                                            [EXPLORE_DIED] = "died"};
@@ -243,7 +254,8 @@ static cJSON *tree_of_failure(const struct explore_report *report, size_t i)
     cJSON *item = cJSON_CreateObject();
     must(one->end > EXPLORE_HARMED);
     cJSON_AddStringToObject(item, "verdict", verdicts[one->end]);
-    tree_add_text(item, "rule", one->end == EXPLORE_SAFETY ? one->rule : NULL);
+    tree_add_text(item, "rule",
+                  one->end == EXPLORE_SAFETY || one->end == EXPLORE_EXPECTATION ? one->rule : NULL);
     tree_add_count(item, "schedules", one->schedules);
     add_example(report, i, item);
     return item;
@@ -301,6 +313,8 @@ void explore_json(const struct explore_report *report, FILE *out)
     cJSON_AddStringToObject(object, "searched", report->searched);
     tree_add_count(object, "exit_status", (uint64_t)report->status);
     tree_add_count(object, "schedules", explore->counts.schedules);
+    tree_add_count(object, "storms", explore->counts.storms);
+    tree_add_count(object, "accepted", explore->counts.accepted);
     add_harms(report, object);
     notes_add_json(object, report->scenario);
     tree_add_count(object, "liveness_judged", explore->counts.liveness_judged);

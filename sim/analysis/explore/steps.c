@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm.h"
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
+#include "sim/analysis/schedule/schedule.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"

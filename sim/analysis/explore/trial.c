@@ -2,9 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm.h"
-#include "sim/analysis/explore/swarm_draw.h"
 #include "sim/analysis/explore/trial.h"
+#include "sim/analysis/schedule/draw.h"
+#include "sim/analysis/schedule/excuse.h"
+#include "sim/analysis/schedule/storm.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
@@ -122,77 +123,6 @@ static uint64_t all_tried_ns(const struct scenario *scenario, uint64_t calm_ns)
     return last_ns;
 }
 
-static bool any_client_goes_on(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (client_stops_ns(&scenario->clients[i]) >= scenario->duration_ns)
-            return true;
-    return false;
-}
-
-/* Can all the followers that lag be ones that the schedule leaves broken? */
-static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
-{
-    uint32_t leader = health_of(cluster)->serving;
-    struct raft_set broken = {{0}};
-    for (uint32_t id = 1; leader && id <= cluster->node_count; id++) {
-        const struct fault_query query = {
-            .running = true, .node = id, .from = leader, .to = id, .both = true};
-        if ((id != leader || cluster->nodes[id]->apply_stalls) && node_runs(cluster, id) &&
-            fault_find(cluster, query))
-            raft_set_add(&broken, id);
-    }
-    return sign->subject && raft_set_has(&broken, sign->subject) &&
-           sign->count <= raft_set_count(&broken);
-}
-
-/* The majority that a schedule heals is one of the first members, and they may have changed. A
- * leader that works shows that a quorum is well all the same. */
-static bool heals_no_quorum(const struct cluster_state *cluster)
-{
-    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
-    return heal && !health_of(cluster)->serving && cluster->members_from &&
-           !members_quorum(&cluster->members, &heal->hit);
-}
-
-/* A fault that waits for a record may begin after the heal, and then nothing ends it. If it leaves
- * a healthy quorum without a leader, the check of liveness says so. */
-static bool fault_missed_heal(const struct cluster_state *cluster)
-{
-    const struct fault_query query = {.running = true};
-    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
-    if (!heal || health_of(cluster)->serving)
-        return false;
-    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
-        if (deed->began_ns > heal->began_ns && fault_end_ns(deed) == NS_MAX)
-            return true;
-    return false;
-}
-
-/* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
- * lag of nodes that it does not heal, the wait of clients that stop before they can try again, and
- * whatever lasts because it heals no quorum or a fault comes after its heal. Without topics, data
- * counts as lost only while its nodes are away. */
-static bool is_by_design(const struct cluster_state *cluster, enum harm_id id,
-                         const struct harm_sign *sign)
-{
-    bool ends_with_fault = harm_at(id)->kind == HARM_STATE ||
-                           (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
-    return harm_at(id)->kind == HARM_EXCESS || (ends_with_fault && fault_missed_heal(cluster)) ||
-           (harm_at(id)->kind == HARM_STATE && heals_no_quorum(cluster)) ||
-           (id == HARM_clients_unserved && !any_client_goes_on(cluster->scenario)) ||
-           (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
-}
-
-static uint32_t lasting_harms(const struct run *run)
-{
-    uint32_t harms = run->account.harms;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (harms_have(harms, id) && is_by_design(run->cluster, id, &run->account.signs[id]))
-            harms &= ~(1U << id);
-    return harms;
-}
-
 /* Would a run that ended now show no sign of any lasting harm? A request in flight is no sign, if
  * it was sent within the last `rest_ns`. */
 static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
@@ -203,7 +133,7 @@ static bool looks_unharmed(const struct run *run, uint64_t rest_ns)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         struct harm_sign sign = harm_look(id, &view);
         if (sign.count && sign.length_ns >= min_u64(sign.ordinary_ns, rest_ns) &&
-            !is_by_design(&ended, id, &sign))
+            !schedule_excuses(&ended, id, &sign))
             return false;
     }
     return true;
@@ -216,7 +146,7 @@ static bool clients_depend_on_luck(const struct cluster_state *cluster)
     const struct fault_query by_chance = {.running = true,
                                           .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS) |
                                                      EFFECT(HANGS_WRITES)};
-    return any_client_goes_on(cluster->scenario) && fault_find(cluster, by_chance);
+    return schedule_clients_go_on(cluster->scenario) && fault_find(cluster, by_chance);
 }
 
 /* The rest of a settled run without a sign of harm would be the same over and over, so it ends
@@ -258,6 +188,15 @@ static void add_harms(const struct run *run, uint32_t harms, const char *end, st
     }
 }
 
+static void add_missed(const struct run *run, struct text *text)
+{
+    const struct finding *finding = run->findings;
+    while (finding->held || finding->unchecked)
+        finding++;
+    text_add(text, "the cluster did not recover after the storm: wanted %s, got %s",
+             finding->bound ? finding->bound->text : finding->expectation->word, finding->got_text);
+}
+
 static void judge(struct testbed *bed, struct trial *trial)
 {
     const struct run *run = bed->run;
@@ -265,13 +204,17 @@ static void judge(struct testbed *bed, struct trial *trial)
     struct text detail = {0};
     trial->events = cluster->events;
     trial->simulated_ns = cluster->now_ns;
-    trial->harms = lasting_harms(run);
+    trial->harms = schedule_unexcused_harms(run);
+    if (bed->style == STYLE_RECOVERY)
+        trial->harms &= ~run->account.expected;
     trial->expected = run->account.expected & trial->harms;
+    trial->accepted = cluster->stream->accepted_count > 0;
     trial->liveness_judged =
         run->liveness_absent ||
         (run->liveness_holds && !harms_have(run->account.open, HARM_no_leader));
     if (cluster->stream->judge.broken) {
         trial->end = EXPLORE_SAFETY;
+        trial->failure = failure_of_rule(&cluster->stream->judge);
         snprintf(trial->rule, sizeof trial->rule, "%s", cluster->stream->judge.rule);
         text_add(&detail, "%s", cluster->stream->judge.detail);
     } else if (run->liveness_absent) {
@@ -288,6 +231,11 @@ static void judge(struct testbed *bed, struct trial *trial)
         trial->end = EXPLORE_UNDECIDED;
         snprintf(trial->rule, sizeof trial->rule, "a rule broke after the end");
         text_add(&detail, "%s", run->why);
+    } else if (bed->style == STYLE_RECOVERY && run->verdict == VERDICT_EXPECTATION) {
+        trial->end = EXPLORE_EXPECTATION;
+        trial->failure = run_failure(run);
+        snprintf(trial->rule, sizeof trial->rule, "%s", trial->failure.key);
+        add_missed(run, &detail);
     } else if (trial->harms) {
         trial->end = EXPLORE_HARMED;
         add_harms(run, 1U << bed->aim, "", &detail);
@@ -303,30 +251,42 @@ static void judge(struct testbed *bed, struct trial *trial)
 static void run_once(struct testbed *bed, const cJSON *schedule, struct trial *trial)
 {
     struct scenario scenario;
-    struct run_options options = {
-        .event_limit = bed->event_limit, .subscribe = subscribe, .context = &bed->watch};
+    struct run_options options = {.event_limit = bed->event_limit,
+                                  .subscribe = bed->style == STYLE_SCATTERED ? subscribe : NULL,
+                                  .context = &bed->watch};
     swarm_read(bed->file, schedule, &scenario);
     *trial = (struct trial){.end = EXPLORE_HELD};
-    run_prepare(bed->run, &scenario, scenario.seed, &options);
-    trial->fresh_count = run_as_needed(bed, &scenario);
-    run_judge(bed->run);
+    if (bed->style == STYLE_RECOVERY) {
+        run_execute(bed->run, &scenario, scenario.seed, &options);
+    } else {
+        run_prepare(bed->run, &scenario, scenario.seed, &options);
+        uint32_t fresh_count = run_as_needed(bed, &scenario);
+        trial->fresh_count = bed->style == STYLE_SCATTERED ? fresh_count : 0;
+        run_judge(bed->run);
+    }
     judge(bed, trial);
     scenario_close(&scenario);
 }
 
 /* ---- what it does not need ---- */
 
+bool trials_are_alike(const struct trial *a, const struct trial *b)
+{
+    return a->end == b->end && strcmp(a->rule, b->rule) == 0 &&
+           failure_equals(&a->failure, &b->failure);
+}
+
 static bool fails_alike(struct testbed *bed, const cJSON *schedule, const struct trial *wanted,
                         struct trial *trial)
 {
     run_once(bed, schedule, trial);
-    return trial->end == wanted->end && strcmp(trial->rule, wanted->rule) == 0 &&
+    return trials_are_alike(trial, wanted) &&
            (bed->aim == HARM_COUNT ||
             harms_have(trial->harms & ~harms_implied(trial->harms), bed->aim));
 }
 
 /* What can be left out: items, clients, what is special about nodes. */
-enum list { LIST_TIMELINE, LIST_CLIENTS, LIST_OVERRIDES, LISTS };
+enum list { LIST_TIMELINE, LIST_CHAOS, LIST_CLIENTS, LIST_OVERRIDES, LISTS };
 
 static cJSON *list_of(const cJSON *schedule, enum list list)
 {
@@ -334,6 +294,8 @@ static cJSON *list_of(const cJSON *schedule, enum list list)
     switch (list) {
     case LIST_TIMELINE:
         return json_member(schedule, "timeline");
+    case LIST_CHAOS:
+        return json_member(schedule, "chaos");
     case LIST_CLIENTS:
         return json_member(schedule, "clients");
     case LIST_OVERRIDES:
@@ -344,15 +306,23 @@ static cJSON *list_of(const cJSON *schedule, enum list list)
     return NULL;
 }
 
-/* Leaves out each member of the list alone, the last first. True: some could be. A harm is
- * one because it outlasts the heal, so that stays. */
+/* A harm is one because it outlasts the heal, so that stays. */
+static bool must_stay(const struct testbed *bed, const cJSON *schedule, const cJSON *member,
+                      const struct trial *trial)
+{
+    if (trial->end == EXPLORE_EXPECTATION ||
+        (bed->style == STYLE_RECOVERY && bed->aim < HARM_COUNT))
+        return !storm_item_is_passing(member);
+    return bed->aim < HARM_COUNT && member == swarm_heal(schedule);
+}
+
+/* Leaves out each member of the list alone, the last first. True: some could be. */
 static bool reduce_list(struct testbed *bed, cJSON **schedule, enum list list, struct trial *trial)
 {
     struct trial another;
     bool reduced = false;
     for (int i = cJSON_GetArraySize(list_of(*schedule, list)); i-- > 0;) {
-        if (bed->aim < HARM_COUNT && list == LIST_TIMELINE &&
-            cJSON_GetArrayItem(list_of(*schedule, list), i) == swarm_heal(*schedule))
+        if (must_stay(bed, *schedule, cJSON_GetArrayItem(list_of(*schedule, list), i), trial))
             continue;
         cJSON *copy = cJSON_Duplicate(*schedule, true);
         cJSON_DeleteItemFromArray(list_of(copy, list), i);
@@ -370,11 +340,10 @@ static bool reduce_list(struct testbed *bed, cJSON **schedule, enum list list, s
 static uint32_t count_of(const cJSON *schedule, const char *action)
 {
     uint32_t count = 0;
-    const cJSON *item;
-    cJSON_ArrayForEach(item, list_of(schedule, LIST_TIMELINE))
-    {
-        const cJSON *what = json_member(item, "do");
-        count += strcmp(what->valuestring, action) == 0;
+    for (enum list list = LIST_TIMELINE; list <= LIST_CHAOS; list++) {
+        const cJSON *items = list_of(schedule, list);
+        for (const cJSON *item = items ? items->child : NULL; item; item = item->next)
+            count += strcmp(json_member(item, "do")->valuestring, action) == 0;
     }
     return count;
 }
@@ -426,13 +395,13 @@ static void expect_it(cJSON *schedule, const struct trial *trial)
     cJSON *expect = json_member(schedule, "expect");
     const cJSON *liveness = json_member(expect, "liveness");
     bool safety = trial->end == EXPLORE_SAFETY;
-    const char *tail = strchr(liveness->valuestring, ':');
+    const char *tail = liveness ? strchr(liveness->valuestring, ':') : NULL;
     if (safety)
         snprintf(word, sizeof word, "broken:%s", trial->rule);
     else
         snprintf(word, sizeof word, "absent%s", tail ? tail : "");
-    cJSON_DeleteItemFromObjectCaseSensitive(expect, "safety");
-    cJSON_DeleteItemFromObjectCaseSensitive(expect, "liveness");
+    while (expect->child)
+        cJSON_DeleteItemFromArray(expect, 0);
     cJSON_AddStringToObject(expect, safety ? "safety" : "liveness", word);
 }
 
@@ -441,6 +410,8 @@ static void drop_empty(cJSON *schedule)
 {
     if (!cJSON_GetArraySize(list_of(schedule, LIST_TIMELINE)))
         cJSON_DeleteItemFromObjectCaseSensitive(schedule, "timeline");
+    if (!cJSON_GetArraySize(list_of(schedule, LIST_CHAOS)))
+        cJSON_DeleteItemFromObjectCaseSensitive(schedule, "chaos");
     if (!cJSON_GetArraySize(list_of(schedule, LIST_CLIENTS)))
         cJSON_DeleteItemFromObjectCaseSensitive(schedule, "clients");
 }
@@ -448,14 +419,17 @@ static void drop_empty(cJSON *schedule)
 static char *reduce(struct testbed *bed, const cJSON *schedule, struct trial *trial)
 {
     cJSON *left = cJSON_Duplicate(schedule, true);
-    while (reduce_list(bed, &left, LIST_TIMELINE, trial))
+    if (bed->style != STYLE_SCATTERED)
+        schedule_write_ids(left);
+    while (reduce_list(bed, &left, LIST_CHAOS, trial) ||
+           reduce_list(bed, &left, LIST_TIMELINE, trial))
         ;
     for (enum list list = LIST_CLIENTS; list < LISTS; list++)
         reduce_list(bed, &left, list, trial);
     name_cause(left, trial);
     if (trial->end == EXPLORE_HARMED)
         tree_expect_harms(left, trial->harms);
-    else
+    else if (trial->end != EXPLORE_EXPECTATION)
         expect_it(left, trial);
     drop_empty(left);
     char *text = json_text(left);
@@ -476,11 +450,54 @@ char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_
     return text;
 }
 
+static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint64_t seed,
+                           struct trial *trial)
+{
+    struct scenario scenario;
+    struct error error;
+    cJSON *storm = storm_tries_brief(swarm, seed) ? storm_draw(swarm, seed, true, &error) : NULL;
+    if (!storm)
+        return false;
+    swarm_read(bed->file, storm, &scenario);
+    run_execute(bed->run, &scenario, seed,
+                &(struct run_options){.event_limit = bed->event_limit, .stops_at_duration = true});
+    *trial = (struct trial){.events = bed->run->events,
+                            .simulated_ns = bed->run->simulated_ns,
+                            .accepted = bed->run->cluster->stream->accepted_count > 0};
+    scenario_close(&scenario);
+    cJSON_Delete(storm);
+    return bed->run->verdict == VERDICT_PASS;
+}
+
+void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t seed,
+                       struct trial *trial)
+{
+    struct error error;
+    bed->style = swarm->base ? STYLE_STORM : STYLE_RECOVERY;
+    if (passes_briefly(bed, swarm, seed, trial))
+        return;
+    cJSON *storm = storm_draw(swarm, seed, false, &error);
+    must(storm != NULL);
+    run_once(bed, storm, trial);
+    trial->faults = UINT32_MAX; /* scattered faults make a better example of a harm */
+    cJSON_Delete(storm);
+}
+
+char *testbed_reduce_storm(struct testbed *bed, const cJSON *storm, struct trial *trial)
+{
+    if (trial->end > EXPLORE_UNDECIDED)
+        return reduce(bed, storm, trial);
+    trial->faults = (uint32_t)(cJSON_GetArraySize(list_of(storm, LIST_TIMELINE)) +
+                               cJSON_GetArraySize(list_of(storm, LIST_CHAOS)));
+    return json_text(storm);
+}
+
 void testbed_try(struct testbed *bed, const cJSON *schedule, struct bytes *result)
 {
     struct trial trial;
     struct bytes fresh = {0};
     char *text = NULL;
+    bed->style = STYLE_SCATTERED;
     run_once(bed, schedule, &trial);
     uint32_t count = trial.fresh_count;
     bytes_add(&fresh, bed->watch.fresh, count * sizeof *bed->watch.fresh);

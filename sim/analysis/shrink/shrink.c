@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/schedule/storm.h"
 #include "sim/analysis/shrink/parts.h"
 #include "sim/backends/library.h"
 #include "sim/base/quantity.h"
@@ -51,23 +52,6 @@ static void expect_failure(struct shrink *shrink)
     tree_insert(shrink->plan, "expect", expect, cJSON_GetArraySize(shrink->plan));
 }
 
-/* Ids key chance: written out, they keep it when items before them go. */
-static void write_ids(cJSON *plan)
-{
-    size_t first = (size_t)cJSON_GetArraySize(json_member(plan, "timeline"));
-    for (size_t i = 0; i < items_count(plan); i++) {
-        cJSON *item = items_at(plan, i), *id;
-        struct text text = {0};
-        bool chaos = i >= first;
-        text_add(&text, "%s[%zu]", chaos ? "chaos" : "timeline", chaos ? i - first : i);
-        if (!json_member(item, "id")) {
-            id = cJSON_CreateString(text_of(&text));
-            tree_insert(item, "id", id, 0);
-        }
-        text_close(&text);
-    }
-}
-
 static void write_seed(struct shrink *shrink)
 {
     struct text number = {0};
@@ -85,10 +69,12 @@ static void write_seed(struct shrink *shrink)
 
 /* ---- opening ---- */
 
-static bool read_plan(struct shrink *shrink, const struct settings *settings, struct error *error)
+static bool read_plan(struct shrink *shrink, const struct settings *settings, const char *text,
+                      struct error *error)
 {
     struct json json;
-    bool ok = scenario_tree(&json, shrink->file, settings, NULL, error);
+    bool ok = text ? json_open(&json, shrink->file, text, strlen(text), error)
+                   : scenario_tree(&json, shrink->file, settings, NULL, error);
     if (ok) {
         shrink->plan = json.root;
         json.root = NULL;
@@ -99,15 +85,16 @@ static bool read_plan(struct shrink *shrink, const struct settings *settings, st
 }
 
 /* Refuses what is no plan, with its place. */
-static bool check_plan(struct shrink *shrink, const struct settings *settings, const uint64_t *seed,
-                       struct error *error)
+static bool check_plan(struct shrink *shrink, const struct settings *settings,
+                       struct shrink_aim aim, struct error *error)
 {
     struct scenario *scenario = &shrink->given;
-    bool ok = scenario_read(scenario, shrink->file, settings, error) &&
+    bool ok = (aim.text ? scenario_parse(scenario, shrink->file, aim.text, strlen(aim.text), error)
+                        : scenario_read(scenario, shrink->file, settings, error)) &&
               expectations_check(scenario, error);
     if (ok) {
         const struct raft_backend *backend = &scenario->nodes[1].backend;
-        shrink->seed = seed ? *seed : scenario->seed;
+        shrink->seed = aim.seed ? *aim.seed : scenario->seed;
         shrink->program = backend->context && !library_shares_process(backend);
     }
     return ok;
@@ -192,7 +179,7 @@ static bool set_goal(struct shrink *shrink, struct error *error)
     if (shrink_failure(first) == VERDICT_PASS ||
         (shrink_failure(first) == VERDICT_EXPECTATION && first->strict_missed))
         shrink->harm = shrink_harm_of(first);
-    write_ids(shrink->plan);
+    schedule_write_ids(shrink->plan);
     expect_failure(shrink);
     bool reached = reach_goal(shrink);
     /* A run that expects a state at its end does not go on to see whether that lasts. */
@@ -246,8 +233,9 @@ bool shrink_open(struct shrink *shrink, const char *file, const struct settings 
                  struct shrink_aim aim, struct error *error)
 {
     *shrink = (struct shrink){.harm = HARM_COUNT, .state = allocate(1, sizeof *shrink->state)};
-    if (!check_rule(aim.rule, error) || !scenario_find(file, &shrink->file, error) ||
-        !check_plan(shrink, settings, aim.seed, error) || !read_plan(shrink, settings, error))
+    shrink->file = aim.text ? copy_text(file) : NULL;
+    if (!check_rule(aim.rule, error) || (!aim.text && !scenario_find(file, &shrink->file, error)) ||
+        !check_plan(shrink, settings, aim, error) || !read_plan(shrink, settings, aim.text, error))
         return false;
     write_seed(shrink);
     if (!aim.rule)
@@ -307,6 +295,17 @@ void shrink_run(struct shrink *shrink)
     shrink_ids(shrink);
 }
 
+void shrink_run_gently(struct shrink *shrink)
+{
+    for (size_t i = items_count(shrink->plan); i-- > 0 && !shrink->keeps;) {
+        if (!storm_item_is_passing(items_at(shrink->plan, i)))
+            continue;
+        cJSON *copy = cJSON_Duplicate(shrink->plan, true);
+        items_remove(copy, i);
+        shrink_try(shrink, copy, false);
+    }
+}
+
 /* ---- what came of it ---- */
 
 static void add_sentence(const struct shrink *shrink, struct text *text)
@@ -361,6 +360,23 @@ char *shrink_text(const struct shrink *shrink)
     describe(shrink, plan);
     if (shrink->harm < HARM_COUNT)
         tree_expect_harms(plan, shrink->outcome.harms);
+    tree_write_plan(plan, &text);
+    cJSON_Delete(plan);
+    return text.data;
+}
+
+char *shrink_failing_text(const struct shrink *shrink)
+{
+    const struct shrink_trial *first = &shrink->first;
+    cJSON *plan = cJSON_Duplicate(shrink->plan, true), *expect = json_member(plan, "expect");
+    struct text text = {0};
+    if (*first->rule)
+        tree_put(expect, "safety", "holds");
+    if (first->absent)
+        tree_put(expect, "liveness", strchr(absent_word(plan), ':') ? "holds:outsiders" : "holds");
+    if (shrink_failure(first) == VERDICT_EXPECTATION)
+        tree_put(expect, first->key, first->wanted);
+    cJSON_DeleteItemFromObjectCaseSensitive(plan, "description");
     tree_write_plan(plan, &text);
     cJSON_Delete(plan);
     return text.data;

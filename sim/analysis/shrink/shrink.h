@@ -13,6 +13,7 @@
 struct shrink_aim {
     const uint64_t *seed; /* NULL: the plan's own */
     const char *rule;     /* that must still break, first or later; NULL: what fails first */
+    const char *text;     /* the scenario, with the settings applied; NULL: read the file */
 };
 
 /* Reads the plan and runs it. False: `error` says why there is nothing to shrink. Close it
@@ -21,10 +22,15 @@ bool shrink_open(struct shrink *shrink, const char *file, const struct settings 
                  struct shrink_aim aim, struct error *error);
 /* Shrinks until nothing more can be left out, or go_on had enough. */
 void shrink_run(struct shrink *shrink);
+/* Only leaves out faults that end by themselves. For a cluster that did not recover: other edits
+ * could make a scenario in which no cluster can. */
+void shrink_run_gently(struct shrink *shrink);
 /* How large the plan is now. */
 struct shrink_size shrink_size_now(const struct shrink *shrink);
 /* The plan as people write it; the caller frees it. */
 char *shrink_text(const struct shrink *shrink);
+/* The same, but it does not expect the failure, and so fails until the cause is fixed. */
+char *shrink_failing_text(const struct shrink *shrink);
 /* Does the text, read as that file, fail as the plan does? */
 bool shrink_confirm(struct shrink *shrink, const char *file, const char *text);
 void shrink_close(struct shrink *shrink);

@@ -11,8 +11,8 @@
  * it never ends, which is a failure of its own. */
 static bool is_fixed(const struct tree_spot *spot, bool top)
 {
-    static const char *const whole[] = {"name",     "description", "seed",
-                                        "duration", "expect",      "$schema"};
+    static const char *const whole[] = {"name",   "description", "seed",   "duration",
+                                        "expect", "accept",      "$schema"};
     static const char *const anywhere[] = {"id",        "preset", "rules",
                                            "transport", "do",     "read_lease"};
     const char *key = spot->value->string;

@@ -98,6 +98,13 @@ struct suite_case {
     uint64_t weight;          /* what a run of it may cost, for estimates */
 };
 
+/* A rule that broke in scenarios which accept it. */
+struct suite_accepted {
+    const char *rule;
+    uint64_t runs;
+    uint64_t job; /* the first of them */
+};
+
 struct suite {
     const char *program; /* as it was called */
     const struct settings *settings;
@@ -110,6 +117,8 @@ struct suite {
     struct suite_case *cases;
     uint32_t count;
     size_t room;
+    struct suite_accepted *accepted; /* in the order of their names */
+    size_t accepted_count, accepted_room;
     uint64_t jobs, ended;  /* runs */
     uint32_t shown;        /* cases that were handed to `show` */
     char store_error[480]; /* why results could not be kept, which ended it; or "" */

@@ -41,14 +41,6 @@ static bool is_missed(const struct finding *finding)
     return !finding->held && !finding->unchecked;
 }
 
-const struct expectation *suite_first_missed(const struct run *run)
-{
-    for (uint32_t i = 0; i < run->finding_count; i++)
-        if (is_missed(&run->findings[i]))
-            return run->findings[i].expectation;
-    return NULL;
-}
-
 void suite_write_finding(const struct finding *finding, struct doc *doc)
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
@@ -129,14 +121,6 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
 }
 
 /* ---- a harm under "strict" ---- */
-
-enum harm_id suite_strict_harm(const struct run *run)
-{
-    bool alone = run->verdict == VERDICT_EXPECTATION && run->missed_count == 1 &&
-                 expectation_is_strict(suite_first_missed(run));
-    return harms_most_serious(alone ? account_unexpected(&run->account) : 0,
-                              run->account.outweighed);
-}
 
 static void write_harm(const struct page *page, enum harm_id id)
 {
@@ -251,8 +235,8 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         page_broken_rules(&page);
         break;
     case VERDICT_EXPECTATION:
-        if (suite_strict_harm(run) < HARM_COUNT)
-            write_harm(&page, suite_strict_harm(run));
+        if (run_failure(run).harm < HARM_COUNT)
+            write_harm(&page, run_failure(run).harm);
         else
             write_all_missed(one, &page);
         break;

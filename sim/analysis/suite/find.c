@@ -57,15 +57,14 @@ static void add_swarm(struct suite *suite, bool may_skip)
     free(one->scenario.file);
     one->scenario.file = copy_text(SUITE_SWARM);
     one->swarm = true;
-    one->seeds = suite->quick ? 0 : suite->runs ? suite->runs : suite_swarm_size(&one->scenario);
+    one->seeds = suite->quick ? 0 : suite->runs ? suite->runs : suite_swarm_size(suite->settings);
     one->weight = weigh(&one->scenario);
 }
 
-/* Is the file in the folder of the tests for libraries? */
-static bool is_library_test(const char *file)
+static bool is_in_folder(const char *file, const char *folder)
 {
     char *whole = realpath(file, NULL);
-    bool inside = whole && strstr(whole, "/scenarios/library/");
+    bool inside = whole && strstr(whole, folder);
     free(whole);
     return inside;
 }
@@ -171,16 +170,18 @@ bool suite_files_add(struct paths *files, struct paths *misnamed, const char *na
 bool suite_add(struct suite *suite, const char *path, struct error *error)
 {
     struct paths files = {0}, misnamed = {0};
-    bool swarms = suite_swarm_library(suite->settings) != NULL;
-    if (swarms && strcmp(path, SUITE_SWARM) == 0 && access(path, F_OK) != 0) {
+    const char *swarm_folder = suite_swarm_folder(suite->settings);
+    bool swarms = swarm_folder != NULL;
+    if (strcmp(path, SUITE_SWARM) == 0 && access(path, F_OK) != 0) {
         add_swarm(suite, false);
         return true;
     }
     bool folder, read = add_paths(&files, &misnamed, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++) {
         add_file(suite, files.items[i], folder,
-                 folder && strcmp(path, "library") == 0 && is_library_test(files.items[i]));
-        swarms = swarms && is_library_test(files.items[i]);
+                 folder && strcmp(path, "library") == 0 &&
+                     is_in_folder(files.items[i], "/scenarios/library/"));
+        swarms = swarms && is_in_folder(files.items[i], swarm_folder);
     }
     if (read && folder && swarms)
         add_swarm(suite, true);

@@ -108,6 +108,9 @@ void overview_limits(const struct suite *suite, struct text *text)
         text_add(text, " Skipped, because the library lacks what they need: %u.", unsupported);
     suite_ignored(suite, " ", text);
     suite_unchecked(suite, " ", text);
+    for (size_t i = 0; i < suite->accepted_count; i++)
+        text_add(text, " The accepted rule %s broke in %s.", suite->accepted[i].rule,
+                 short_counted(suite->accepted[i].runs, "run").text);
     if (baselines)
         text_add(text, " Baselines checked: %u.", baselines);
 }

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/words.h"
 #include "sim/show/document.h"
 
@@ -136,6 +137,19 @@ static void print_untested(const struct suite *suite, FILE *out)
     doc_write(&doc, out);
 }
 
+static void print_accepted(const struct suite *suite, FILE *out)
+{
+    struct doc doc = doc_terminal();
+    for (size_t i = 0; i < suite->accepted_count; i++) {
+        const struct suite_accepted *known = &suite->accepted[i];
+        const struct suite_case *one = &suite->cases[suite_case_of(suite, known->job)];
+        text_add(doc_paragraph(&doc, "ACCEPTED", 11), "%s broke in %s", known->rule,
+                 short_counted(known->runs, "run").text);
+        suite_seed_line(suite, one, suite_seed_of(one, known->job), "again", &doc);
+    }
+    doc_write(&doc, out);
+}
+
 /* Cases are listed in the order of their files, so the gravest harm may be far up. */
 static void print_harms(const struct suite *suite, FILE *out)
 {
@@ -173,6 +187,7 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     print_harms(suite, out);
     print_kinds(suite, end, out);
     print_losses(suite, out);
+    print_accepted(suite, out);
     print_untested(suite, out);
     add_seconds(&text, (uint64_t)(end->elapsed_s * 1e9));
     text_add(&text, ", %s run%s", short_count(suite->ended).text, suite->ended == 1 ? "" : "s");

@@ -4,8 +4,11 @@
 
 #include "sim/analysis/suite/cases.h"
 #include "sim/base/workers.h"
+#include "sim/observe/run/failure.h"
 #include "sim/show/document.h"
 #include "sim/show/output.h"
+
+enum { SUITE_ACCEPTED_MAX = 8 };
 
 /* What a worker says of a run; the key, the detail, the three results of the own seed, a phrase
  * for each of `harms` and what was measured follow. */
@@ -16,6 +19,9 @@ struct suite_result {
     uint32_t key_size, detail_size, line;
     uint32_t harms, unexpected, outweighed; /* of the own seed, as in struct suite_case */
     uint64_t work_ns;
+    /* The accepted rules that broke. Their names are constants, which a forked worker shares with
+     * its parent. */
+    const char *accepted[SUITE_ACCEPTED_MAX];
 };
 
 /* What the pages of single runs are made of. */
@@ -39,10 +45,6 @@ bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct b
  */
 bool suite_sweep_finish(struct suite *suite, struct suite_case *one);
 
-/* The harm that "strict" does not allow, if the run misses nothing else; or HARM_COUNT. */
-enum harm_id suite_strict_harm(const struct run *run);
-/* The first expectation that the run has missed, or NULL. */
-const struct expectation *suite_first_missed(const struct run *run);
 /* Writes of a failed run what a person should know, as lines indented by 4. */
 void suite_write_failure(const struct suite *suite, const struct suite_case *one,
                          const struct report *report, struct doc *doc);

@@ -130,6 +130,28 @@ static void count_run(struct running *running, struct suite_case *one)
     show_next(running);
 }
 
+static int by_rule(const void *a, const void *b)
+{
+    const struct suite_accepted *x = a, *y = b;
+    return strcmp(x->rule, y->rule);
+}
+
+static void add_accepted(struct suite *suite, const char *rule, uint64_t job)
+{
+    for (size_t i = 0; i < suite->accepted_count; i++) {
+        struct suite_accepted *known = &suite->accepted[i];
+        if (strcmp(known->rule, rule) == 0) {
+            known->runs++;
+            known->job = min_u64(known->job, job);
+            return;
+        }
+    }
+    suite->accepted = make_room(suite->accepted, &suite->accepted_room, suite->accepted_count + 1,
+                                sizeof *suite->accepted);
+    suite->accepted[suite->accepted_count++] = (struct suite_accepted){rule, 1, job};
+    stable_sort(suite->accepted, suite->accepted_count, sizeof *suite->accepted, by_rule);
+}
+
 static void add_result(struct running *running, uint64_t job, const struct bytes *result)
 {
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
@@ -149,6 +171,8 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
         suite_set_harm(one, harms_gravest(left), words, one->scenario.seed);
         at += strlen(words) + 1;
     }
+    for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)
+        add_accepted(running->suite, head.accepted[i], job);
     one->unexpected |= head.unexpected;
     one->outweighed |= head.outweighed;
     must(at <= result->size);
@@ -361,5 +385,6 @@ void suite_close(struct suite *suite)
     for (uint32_t i = 0; i < suite->count; i++)
         close_case(&suite->cases[i]);
     free(suite->cases);
+    free(suite->accepted);
     free(suite->lenient_items);
 }

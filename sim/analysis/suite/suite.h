@@ -26,8 +26,8 @@ bool suite_files_add(struct paths *files, struct paths *misnamed, const char *na
                      struct error *error);
 
 /* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well;
- * one of a folder is skipped if it needs what the Raft library does not support. With --backend,
- * "swarm" is a name too, and the folder of the tests for libraries includes it. False: as
+ * one of a folder is skipped if it needs what the Raft library does not support. "swarm" is a
+ * name too, and the folder of suite_swarm_folder includes it. False: as
  * suite_files_add. */
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */

@@ -1,6 +1,4 @@
-/* The swarm of `test library`: for each seed a cluster and a schedule of faults, drawn from all
- * that the library takes. Most have a storm, after which the cluster must recover and serve
- * requests. */
+/* The swarm of `test`: a storm for each seed, as a case of the suite and as a file. */
 #ifndef SIM_ANALYSIS_SUITE_SWARM_H
 #define SIM_ANALYSIS_SUITE_SWARM_H
 
@@ -12,19 +10,18 @@
 
 /* The library that --backend FILE gives to all nodes, or NULL. */
 const struct raft_backend *suite_swarm_library(const struct settings *settings);
-/* How many schedules are run, unless --runs says it. `first`: any of them. */
-uint64_t suite_swarm_size(const struct scenario *first);
+/* The part of a path that marks the folder whose tests include the swarm, or NULL. */
+const char *suite_swarm_folder(const struct settings *settings);
+/* How many schedules are run, unless --runs says it. */
+uint64_t suite_swarm_size(const struct settings *settings);
 /* "swarm-17.json" */
 struct short_text suite_swarm_file(uint64_t seed);
-/* The schedule of that seed, with the settings applied. False: there is no library, or no drawn
- * cluster fits the settings. The caller closes the scenario in either case.
- *
- * brief: the same run, but it ends soon after the faults and expects recovery by then. If it
- * passes, the full one need not run. If it fails, that means nothing. */
+/* The storm of that seed (see storm_draw), with the settings applied. False: no drawn cluster fits
+ * them. The caller closes the scenario in either case. */
 bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
                       struct scenario *scenario, struct error *error);
 /* May a brief run of that seed stand for the full one? */
-bool suite_swarm_tries_brief(uint64_t seed);
+bool suite_swarm_tries_brief(const struct settings *settings, uint64_t seed);
 /* Writes it to its file in the current directory. With the same settings, that is the same run. */
 bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct error *error);
 

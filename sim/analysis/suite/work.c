@@ -1,5 +1,4 @@
 /* What a worker does: one run of a scenario, and the words for it when it failed. */
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +6,6 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/swarm.h"
-#include "sim/backends/host.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/show/tally.h"
@@ -27,7 +25,6 @@ struct worker_state {
     struct run *worlds[SIDES_MAX]; /* for baselines */
     struct worded *worded;
     size_t worded_count, worded_room;
-    struct text key; /* of a failure of the library */
 };
 
 void *suite_worker_open(void)
@@ -38,131 +35,19 @@ void *suite_worker_open(void)
     return state;
 }
 
-static const struct judge *loss_of(const struct run *run)
-{
-    return run->verdict == VERDICT_SAFETY ? stream_find_loss(run->cluster->stream) : NULL;
-}
-
 static enum suite_kind kind_of(const struct run *run)
 {
-    if (run->verdict == VERDICT_SAFETY &&
-        strcmp(run->cluster->stream->judge.rule, LIBRARY_FAILED) == 0)
-        return SUITE_LIBRARY;
-    return suite_strict_harm(run) < HARM_COUNT ? SUITE_HARM : suite_kind_of(run->verdict);
-}
-
-static const char *key_of_undecided(const struct run *run)
-{
-    uint32_t harms = account_unexpected(&run->account);
-    if (run->end == RUN_MISSED_TARGET)
-        return run->scenario->items[run->cluster->missed_item - 1].place.path;
-    if (run->end == RUN_LIMIT || strcmp(run->linearizable, "unknown") == 0)
-        return "a limit";
-    if (run->doubt)
-        return run->doubt->expectation->text;
-    if (run_metric(run, "leaders.count") < 1)
-        return "no leader was elected";
-    return harms ? harm_at(harms_gravest(harms))->name : "";
-}
-
-/* The length of the number that begins here, such as 17, 0x7f3a or the id 8e9e05c5; 0: there is
- * none. */
-static size_t number_length(const char *at)
-{
-    size_t prefix = strncmp(at, "0x", 2) == 0 ? 2 : 0;
-    size_t hex = prefix + strspn(at + prefix, "0123456789abcdefABCDEF");
-    bool is_id = !isalnum((unsigned char)at[-1]) && !isalnum((unsigned char)at[hex]) &&
-                 strcspn(at, "0123456789") < hex;
-    return prefix || is_id ? hex : strspn(at, "0123456789");
-}
-
-static bool is_source_file(const char *path, size_t length)
-{
-    static const char *const endings[] = {".c",   ".h",  ".cc", ".hh", ".cpp", ".hpp",
-                                          ".cxx", ".rs", ".go", ".py", ".zig", ".java",
-                                          ".kt",  ".js", ".ts", ".cs"};
-    for (size_t i = 0; i < countof(endings); i++) {
-        size_t size = strlen(endings[i]);
-        if (length > size && memcmp(path + length - size, endings[i], size) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* The length of the place in a source file that begins here, such as "src/log.rs:104" or "line 7";
- * 0: there is none. */
-static size_t place_length(const char *at)
-{
-    size_t word = strcspn(at, " :");
-    bool is_place = at[word] == ':' ? is_source_file(at, word) && !number_length(at)
-                                    : strncmp(at, "line ", 5) == 0;
-    return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
-}
-
-/* The library's own words: its last output, or its reason without the input that raftsim names
- * after it. If there are none, what it did. */
-static const char *words_of_library(const char *detail, const char **end)
-{
-    const char *output = strstr(detail, HOST_LAST_OUTPUT), *reason = strstr(detail, HOST_GAVE_UP);
-    *end = detail + strlen(detail);
-    for (const char *at = output ? NULL : reason; at && (at = strstr(at, " when ")); at++)
-        *end = at;
-    return output   ? output + strlen(HOST_LAST_OUTPUT)
-           : reason ? reason + strlen(HOST_GAVE_UP)
-                    : detail + strcspn(detail, " ");
-}
-
-/* Those words with N for each number but that of a line: two assertions are two failures, but one
- * assertion at two indexes is not. A verdict cuts long words at a place that depends on their
- * numbers, so only their beginning counts. */
-static const char *key_of_library(const char *detail, struct text *key)
-{
-    enum { KEY_BYTES = 80 };
-    const char *end, *at = words_of_library(detail, &end);
-    text_clear(key);
-    for (at += *at == ' '; at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80);) {
-        size_t place = strchr(" \":(", at[-1]) ? place_length(at) : 0;
-        size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
-        const char *from = at, *file = at;
-        for (size_t i = 0; i < place; i++) /* only the last folder: all would use up the key */
-            if (at[i] == '/') {
-                from = file;
-                file = at + i + 1;
-            }
-        at += length;
-        text_bytes(key, number ? "N" : from, number ? 1 : (size_t)(at - from));
-    }
-    return text_of(key);
-}
-
-/* What makes runs of one kind alike. */
-static const char *key_of(struct worker_state *state)
-{
-    const struct run *run = state->run;
-    if (kind_of(run) == SUITE_LIBRARY)
-        return key_of_library(run->cluster->stream->judge.detail, &state->key);
-    switch (run->verdict) {
-    case VERDICT_SAFETY:
-        return (loss_of(run) ? loss_of(run) : &run->cluster->stream->judge)->rule;
-    case VERDICT_EXPECTATION:
-        return kind_of(run) == SUITE_HARM ? harm_at(suite_strict_harm(run))->name
-                                          : suite_first_missed(run)->text;
-    case VERDICT_UNDECIDED:
-        return key_of_undecided(run);
-    case VERDICT_NONDETERMINISTIC:
-    case VERDICT_LIVENESS:
-    case VERDICT_PASS:
-    case VERDICT_COUNT:
-        break;
-    }
-    return "";
+    struct run_failure failure = run_failure(run);
+    return failure.library             ? SUITE_LIBRARY
+           : failure.harm < HARM_COUNT ? SUITE_HARM
+                                       : suite_kind_of(failure.verdict);
 }
 
 /* The line of the file that the key stands in. */
 static uint32_t line_of(const struct run *run)
 {
     if (run->verdict == VERDICT_EXPECTATION)
-        return suite_first_missed(run)->place.line;
+        return run_first_missed(run)->place.line;
     if (run->verdict != VERDICT_UNDECIDED)
         return 0;
     if (run->end == RUN_MISSED_TARGET)
@@ -264,6 +149,13 @@ static void work_baseline(struct worker_state *state, const struct suite_case *o
     free(values.data);
 }
 
+static void note_accepted(const struct run *run, struct suite_result *head)
+{
+    const struct stream *stream = run->cluster->stream;
+    for (uint32_t i = 0; i < stream->accepted_count && i < SUITE_ACCEPTED_MAX; i++)
+        head->accepted[i] = stream->accepted[i].rule;
+}
+
 /* A seed of the sweep runs again when it failed, for the records that show why. If only its
  * liveness could not be judged, the sweep as a whole decides. */
 static void work_seed(const struct suite *suite, struct worker_state *state,
@@ -289,9 +181,11 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     }
     head.work_ns = wall_ns() - began_ns;
     now.kind = head.kind;
-    now.key = key_of(state);
+    const struct run_failure failure = run_failure(run);
+    now.key = failure.key;
     head.line = one->swarm ? 0 : line_of(run);
-    head.loses = loss_of(run) != NULL;
+    head.loses = failure.loses;
+    note_accepted(run, &head);
     if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
         if (!head.own)
             run_execute(run, scenario, now.seed, &options);
@@ -307,16 +201,18 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
 }
 
 /* Most clusters recover soon, and the long calm of their schedule would only cost time. */
-static bool passes_briefly(const struct suite *suite, struct worker_state *state, uint64_t seed)
+static bool passes_briefly(const struct suite *suite, struct worker_state *state, uint64_t seed,
+                           struct suite_result *head)
 {
     struct scenario scenario;
     struct error error;
-    if (!suite_swarm_tries_brief(seed))
+    if (!suite_swarm_tries_brief(suite->settings, seed))
         return false;
     bool passes = suite_swarm_read(suite->settings, seed, true, &scenario, &error);
     if (passes) {
         run_execute(state->run, &scenario, seed, &(struct run_options){.stops_at_duration = true});
         passes = state->run->verdict == VERDICT_PASS;
+        note_accepted(state->run, head);
     }
     scenario_close(&scenario);
     return passes;
@@ -330,8 +226,9 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
     struct scenario scenario;
     struct error error;
     uint64_t seed = suite_seed_of(one, job), began_ns = wall_ns();
-    if (job != one->first_job && passes_briefly(suite, state, seed)) {
-        struct suite_result head = {.kind = SUITE_PASSED, .work_ns = wall_ns() - began_ns};
+    struct suite_result head = {.kind = SUITE_PASSED};
+    if (job != one->first_job && passes_briefly(suite, state, seed, &head)) {
+        head.work_ns = wall_ns() - began_ns;
         pack(result, &head, "", NULL);
         return;
     }

@@ -7,6 +7,7 @@
 #include "sim/analysis/explore/page.h"
 #include "sim/analysis/explore/steps.h"
 #include "sim/backends/backend.h"
+#include "sim/backends/library.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 #include "sim/base/stopwatch.h"
@@ -54,6 +55,7 @@ static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key of FILE; with --swarm only cluster.backend", take_setting,
      AT(settings)},
     FLAG_BACKEND(struct explore_flags, settings),
+    FLAG_ACCEPT(struct explore_flags, settings),
     FLAG_MAX_EVENTS(struct explore_flags, settings),
     {"format", "NAME", "text (the default) or json", take_json, AT(json)},
     {0},
@@ -65,10 +67,12 @@ static const struct usage usage = {
     .help = "Draws schedules of faults for the cluster of FILE (its timeline, chaos and "
             "expectations are left out) or for any cluster, repairs a majority at the end, and "
             "reports what broke a safety rule, kept that majority from electing a leader, or did "
-            "harm that outlasted the repair.",
+            "harm that outlasted the repair. Each seed also runs storms: faults that come again "
+            "and again.",
     .examples = "example: raftsim explore mine.json --budget 5m --out found\n"
                 "\n"
-                "exit status: 0 nothing failed, 1 a harm with --strict, 3 safety broken,\n"
+                "exit status: 0 nothing failed, 1 no recovery from a storm, or a harm with\n"
+                "  --strict, 3 safety broken,\n"
                 "  4 no leader elected although a healthy quorum was connected,\n"
                 "  6 a limit of events was reached, or liveness could never be judged,\n"
                 "  70 raftsim itself failed\n",
@@ -148,15 +152,15 @@ static bool read_backend(const struct settings_flag *flag, struct json *json, co
                          struct error *error)
 {
     static const char empty[] = "{\"cluster\": {}}";
-    if (flag->settings.count == (flag->max_events > 0))
+    int others = (flag->max_events > 0) + (*flag->accept_item != '\0');
+    if (flag->settings.count == (uint32_t)others)
         return true;
     if (!json_open(json, "--swarm", empty, sizeof empty - 1, error) ||
         !settings_apply(json, &flag->settings, error))
         return false;
     const cJSON *cluster = json_member(json->root, "cluster");
     *name = cJSON_GetStringValue(json_member(cluster, "backend"));
-    if (!*name || cJSON_GetArraySize(cluster) > 1 ||
-        cJSON_GetArraySize(json->root) > 1 + (flag->max_events > 0))
+    if (!*name || cJSON_GetArraySize(cluster) > 1 || cJSON_GetArraySize(json->root) > 1 + others)
         return refuse(error, "expected FILE beside --set: --swarm takes only cluster.backend");
     return backend_find(*name) ||
            refuse(error, "unknown backend '%.60s'; `raftsim list backends` names them", *name);
@@ -185,6 +189,16 @@ static void limit(struct explore *explore, const struct explore_flags *given)
         explore->first = 1;
     if (explore->steps && explore->last > steps_count(explore->steps))
         explore->last = steps_count(explore->steps);
+}
+
+/* Storms find most bugs of a library, and one costs a fraction of a schedule. They expect a cluster
+ * to recover, which it need not with --hosts. */
+static uint32_t storms_of(const struct explore *explore)
+{
+    enum { LIBRARY_STORMS = 16 };
+    if (explore->mode != EXPLORE_DRAWN || explore->swarm.hosts)
+        return 0;
+    return explore->swarm.backend && library_find(explore->swarm.backend) ? LIBRARY_STORMS : 1;
 }
 
 /* ---- the report ---- */
@@ -250,6 +264,8 @@ static int search(struct explore *explore, const struct explore_flags *given,
     explore->swarm.file = report->file ? report->file : "swarm";
     explore->swarm.base = base;
     explore->swarm.hosts = given->hosts;
+    explore->swarm.settings = &given->settings.settings;
+    explore->storms = storms_of(explore);
     if (explore->mode != EXPLORE_DRAWN) {
         explore->steps = steps_open(report->file, plan, given->pairs, &error);
         if (explore->steps)

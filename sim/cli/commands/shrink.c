@@ -298,7 +298,8 @@ static int command(int argc, char **argv)
         return fault("expected --out MIN.json: write the small scenario there", STATUS_USAGE);
     interrupt_watch();
     int status = STATUS_USAGE;
-    struct shrink_aim aim = {given.seed.given ? &given.seed.seed : NULL, given.rule};
+    struct shrink_aim aim = {.seed = given.seed.given ? &given.seed.seed : NULL,
+                             .rule = given.rule};
     if (shrink_open(&shrink, argv[operands], &given.settings.settings, aim, &error))
         status = work(&shrink, argv[0], &given);
     else

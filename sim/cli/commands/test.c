@@ -7,6 +7,7 @@
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/junit.h"
 #include "sim/analysis/suite/page.h"
+#include "sim/analysis/suite/smallest.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/analysis/suite/swarm.h"
 #include "sim/analysis/suite/words.h"
@@ -55,9 +56,10 @@ static const struct flag flags[] = {
      offsetof(struct test_flags, runs)},
     {"quick", NULL, "run only each scenario's own seed: no sweeps, no baselines", take_switch,
      offsetof(struct test_flags, quick)},
-    {"schedule", "N", "with --backend: write schedule N of the swarm to swarm-N.json, and test it",
-     take_count, offsetof(struct test_flags, schedule)},
+    {"schedule", "N", "write schedule N of the swarm to swarm-N.json, and test it", take_count,
+     offsetof(struct test_flags, schedule)},
     FLAG_STRICT(struct test_flags, settings),
+    FLAG_ACCEPT(struct test_flags, settings),
     {"tolerance", "SHARE", "accept changes from a baseline up to this share (5%)", take_tolerance,
      offsetof(struct test_flags, tolerance)},
     {"junit", "FILE", "also write JUnit XML there", take_text, offsetof(struct test_flags, junit)},
@@ -264,6 +266,9 @@ static int run_suite(struct session *session, struct suite *suite)
     suite_run(suite, &plan);
     progress_end(&session->progress);
     show_waiting(session, suite);
+    if (session->given->format == FORMAT_TEXT && !suite->quick && !interrupt_signal() &&
+        suite_swarm_folder(suite->settings))
+        suite_page_smallest(suite, stdout);
     struct suite_end end = {
         .elapsed_s = wall_s() - session->began_s,
         .signal = interrupt_signal(),

@@ -355,8 +355,7 @@ static inline void step_once(struct world *world, struct node *node, struct raft
         if (output->end == RAFT_PANICKED)
             node_panic(world, node->state.id, CRASH_PANIC);
         else
-            cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s %s",
-                          node_name(&world->state, node->state.id), output->failure);
+            cluster_library_failed(&world->state, node->state.id, output);
         return;
     }
     if (output->read_count > 0 && !host_has(&node->state, HOST_NO_LOOP))

@@ -236,6 +236,14 @@ bool expectations_check(const struct scenario *scenario, struct error *error)
             !check_rule(scenario, &rule->place, rule->name, error))
             return false;
     }
+    for (uint32_t i = 0; i < scenario->accept.count; i++) {
+        const struct given_name *rule = &scenario->accept.items[i];
+        if (strcmp(rule->name, LIBRARY_FAILED) == 0)
+            return refuse_at(error, scenario, &rule->place,
+                             "cannot accept %s: a run cannot go on after it", rule->name);
+        if (!check_rule(scenario, &rule->place, rule->name, error))
+            return false;
+    }
     return check_all(scenario, &scenario->expect, error) &&
            check_all(scenario, &scenario->sweep_expect, error) && check_sweep(scenario, error);
 }

@@ -41,6 +41,9 @@ static void add_violations(cJSON *object, const struct run *run)
         add_violation(list, run, &cluster->stream->judge);
     for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
         add_violation(list, run, &cluster->stream->damage[i]);
+    list = run->scenario->accept.count ? cJSON_AddArrayToObject(object, "accepted") : NULL;
+    for (uint32_t i = 0; i < cluster->stream->accepted_count; i++)
+        add_violation(list, run, &cluster->stream->accepted[i]);
 }
 
 static void add_expectations(cJSON *object, const struct run *run)

@@ -102,7 +102,9 @@ static void add_checks(const struct run *run, struct text *text)
     const struct finding *strict = NULL;
     uint32_t passed = 0;
     text_add(text, "%s", text->count ? "; " : "");
-    if (!broken && checked < rules)
+    if (!broken && run->cluster->stream->accepted_count)
+        text_add(text, "safe except for accepted rules, ");
+    else if (!broken && checked < rules)
         text_add(text, "safe by the %zu of %zu rules that could be checked, ", checked, rules);
     else if (!broken || library_failed(run))
         text_add(text, "safe, ");
@@ -175,6 +177,11 @@ void page_verdict(const struct page *page)
     bool explained = run->verdict == VERDICT_UNDECIDED || run->verdict == VERDICT_NONDETERMINISTIC;
     if (explained)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
+    for (uint32_t i = 0; i < run->cluster->stream->accepted_count; i++) {
+        const struct judge *known = &run->cluster->stream->accepted[i];
+        text_add(doc_paragraph(page->doc, "ACCEPTED", 10), "%s broke at %s: %s", known->rule,
+                 short_at(known->at_ns).text, known->detail);
+    }
     notes_print(run->scenario, NULL, page->doc);
     doc_print(page->doc, "\n");
     results_lines(&results, page->doc);

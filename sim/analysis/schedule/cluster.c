@@ -1,8 +1,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm.h"
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
+#include "sim/analysis/schedule/schedule.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
@@ -349,7 +349,7 @@ void swarm_cluster_finish(struct draft *draft)
     if (once_in(draft, 4))
         put_reader(draft);
     /* Brokers test the electors, which are no part of a user's library. */
-    if (once_in(draft, 10) && !draft->cluster.nodes[1].backend.build)
+    if (once_in(draft, 10) && !draft->cluster.nodes[1].backend.build && !draft->raft_only)
         put_producer(draft);
     scenario_close(&draft->cluster); /* not every key above was an offer */
     swarm_read(draft->file, draft->plan, &draft->cluster);

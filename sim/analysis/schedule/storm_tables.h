@@ -1,17 +1,14 @@
-/* The tables of the library swarm: small clusters, storms of faults, and what follows a storm. */
-#ifndef SIM_ANALYSIS_SUITE_STORM_H
-#define SIM_ANALYSIS_SUITE_STORM_H
+/* The tables of storms for a Raft core: small clusters, storms of faults, and what follows a storm.
+ */
+#ifndef SIM_ANALYSIS_SCHEDULE_STORM_TABLES_H
+#define SIM_ANALYSIS_SCHEDULE_STORM_TABLES_H
 
-#include "sim/analysis/explore/swarm_draw.h"
-
-enum { STORM_RARELY = 1000 }; /* entries between snapshots: more than most schedules write */
+#include "sim/analysis/schedule/phrase.h"
 
 /* Fills an empty draft with a cluster that needs few calls for each election timeout. */
 void storm_cluster_begin(struct draft *draft, const char *backend);
 /* Adds its network, disks, snapshots and clients, with times that suit the draft's timeouts. */
 void storm_cluster_finish(struct draft *draft);
-/* Does some node make snapshots within a schedule? */
-bool storm_compacts(const struct scenario *cluster);
 /* The last node, if it starts only when it is added; otherwise 0. */
 uint32_t storm_newcomer(const struct scenario *cluster);
 
@@ -28,14 +25,5 @@ void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns
 void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes);
 /* From that time on, some nodes are down or partitioned for good. */
 void storm_add_loss(struct draft *draft, cJSON *plan, uint64_t at_ns);
-
-/* Appends items to a list of the plan. They are JSON with ' for ". @N is N % of the greatest
- * election timeout, +N is that long after `from_ns`, and $ is the node's name. */
-struct phrase {
-    const char *text;
-    uint64_t from_ns;
-    uint32_t node;
-};
-void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
 
 #endif

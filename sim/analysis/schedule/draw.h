@@ -1,6 +1,6 @@
 /* What schedules are drawn with: dice, the kinds of fault, clusters, and texts. */
-#ifndef SIM_ANALYSIS_EXPLORE_SWARM_DRAW_H
-#define SIM_ANALYSIS_EXPLORE_SWARM_DRAW_H
+#ifndef SIM_ANALYSIS_SCHEDULE_DRAW_H
+#define SIM_ANALYSIS_SCHEDULE_DRAW_H
 
 #include <cjson/cJSON.h>
 
@@ -32,7 +32,7 @@ struct draw {
     uint64_t storm_ns;   /* most begin about then; NS_MAX: whenever */
 };
 
-/* ---- faults (sim/analysis/explore/swarm_faults.c) ---- */
+/* ---- faults (sim/analysis/schedule/faults.c) ---- */
 
 size_t swarm_fault_count(void);
 /* The name of its action. */
@@ -53,7 +53,7 @@ void draw_begin(struct draw *draw, cJSON *item);
 /* How long it lasts: sets "for", or leaves it to last, if its action ends at all. */
 void draw_length(struct draw *draw, cJSON *item, const char *action);
 
-/* ---- drafts of clusters (sim/analysis/explore/swarm_draft.c) ---- */
+/* ---- drafts of clusters (sim/analysis/schedule/draft.c) ---- */
 
 /* A plan that is being drawn. Its owner deletes the plan and closes the cluster. */
 struct draft {
@@ -61,11 +61,16 @@ struct draft {
     const char *file;
     cJSON *plan;
     struct scenario cluster; /* what the plan read as when an offer was last accepted */
+    bool raft_only;          /* the cluster gets no topics */
+    uint64_t unit_ns;        /* of the times in phrases; 0: the greatest election timeout */
 };
 
 /* Sets a key of an object of the plan, unless the reader would refuse the plan, the nodes would run
  * another core or ignore the key, or their timers could not keep a leader. Takes the value. */
 bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value);
+/* Replaces the draft's plan and cluster by what the settings make of them. False: they do not fit.
+ */
+bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error);
 /* Offers an edge value for the field, unless the object has it or it is a hazard. Times are drawn
  * from 0 to four times `scale_ns`. */
 void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns);
@@ -92,7 +97,7 @@ cJSON *swarm_hazard_value(const struct hazard *hazard);
 cJSON *count_value(uint64_t count);
 cJSON *time_value(uint64_t ns);
 
-/* ---- clusters (sim/analysis/explore/swarm_cluster.c) ---- */
+/* ---- clusters (sim/analysis/schedule/cluster.c) ---- */
 
 /* Fills an empty draft with members and raft options. backend NULL: a built-in one. */
 void swarm_cluster_begin(struct draft *draft, const char *backend);
@@ -107,6 +112,8 @@ void swarm_hosts_draw(struct draft *draft, bool own);
 
 /* ---- texts ---- */
 
+/* Sets the key, in place of what it was. Takes the value. */
+void put_value(cJSON *object, const char *name, cJSON *value);
 /* Times to three digits, so that a schedule can be read. */
 void put_time(cJSON *object, const char *name, uint64_t ns);
 /* {"uniform": [low, high]} */

@@ -1,16 +1,19 @@
-#include "sim/analysis/explore/swarm.h"
+#include "sim/analysis/schedule/schedule.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
 #include "sim/backends/ability.h"
+#include "sim/backends/backend.h"
 #include "sim/base/json.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/world/deed.h"
 #include "sim/observe/judge/liveness.h"
+#include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 
 enum { FAULTS_MAX = 64, WEIGHTS = 6, CHANGES_MAX = 4 };
@@ -34,6 +37,36 @@ cJSON *swarm_base(const cJSON *plan)
     for (size_t i = 0; i < countof(happens); i++)
         cJSON_DeleteItemFromObjectCaseSensitive(base, happens[i]);
     return base;
+}
+
+struct swarm swarm_of_settings(const char *file, const struct settings *settings)
+{
+    static const char core[] = "cluster.backend=";
+    struct swarm swarm = {.file = file, .settings = settings};
+    for (uint32_t i = 0; i < settings->count; i++) {
+        const char *item = settings->items[i];
+        const char *name = starts_with(item, SETTING_BACKEND) ? item + strlen(SETTING_BACKEND)
+                           : starts_with(item, core)          ? item + strlen(core)
+                                                              : NULL;
+        swarm.backend = name && backend_find(name) ? name : swarm.backend;
+        swarm.elector = swarm.elector || starts_with(item, "elector");
+    }
+    return swarm;
+}
+
+void schedule_write_ids(cJSON *plan)
+{
+    static const char *const lists[] = {"timeline", "chaos"};
+    for (size_t i = 0; i < countof(lists); i++)
+        for (int at = 0; at < cJSON_GetArraySize(json_member(plan, lists[i])); at++) {
+            cJSON *item = cJSON_GetArrayItem(json_member(plan, lists[i]), at);
+            char id[32];
+            if (json_member(item, "id"))
+                continue;
+            snprintf(id, sizeof id, "%s[%d]", lists[i], at);
+            cJSON *added = cJSON_AddStringToObject(item, "id", id);
+            cJSON_InsertItemInArray(item, 0, cJSON_DetachItemViaPointer(item, added));
+        }
 }
 
 static cJSON *timeline_of(const cJSON *schedule)
@@ -229,6 +262,10 @@ cJSON *swarm_draw(const struct swarm *swarm, uint64_t seed)
     if (swarm->hosts && dice_once_in(&draft.dice, 2))
         swarm_hosts_draw(&draft, swarm->base != NULL);
     add_schedule(swarm, draft.plan, &draft.cluster, seed);
+    for (uint32_t i = 0; !swarm->base && swarm->settings && i < swarm->settings->count; i++)
+        if (starts_with(swarm->settings->items[i], SETTING_ACCEPT))
+            put_value(draft.plan, "accept",
+                      cJSON_Parse(swarm->settings->items[i] + strlen(SETTING_ACCEPT)));
     scenario_close(&draft.cluster);
     return draft.plan;
 }

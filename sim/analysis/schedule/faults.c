@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
 #include "sim/show/json/tree.h"

@@ -1,10 +1,12 @@
 /* Schedules of faults, drawn from a seed as swarm testing does: of each one some kinds of fault are
  * left out and others are frequent. First faults at will; then a core, a quorum or more, is healed,
  * the rest stays broken, and progress is owed.
+ * These are the scattered schedules; storm.h has the
+ * other kind.
  *
  * A schedule is a plan in the user's own format. It depends on the seed and on `struct swarm`. */
-#ifndef SIM_ANALYSIS_EXPLORE_SWARM_H
-#define SIM_ANALYSIS_EXPLORE_SWARM_H
+#ifndef SIM_ANALYSIS_SCHEDULE_SCHEDULE_H
+#define SIM_ANALYSIS_SCHEDULE_SCHEDULE_H
 
 #include <cjson/cJSON.h>
 
@@ -17,15 +19,27 @@ struct swarm {
     /* Of drawn clusters, as backend_find knows it: they get only options, clients and faults that
      * it takes. NULL: either built-in core. A loan. */
     const char *backend;
+    const struct settings *settings; /* a loan: applied to the drawn clusters of storms; or NULL */
+    bool elector;                    /* all storms test a partition elector */
 };
 
-/* The schedule of that seed. The caller owns it, as of the others. */
+/* How the change begins that --accept made; a JSON list follows. */
+#define SETTING_ACCEPT "accept="
+
+/* The swarm of drawn clusters that these settings ask for: of a library, a built-in core or an
+ * elector. */
+struct swarm swarm_of_settings(const char *file, const struct settings *settings);
+
+/* The scattered schedule of that seed. The caller owns it, as of the others. */
 cJSON *swarm_draw(const struct swarm *swarm, uint64_t seed);
 /* A schedule like this one, but for a few drawn changes. cluster: what the schedule reads as. */
 cJSON *swarm_change(const struct swarm *swarm, const cJSON *schedule,
                     const struct scenario *cluster, uint64_t seed);
 /* A plan's cluster, network, disks, clocks, topics and clients: what happens there is left out. */
 cJSON *swarm_base(const cJSON *plan);
+/* Gives each item the id that it has by its position. An id keys the item's chance, which then
+ * stays the same when items before it are left out. */
+void schedule_write_ids(cJSON *plan);
 /* Reads a schedule, which must be readable. The caller closes the scenario. */
 void swarm_read(const char *file, const cJSON *schedule, struct scenario *scenario);
 

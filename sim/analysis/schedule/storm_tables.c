@@ -1,92 +1,14 @@
-#include "sim/analysis/suite/storm.h"
+#include "sim/analysis/schedule/storm_tables.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explore/swarm.h"
-#include "sim/backends/ability.h"
+#include "sim/analysis/schedule/schedule.h"
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
-#include "sim/base/quantity.h"
 #include "sim/show/json/tree.h"
 
-enum { CHOICES_MAX = 16, TRIGGERS_MAX = 4 };
-
-/* One of the choices is drawn; "" adds nothing. */
-struct row {
-    const char *choices[CHOICES_MAX + 1];
-};
-
-/* ---- phrases ---- */
-
-static const char *choose(struct draft *draft, const struct row *row)
-{
-    size_t count = 1;
-    while (row->choices[count])
-        count++;
-    return row->choices[dice_between(&draft->dice, 0, count - 1)];
-}
-
-/* The list of the phrase's values. Besides what storm.h names, ?N is drawn from 1 to N. */
-static cJSON *expand(struct draft *draft, struct phrase phrase)
-{
-    struct json json;
-    struct error error;
-    struct text text = {0};
-    text_add(&text, "[");
-    for (const char *at = phrase.text; *at;) {
-        char mark = *at++, *end = NULL;
-        if (mark == '$') {
-            text_add(&text, "\"%s\"", draft->cluster.nodes[phrase.node].name);
-        } else if (mark == '?') {
-            text_add(&text, "%" PRIu64, dice_between(&draft->dice, 1, strtoull(at, &end, 10)));
-        } else if (mark == '@' || mark == '+') {
-            uint64_t ns = swarm_timeout_ns(&draft->cluster) * strtoull(at, &end, 10) / 100;
-            ns = round_down(ns, 2) + (mark == '+' ? phrase.from_ns : 0);
-            text_add(&text, "\"%s\"", duration_write(ns).text);
-        } else {
-            text_bytes(&text, mark == '\'' ? "\"" : &mark, 1);
-        }
-        at = end ? end : at;
-    }
-    text_add(&text, "]");
-    bool read = json_open(&json, draft->file, text.data, text.count, &error);
-    must(read);
-    cJSON *values = cJSON_Duplicate(json.root, true);
-    json_close(&json);
-    text_close(&text);
-    return values;
-}
-
-bool storm_compacts(const struct scenario *cluster)
-{
-    for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        uint64_t every = cluster->nodes[id].host.snapshot.every;
-        if (every > 0 && every <= STORM_RARELY)
-            return true;
-    }
-    return false;
-}
-
-/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
- * snapshot's joint configuration, so nodes that compact get no such change. */
-static bool library_takes(const struct scenario *cluster, const cJSON *item)
-{
-    const cJSON *what = json_member(item, "do");
-    return !(what && cluster->nodes[1].backend.lacks & action_find(what->valuestring)->inputs) &&
-           !(json_member(item, "demote") && storm_compacts(cluster));
-}
-
-void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
-{
-    cJSON *items = expand(draft, phrase), *all = json_member(plan, list);
-    all = all ? all : cJSON_AddArrayToObject(plan, list);
-    for (const cJSON *item = items->child; item; item = item->next)
-        if (library_takes(&draft->cluster, item))
-            cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
-    cJSON_Delete(items);
-}
+enum { TRIGGERS_MAX = 4 };
 
 static uint32_t any_node(struct draft *draft)
 {
@@ -95,17 +17,6 @@ static uint32_t any_node(struct draft *draft)
 }
 
 /* ---- small clusters ---- */
-
-/* Offers a choice of the row as the value of that key. */
-static void offer(struct draft *draft, cJSON *object, const char *key, const struct row *row)
-{
-    cJSON *values = expand(draft, (struct phrase){.text = choose(draft, row)});
-    if (values->child)
-        draft_offer(draft, object, key, cJSON_DetachItemViaPointer(values, values->child));
-    cJSON_Delete(values);
-}
-
-#define OFFER(object, key, ...) offer(draft, object, key, &(struct row){{__VA_ARGS__}})
 
 uint32_t storm_newcomer(const struct scenario *cluster)
 {
@@ -146,10 +57,15 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
     put_members(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
     cJSON_AddStringToObject(cluster, "backend", backend);
     cJSON *raft = cJSON_AddObjectToObject(cluster, "raft");
-    cJSON_AddStringToObject(raft, "preset", "paper");
-    cJSON_AddStringToObject(raft, "tick", "100ms");
-    tree_add_count(raft, "election_ticks", 5);
-    tree_add_count(raft, "heartbeat_ticks", 1);
+    if (strcmp(backend, raft_kraft.name) == 0) {
+        cJSON_AddStringToObject(raft, "preset",
+                                dice_once_in(&draft->dice, 2) ? "kraft-3.9" : "kraft-4.3");
+    } else {
+        cJSON_AddStringToObject(raft, "preset", "paper");
+        cJSON_AddStringToObject(raft, "tick", "100ms");
+        tree_add_count(raft, "election_ticks", 5);
+        tree_add_count(raft, "heartbeat_ticks", 1);
+    }
     cJSON_AddTrueToObject(raft, "step_down_on_removal");
     swarm_read(draft->file, draft->plan, &draft->cluster);
     OFFER(raft, "pre_vote", "", "true");
@@ -158,7 +74,6 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
     OFFER(raft, "max_inflight", "", "", "", "1", "?3");
 }
 
-#define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
 #define WRITER(ask, percent)                                                                       \
     "{'propose': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}}"
 #define READER(ask, percent)                                                                       \
@@ -183,21 +98,10 @@ void storm_cluster_finish(struct draft *draft)
 
 /* ---- storms ---- */
 
-#define EVERY(percent, rest) "{'every': {'exponential': @" #percent "}, 'until': +0, " rest "}"
-#define FAULT(percent, rest, longest)                                                              \
-    EVERY(percent, rest ", 'for': {'uniform': [@3, @" #longest "]}")
-#define ON(action, node) "'do': '" action "', 'node': " node
-#define LATE(action, probability, longest)                                                         \
-    "'do': '" action "', 'probability': " #probability ", 'add': {'uniform': [@0, @" #longest "]}"
-
 #define LOSS FAULT(100, "'do': 'loss', 'probability': 0.2", 300)
 #define DISORDER                                                                                   \
     FAULT(100, LATE("reorder", 0.3, 50), 300)                                                      \
     ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
-#define DROP(kinds) FAULT(150, "'do': 'drop', 'kinds': [" kinds "], 'to': 'random'", 300)
-#define DELAY(kinds) FAULT(200, LATE("delay", 0.5, 200) ", 'kinds': [" kinds "]", 300)
-#define REPEAT(kinds) FAULT(100, LATE("duplicate", 0.7, 300) ", 'kinds': [" kinds "]", 300)
-
 /* Faults that come again and again: logs diverge only after several changes of the leader, and a
  * change of members is over so soon that only one of many meets a fault. */
 static const struct row faults[] = {
@@ -250,7 +154,6 @@ static const struct row triggers = {{
     WHEN("members", 4, "'after': @7, " ON("restart", "$")),
 }};
 
-#define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"
 #define DEPOSE(node) AT(0, ON("isolate", node) ", 'for': @250")
 
 /* A read is stale only if a deposed leader still hears something: old replies, or nodes that may
@@ -278,17 +181,17 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
     /* Too many faults leave no leader that could go wrong, so some storms are light. */
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
     for (int i = 0; reads && i < 2; i++) {
-        const char *choice = choose(draft, &faults_for_reads);
+        const char *choice = phrase_choose(draft, &faults_for_reads);
         storm_add(draft, plan, "timeline",
                   (struct phrase){choice, late_ns >> i, cluster->node_count});
     }
     for (const struct row *row = faults; row < faults + countof(faults); row++) {
-        const char *choice = choose(draft, row);
+        const char *choice = phrase_choose(draft, row);
         if (dice_between(&draft->dice, 1, countof(faults)) <= kept)
             storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, any_node(draft)});
     }
     for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
-        const char *choice = choose(draft, &triggers);
+        const char *choice = phrase_choose(draft, &triggers);
         storm_add(draft, plan, "timeline", (struct phrase){choice, 0, any_node(draft)});
     }
 }
@@ -321,7 +224,7 @@ void storm_add_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
         {{"", "", "", "", SWAP("'leader'"), SWAP("'random'"), REPLACE("'leader'"),
           REPLACE("'random'")}}};
     for (const struct row *row = changes; row < changes + countof(changes); row++)
-        storm_add(draft, plan, "chaos", (struct phrase){choose(draft, row), until_ns, 0});
+        storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), until_ns, 0});
 }
 
 void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns, uint32_t anchors)
@@ -329,7 +232,7 @@ void storm_add_changes_after(struct draft *draft, cJSON *plan, uint64_t until_ns
     static const struct row changes = {
         {ADD(130, "$") ", " REMOVE("$"), ADD(130, "$") ", " DEMOTE("$"),
          ADD(130, "$") ", " DEMOTE("$") ", " REMOVE("$"), ADD(500, "$")}};
-    const char *choice = choose(draft, &changes);
+    const char *choice = phrase_choose(draft, &changes);
     for (uint32_t id = anchors + 1; id <= draft->cluster.node_count; id++)
         if (id != storm_newcomer(&draft->cluster))
             storm_add(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
@@ -353,9 +256,10 @@ void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bo
                                         AT(0, ON("isolate", "$") ", 'for': @35"),
                                         AT(6, ON("restart", "$"))}};
     uint32_t node = any_node(draft);
-    storm_add(draft, plan, "timeline", (struct phrase){choose(draft, &mishaps), at_ns, node});
     storm_add(draft, plan, "timeline",
-              (struct phrase){choose(draft, changes ? &members : &requests), at_ns, node});
+              (struct phrase){phrase_choose(draft, &mishaps), at_ns, node});
+    storm_add(draft, plan, "timeline",
+              (struct phrase){phrase_choose(draft, changes ? &members : &requests), at_ns, node});
 }
 
 void storm_add_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
@@ -363,5 +267,5 @@ void storm_add_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
     static const struct row losses = {{AT(0, ON("crash", "'leader'")),
                                        AT(0, ON("isolate", "'leader'")),
                                        AT(0, ON("isolate", "'minority'"))}};
-    storm_add(draft, plan, "timeline", (struct phrase){choose(draft, &losses), at_ns, 0});
+    storm_add(draft, plan, "timeline", (struct phrase){phrase_choose(draft, &losses), at_ns, 0});
 }

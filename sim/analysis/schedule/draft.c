@@ -2,9 +2,11 @@
  * and the keys before it, so no rule about options is repeated here. */
 #include <string.h>
 
-#include "sim/analysis/explore/swarm_draw.h"
+#include "sim/analysis/schedule/draw.h"
+#include "sim/analysis/schedule/schedule.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 
 /* ---- settings that are unsafe by design ---- */
@@ -116,6 +118,28 @@ bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *val
     if (before)
         cJSON_AddItemToObject(object, key, before);
     return false;
+}
+
+bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error)
+{
+    struct json json;
+    struct text text = {0};
+    tree_write_plan(draft->plan, &text);
+    bool fits = json_open(&json, draft->file, text.data, text.count, error) &&
+                settings_apply(&json, settings, error);
+    scenario_close(&draft->cluster);
+    draft->cluster = (struct scenario){0};
+    cJSON_Delete(draft->plan);
+    draft->plan = fits ? swarm_base(json.root) : NULL;
+    json_close(&json);
+    text_close(&text);
+    return fits && scenario_build(&draft->cluster, draft->file, draft->plan, error);
+}
+
+void put_value(cJSON *object, const char *name, cJSON *value)
+{
+    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
+    cJSON_AddItemToObject(object, name, value);
 }
 
 /* ---- values, by the kind of their field ---- */

@@ -1,0 +1,113 @@
+#include "sim/analysis/schedule/partitions.h"
+
+#include "sim/analysis/schedule/excuse.h"
+#include "sim/analysis/schedule/phrase.h"
+#include "sim/analysis/schedule/schedule.h"
+#include "sim/base/json.h"
+#include "sim/show/json/tree.h"
+
+/* ---- clusters ---- */
+
+#define PLAN(cluster)                                                                              \
+    "{'cluster': {" cluster "}, 'network': {'latency': {'uniform': ['1ms', '?20ms']}},"            \
+    "'disk': {'fsync': '?5ms'}, 'continue_after': 'until-loss',"                                   \
+    "'topics': [{'name': 't', 'partitions': ?3, 'replication_factor': 3,"                          \
+    "'min_insync_replicas': ?2}],"                                                                 \
+    "'elector': {'rules': 'fixed', 'timeout': '3s', 'heartbeat': '1s', 'replica_lag': '3s'},"      \
+    "'clients': [{'produce': {'topic': 't', 'every': '500ms', 'acks': 'all', 'timeout': '2s',"     \
+    "'give_up': '6s'}}]}"
+#define COMBINED(nodes, preset) PLAN("'nodes': " #nodes ", 'raft': {'preset': '" preset "'}")
+
+/* Every partition has three replicas, so it can lose any one broker. */
+static const struct row clusters = {
+    {COMBINED(3, "raft-rs-0.7"), COMBINED(3, "etcd-3.5"), COMBINED(4, "etcd-3.5"),
+     COMBINED(5, "etcd-3.5"), COMBINED(3, "kraft-4.3"),
+     PLAN("'nodes': ['b1', 'b2', 'b3', 'c1', 'c2', 'c3'], 'controllers': ['c1', 'c2', 'c3'],"
+          "'raft': {'preset': 'kraft-4.3'}")}};
+
+/* ---- faults: the unit of time is a broker's session ---- */
+
+#define OWNER "'partition-leader:t/0'"
+#define LAGGARD FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
+
+static const struct row faults[] = {
+    /* The leader of a partition. */
+    {{"", FAULT(200, ON("crash", OWNER), 300), FAULT(200, ON("pause", OWNER), 250),
+      FAULT(200, ON("isolate", OWNER), 250), FAULT(200, ON("heartbeat-stop", OWNER), 250)}},
+    /* The controller. */
+    {{"", "", FAULT(250, ON("crash", "'leader'"), 150), FAULT(250, ON("pause", "'leader'"), 200),
+      FAULT(250, ON("isolate", "'leader'"), 200),
+      EVERY(150, "'do': 'transfer', 'to': 'follower'")}},
+    /* Any broker. */
+    {{"", "", FAULT(150, ON("crash", "'random'"), 400), FAULT(100, ON("crash", "'random'"), 30),
+      FAULT(200, ON("stop", "'random'"), 200), FAULT(150, ON("heartbeat-stop", "'random'"), 250),
+      FAULT(400, ON("crash", "'all'"), 150)}},
+    /* Replicas that fall behind. */
+    {{"", LAGGARD, LAGGARD, FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 300),
+      FAULT(200, "'do': 'hold', 'from': 'random'", 250)}},
+    /* Requests that reach the controller when their sender has lost its partition or session. */
+    {{"", FAULT(100, LATE("delay", 0.7, 300) ", 'kinds': ['alter_partition']", 400),
+      REPEAT("'alter_partition'"),
+      FAULT(150, "'do': 'hold', 'kinds': ['alter_partition'], 'from': " OWNER, 400),
+      REPEAT("'alter_partition', 'broker_heartbeat'"), DELAY("'broker_heartbeat'"),
+      DROP("'alter_partition_reply'")}},
+};
+
+/* After the heal one node may stay down: at once, while replicas still lag, or once all are in sync
+ * again. A controller that is also a broker leaves a session that its successor never saw. */
+enum loss { LOSS_NONE, LOSS_AT_ONCE, LOSS_LATER, LOSSES };
+static const struct row losses = {{AT(0, ON("crash", "'leader'")), AT(0, ON("crash", OWNER))}};
+
+enum { REPAIR_SESSIONS = 8, CALM_SESSIONS = 10, JUDGED_SESSIONS = 2 };
+
+/* ---- a storm ---- */
+
+static void put_phrase(struct draft *draft, cJSON *plan, const char *key, struct phrase phrase)
+{
+    put_value(plan, key, phrase_value(draft, phrase));
+}
+
+/* A broker that is lost at once may have been the last in sync. Then only the judge of liveness
+ * knows whether its partitions need a leader. */
+static void expect(struct draft *draft, cJSON *plan, enum loss loss)
+{
+    const uint32_t stranded = HARM_BIT(partitions_down) | HARM_BIT(data_lost);
+    cJSON *expected = phrase_value(draft, (struct phrase){.text = "{'safety': 'holds'}"});
+    if (loss != LOSS_AT_ONCE) {
+        cJSON_AddStringToObject(expected, "partition.leaderless", "== 0");
+        cJSON_AddStringToObject(expected, "partition.unavailable_ms@calm", "== 0");
+        cJSON_AddStringToObject(expected, "produce.acked@calm", ">= 1");
+    }
+    if (loss == LOSS_NONE)
+        cJSON_AddStringToObject(expected, "partition.under_replicated_ms@calm", "== 0");
+    put_value(plan, "expect", expected);
+    schedule_expect_harms(plan, loss == LOSS_AT_ONCE ? stranded : 0);
+}
+
+cJSON *partitions_storm(struct draft *draft, const struct settings *settings, uint64_t seed,
+                        struct error *error)
+{
+    draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
+    if (!draft_apply(draft, settings, error))
+        return NULL;
+    const struct elector_options *elector = &draft->cluster.elector_options;
+    uint64_t session_ns = draft->unit_ns =
+        max_u64(elector->timeout_ns + elector->check_ns, swarm_timeout_ns(&draft->cluster));
+    uint64_t heal_ns = session_ns * dice_between(&draft->dice, 4, 12);
+    enum loss loss = (enum loss)dice_between(&draft->dice, 0, LOSSES - 1);
+    uint64_t last_ns = heal_ns + (loss == LOSS_LATER ? REPAIR_SESSIONS * session_ns : 0);
+    uint64_t end_ns = last_ns + CALM_SESSIONS * session_ns + elector->lag_ns;
+    cJSON *plan = cJSON_Duplicate(draft->plan, true);
+    tree_add_count(plan, "seed", seed);
+    put_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
+    for (const struct row *row = faults; row < faults + countof(faults); row++)
+        storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
+    storm_add(draft, plan, "timeline", (struct phrase){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
+    if (loss != LOSS_NONE)
+        storm_add(draft, plan, "timeline",
+                  (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
+    put_phrase(draft, plan, "windows",
+               (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
+    expect(draft, plan, loss);
+    return plan;
+}

@@ -1,0 +1,116 @@
+#include "sim/analysis/schedule/phrase.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/schedule/schedule.h"
+#include "sim/backends/ability.h"
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+
+const char *phrase_choose(struct draft *draft, const struct row *row)
+{
+    size_t count = 1;
+    while (row->choices[count])
+        count++;
+    return row->choices[dice_between(&draft->dice, 0, count - 1)];
+}
+
+static uint64_t unit_ns(const struct draft *draft)
+{
+    return draft->unit_ns ? draft->unit_ns : swarm_timeout_ns(&draft->cluster);
+}
+
+/* The list of the phrase's values. */
+static cJSON *expand(struct draft *draft, struct phrase phrase)
+{
+    struct json json;
+    struct error error;
+    struct text text = {0};
+    text_add(&text, "[");
+    for (const char *at = phrase.text; *at;) {
+        char mark = *at++, *end = NULL;
+        if (mark == '$') {
+            text_add(&text, "\"%s\"", draft->cluster.nodes[phrase.node].name);
+        } else if (mark == '?') {
+            text_add(&text, "%" PRIu64, dice_between(&draft->dice, 1, strtoull(at, &end, 10)));
+        } else if (mark == '@' || mark == '+') {
+            uint64_t ns = unit_ns(draft) * strtoull(at, &end, 10) / 100;
+            ns = round_down(ns, 2) + (mark == '+' ? phrase.from_ns : 0);
+            text_add(&text, "\"%s\"", duration_write(ns).text);
+        } else {
+            text_bytes(&text, mark == '\'' ? "\"" : &mark, 1);
+        }
+        at = end ? end : at;
+    }
+    text_add(&text, "]");
+    bool read = json_open(&json, draft->file, text.data, text.count, &error);
+    must(read);
+    cJSON *values = cJSON_Duplicate(json.root, true);
+    json_close(&json);
+    text_close(&text);
+    return values;
+}
+
+bool storm_compacts(const struct scenario *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->node_count; id++) {
+        uint64_t every = cluster->nodes[id].host.snapshot.every;
+        if (every > 0 && every <= STORM_RARELY)
+            return true;
+    }
+    return false;
+}
+
+/* Adapters that were written before `replace-node` could demote do not expect a demoted voter in a
+ * snapshot's joint configuration, so nodes that compact get no such change. */
+static bool library_takes(const struct scenario *cluster, const cJSON *item)
+{
+    const cJSON *what = json_member(item, "do");
+    uint32_t lacks = cluster->nodes[1].backend.lacks |
+                     (scenario_is_kraft(cluster) ? 1U << ABILITY_JOINT_CHANGES : 0);
+    return !(what && lacks & action_find(what->valuestring)->inputs) &&
+           !(json_member(item, "demote") && storm_compacts(cluster));
+}
+
+/* KRaft's followers fetch, so a fault on some kinds of message hits their counterparts. */
+static void name_fetches(cJSON *item)
+{
+    static const char *const counterparts[][2] = {{"append", "metadata_fetch_reply"},
+                                                  {"append_reply", "metadata_fetch"},
+                                                  {"heartbeat_reply", "begin_epoch"},
+                                                  {"timeout_now", "end_epoch"}};
+    cJSON *kinds = json_member(item, "kinds");
+    for (int at = 0; at < cJSON_GetArraySize(kinds); at++)
+        for (size_t i = 0; i < countof(counterparts); i++)
+            if (strcmp(cJSON_GetArrayItem(kinds, at)->valuestring, counterparts[i][0]) == 0)
+                cJSON_ReplaceItemInArray(kinds, at, cJSON_CreateString(counterparts[i][1]));
+}
+
+void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
+{
+    cJSON *items = expand(draft, phrase), *all = json_member(plan, list);
+    all = all ? all : cJSON_AddArrayToObject(plan, list);
+    for (cJSON *item = items->child; item; item = item->next) {
+        if (scenario_is_kraft(&draft->cluster))
+            name_fetches(item);
+        if (library_takes(&draft->cluster, item))
+            cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
+    }
+    cJSON_Delete(items);
+}
+
+cJSON *phrase_value(struct draft *draft, struct phrase phrase)
+{
+    cJSON *values = expand(draft, phrase), *first = cJSON_DetachItemFromArray(values, 0);
+    cJSON_Delete(values);
+    return first;
+}
+
+void phrase_offer(struct draft *draft, cJSON *object, const char *key, const struct row *row)
+{
+    cJSON *value = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, row)});
+    if (value)
+        draft_offer(draft, object, key, value);
+}

@@ -1,0 +1,48 @@
+/* The notation in which the tables of storms are written: JSON with ' for ". @N is N % of the
+ * draft's unit of time, +N is that long after `from_ns`, ?N is drawn from 1 to N, and $ is the
+ * node's name. */
+#ifndef SIM_ANALYSIS_SCHEDULE_PHRASE_H
+#define SIM_ANALYSIS_SCHEDULE_PHRASE_H
+
+#include "sim/analysis/schedule/draw.h"
+
+enum { CHOICES_MAX = 16 };
+enum { STORM_RARELY = 1000 }; /* entries between snapshots: more than most schedules write */
+
+struct phrase {
+    const char *text;
+    uint64_t from_ns;
+    uint32_t node;
+};
+
+/* One of the choices is drawn; "" adds nothing. */
+struct row {
+    const char *choices[CHOICES_MAX + 1];
+};
+
+const char *phrase_choose(struct draft *draft, const struct row *row);
+/* The phrase's first value, or NULL if it is empty. The caller owns it. */
+cJSON *phrase_value(struct draft *draft, struct phrase phrase);
+/* Offers a choice of the row as the value of that key. */
+void phrase_offer(struct draft *draft, cJSON *object, const char *key, const struct row *row);
+/* Appends the phrase's items to a list of the plan, except those that the backend cannot take. */
+void storm_add(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
+/* Does some node make snapshots within a schedule? */
+bool storm_compacts(const struct scenario *cluster);
+
+#define OFFER(object, key, ...) phrase_offer(draft, object, key, &(struct row){{__VA_ARGS__}})
+
+#define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
+#define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"
+#define EVERY(percent, rest) "{'every': {'exponential': @" #percent "}, 'until': +0, " rest "}"
+#define FAULT(percent, rest, longest)                                                              \
+    EVERY(percent, rest ", 'for': {'uniform': [@3, @" #longest "]}")
+#define ON(action, node) "'do': '" action "', 'node': " node
+#define LATE(action, probability, longest)                                                         \
+    "'do': '" action "', 'probability': " #probability ", 'add': {'uniform': [@0, @" #longest "]}"
+
+#define DROP(kinds) FAULT(150, "'do': 'drop', 'kinds': [" kinds "], 'to': 'random'", 300)
+#define DELAY(kinds) FAULT(200, LATE("delay", 0.5, 200) ", 'kinds': [" kinds "]", 300)
+#define REPEAT(kinds) FAULT(100, LATE("duplicate", 0.7, 300) ", 'kinds': [" kinds "]", 300)
+
+#endif

@@ -1,0 +1,112 @@
+#include "sim/analysis/suite/smallest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "sim/analysis/shrink/shrink.h"
+#include "sim/analysis/suite/swarm.h"
+#include "sim/analysis/suite/words.h"
+#include "sim/base/interrupt.h"
+#include "sim/base/paths.h"
+#include "sim/base/stopwatch.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/document.h"
+
+/* The runs end the search at the same scenario on any machine. The time ends it for slow code. */
+enum { RUNS_MAX = 600, SECONDS_MAX = 4 };
+
+struct chosen {
+    const struct suite_case *one;
+    const struct suite_failure *failure;
+};
+
+/* Only of a storm is it known which faults a missed expectation can do without. */
+static bool can_shrink(const struct suite_case *one, const struct suite_failure *failure)
+{
+    return failure->source == SUITE_OF_RUNS &&
+           (failure->kind == SUITE_SAFETY || failure->kind == SUITE_LIBRARY ||
+            failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
+}
+
+static struct chosen choose(const struct suite *suite)
+{
+    struct chosen chosen = {0};
+    uint32_t *order = suite_gravest_first(suite);
+    for (uint32_t i = 0; i < suite->count && !chosen.one; i++) {
+        const struct suite_case *one = &suite->cases[order[i]];
+        for (uint32_t f = 0; f < one->failure_count && !chosen.one; f++)
+            if (can_shrink(one, &one->failures[f]))
+                chosen = (struct chosen){one, &one->failures[f]};
+    }
+    free(order);
+    return chosen;
+}
+
+static bool go_on(const struct shrink *shrink)
+{
+    const uint64_t *end_ns = shrink->context;
+    return shrink->runs < RUNS_MAX && wall_ns() < *end_ns && !interrupt_signal();
+}
+
+/* The scenario is part of the command, so that a test writes no file unasked. */
+static void print(const struct suite *suite, const struct suite_case *one,
+                  const struct shrink *shrink, FILE *out)
+{
+    const struct shrink_trial *first = &shrink->first;
+    struct doc doc = doc_terminal();
+    struct text command = {0};
+    char *scenario = shrink_failing_text(shrink);
+    doc_print(&doc, "\n");
+    struct text *words = doc_paragraph(&doc, "SHRUNK", 11);
+    text_add(words, "%s, from seed %" PRIu64 " of ",
+             *first->rule    ? first->rule
+             : first->absent ? "liveness"
+                             : first->key,
+             shrink->seed);
+    text_escape(words, suite_name(one));
+    text_add(words, ": %s and %s are left%s. This command replays it:",
+             short_counted(shrink->outcome.nodes, "node").text,
+             short_counted(shrink->outcome.faults, "action").text,
+             shrink->ended_early ? "; `raftsim shrink` may leave fewer" : "");
+    doc_write(&doc, out);
+    text_shell(&command, suite->program);
+    text_add(&command, " run -");
+    settings_add_backends(suite->settings, &command);
+    text_add(&command, " <<'EOF'\n");
+    text_escape_lines(&command, scenario);
+    fprintf(out, "%s%sEOF\n", text_of(&command), ends_with(scenario, "\n") ? "" : "\n");
+    text_close(&command);
+    free(scenario);
+}
+
+static void shrink_and_print(const struct suite *suite, struct chosen chosen, const char *text,
+                             FILE *out)
+{
+    struct shrink shrink;
+    struct error error;
+    uint64_t end_ns = wall_ns() + SECONDS_MAX * NS_PER_S;
+    const struct shrink_aim aim = {.seed = &chosen.failure->seed, .text = text};
+    if (shrink_open(&shrink, chosen.one->scenario.file, suite->settings, aim, &error)) {
+        shrink.jobs = 1;
+        shrink.go_on = go_on;
+        shrink.context = &end_ns;
+        (chosen.failure->kind == SUITE_EXPECTATION ? shrink_run_gently : shrink_run)(&shrink);
+        print(suite, chosen.one, &shrink, out);
+    }
+    shrink_close(&shrink);
+}
+
+void suite_page_smallest(const struct suite *suite, FILE *out)
+{
+    struct scenario drawn = {0};
+    struct error error;
+    const struct chosen chosen = choose(suite);
+    if (!chosen.one)
+        return;
+    fflush(out); /* the workers are forked */
+    if (!chosen.one->swarm)
+        shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
+    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &drawn, &error))
+        shrink_and_print(suite, chosen, drawn.text, out);
+    scenario_close(&drawn);
+}

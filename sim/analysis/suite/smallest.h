@@ -1,0 +1,13 @@
+/* One failure of a suite, shrunk. */
+#ifndef SIM_ANALYSIS_SUITE_SMALLEST_H
+#define SIM_ANALYSIS_SUITE_SMALLEST_H
+
+#include <stdio.h>
+
+#include "sim/analysis/suite/cases.h"
+
+/* Shrinks the most serious failure of a run for a few seconds, and prints a command that replays
+ * the result. Prints nothing if there is no such failure. */
+void suite_page_smallest(const struct suite *suite, FILE *out);
+
+#endif

@@ -1,0 +1,132 @@
+#include "sim/observe/run/failure.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/observe/run/run.h"
+
+/* ---- a library's message ---- */
+
+/* The length of the number that begins here, such as 17, 0x7f3a or the id 8e9e05c5; 0: there is
+ * none. */
+static size_t number_length(const char *at)
+{
+    size_t prefix = strncmp(at, "0x", 2) == 0 ? 2 : 0;
+    size_t hex = prefix + strspn(at + prefix, "0123456789abcdefABCDEF");
+    bool is_id = !isalnum((unsigned char)at[-1]) && !isalnum((unsigned char)at[hex]) &&
+                 strcspn(at, "0123456789") < hex;
+    return prefix || is_id ? hex : strspn(at, "0123456789");
+}
+
+static bool is_source_file(const char *path, size_t length)
+{
+    static const char *const endings[] = {".c",   ".h",  ".cc", ".hh", ".cpp", ".hpp",
+                                          ".cxx", ".rs", ".go", ".py", ".zig", ".java",
+                                          ".kt",  ".js", ".ts", ".cs"};
+    for (size_t i = 0; i < countof(endings); i++) {
+        size_t size = strlen(endings[i]);
+        if (length > size && memcmp(path + length - size, endings[i], size) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The length of the place in a source file that begins here, such as "src/log.rs:104" or "line 7";
+ * 0: there is none. */
+static size_t place_length(const char *at)
+{
+    size_t word = strcspn(at, " :");
+    bool is_place = at[word] == ':' ? is_source_file(at, word) && !number_length(at)
+                                    : strncmp(at, "line ", 5) == 0;
+    return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
+}
+
+/* The library's own words, with N for each number but that of a line: two assertions are two
+ * failures, but one assertion at two indexes is not. A verdict cuts long words at a place that
+ * depends on their numbers, so only their beginning counts. */
+static void add_library_key(const struct judge *judge, struct text *key)
+{
+    enum { KEY_BYTES = 80 };
+    const char *at = judge->detail + judge->own_from, *end = judge->detail + judge->own_to;
+    while (at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80)) {
+        size_t place = strchr(" \":(", at[-1]) ? place_length(at) : 0;
+        size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
+        const char *from = at, *file = at;
+        for (size_t i = 0; i < place; i++) /* only the last folder: all would use up the key */
+            if (at[i] == '/') {
+                from = file;
+                file = at + i + 1;
+            }
+        at += length;
+        text_bytes(key, number ? "N" : from, number ? 1 : (size_t)(at - from));
+    }
+}
+
+struct run_failure failure_of_rule(const struct judge *judge)
+{
+    struct run_failure failure = {.verdict = VERDICT_SAFETY,
+                                  .harm = HARM_COUNT,
+                                  .library = strcmp(judge->rule, LIBRARY_FAILED) == 0};
+    struct text key = {0};
+    if (failure.library && judge->own_to > 0)
+        add_library_key(judge, &key);
+    else
+        text_add(&key, "%s", judge->rule);
+    snprintf(failure.key, sizeof failure.key, "%s", text_of(&key));
+    text_close(&key);
+    return failure;
+}
+
+/* ---- a run ---- */
+
+const struct expectation *run_first_missed(const struct run *run)
+{
+    for (uint32_t i = 0; i < run->finding_count; i++)
+        if (!run->findings[i].held && !run->findings[i].unchecked)
+            return run->findings[i].expectation;
+    return NULL;
+}
+
+static const char *key_of_undecided(const struct run *run)
+{
+    uint32_t harms = account_unexpected(&run->account);
+    if (run->end == RUN_MISSED_TARGET)
+        return run->scenario->items[run->cluster->missed_item - 1].place.path;
+    if (run->end == RUN_LIMIT || strcmp(run->linearizable, "unknown") == 0)
+        return "a limit";
+    if (run->doubt)
+        return run->doubt->expectation->text;
+    if (run_metric(run, "leaders.count") < 1)
+        return "no leader was elected";
+    return harms ? harm_at(harms_gravest(harms))->name : "";
+}
+
+struct run_failure run_failure(const struct run *run)
+{
+    struct run_failure failure = {.verdict = run->verdict, .harm = HARM_COUNT};
+    const char *key = "";
+    if (run->verdict == VERDICT_SAFETY) {
+        const struct judge *loss = stream_find_loss(run->cluster->stream);
+        failure = failure_of_rule(loss ? loss : &run->cluster->stream->judge);
+        failure.loses = loss != NULL;
+        return failure;
+    }
+    if (run->verdict == VERDICT_EXPECTATION) {
+        const struct expectation *missed = run_first_missed(run);
+        if (run->missed_count == 1 && expectation_is_strict(missed))
+            failure.harm =
+                harms_most_serious(account_unexpected(&run->account), run->account.outweighed);
+        key = failure.harm < HARM_COUNT ? harm_at(failure.harm)->name : missed->text;
+    } else if (run->verdict == VERDICT_UNDECIDED) {
+        key = key_of_undecided(run);
+    }
+    snprintf(failure.key, sizeof failure.key, "%s", key);
+    return failure;
+}
+
+bool failure_equals(const struct run_failure *a, const struct run_failure *b)
+{
+    return a->verdict == b->verdict && a->harm == b->harm && a->library == b->library &&
+           strcmp(a->key, b->key) == 0;
+}
