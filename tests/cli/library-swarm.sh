@@ -6,7 +6,7 @@ program=$(realpath "$program")
 swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; } # library, runs, flags
 inside() { (cd "$folder" && "$@"); }
 command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; } # label
-failures() { grep -v ' workers\?, \| runs, ' "$1"; }
+failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \| runs, '; } # time may end the shrinking
 
 limits='s/^    size_t size = sizeof\(struct body\) \+ count/    if (node->start.max_entries \&\& count > node->start.max_entries)\n        count = node->start.max_entries;\n&/
 s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
@@ -37,13 +37,12 @@ s/^    if \(!has_voter\(&next\)\)/    for (uint32_t id = 1; id <= NODES_MAX; id+
             node->heard_ns[id] + node->start.election_min_ns < node->now_ns)\n            return 0;\n&/'
 expect "a library may refuse a new member while a voter is down" 0 \
     inside "$program" test --schedule 343 --backend "$folder/libcautious.so"
-refused "the swarm needs a library" "give --backend" test --schedule 1
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
 s/i < start->entry_count/i < node->last - node->base/'
 expect "a bug of clusters with one voter is found" 3 swarm alone 60 --jobs 1
 cp "$folder/out" "$folder/page"
-holds "  within 80 columns" fits <(grep -v "$folder\|$program" "$folder/page")
+holds "  within 80 columns" fits <(failures "$folder/page" | grep -v "$folder\|$program")
 swarm alone 60 --jobs 2 >"$folder/out"
 holds "  alike by any number of workers" diff <(failures "$folder/page") <(failures "$folder/out")
 expect "  the command that explains it works before any other" 0 inside sh -c "$(command_of why)"

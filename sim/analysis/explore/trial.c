@@ -463,6 +463,7 @@ static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint6
                 &(struct run_options){.event_limit = bed->event_limit, .stops_at_duration = true});
     *trial = (struct trial){.events = bed->run->events,
                             .simulated_ns = bed->run->simulated_ns,
+                            .liveness_judged = true,
                             .accepted = bed->run->cluster->stream->accepted_count > 0};
     scenario_close(&scenario);
     cJSON_Delete(storm);

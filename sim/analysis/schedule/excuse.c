@@ -1,7 +1,6 @@
 #include "sim/analysis/schedule/excuse.h"
 
 #include "sim/analysis/schedule/draw.h"
-#include "sim/backends/ability.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/metrics/waits.h"
@@ -30,13 +29,16 @@ static bool only_broken_nodes_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
-/* The majority that a schedule heals is one of the first members, and they may have changed. A
- * leader that works shows that a quorum is well all the same. */
-static bool heals_no_quorum(const struct cluster_state *cluster)
+/* A membership change, even an unfinished one, may leave the healed nodes without a quorum, or a
+ * removed node to disrupt them. Then only the judge of liveness knows whether a leader is required.
+ */
+static bool change_left_no_leader(const struct cluster_state *cluster)
 {
-    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
-    return heal && !health_of(cluster)->serving && cluster->members_from &&
-           !members_quorum(&cluster->members, &heal->hit);
+    uint64_t effects = EFFECTS_ON_MEMBERS;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        effects |= cluster->scenario->nodes[id].host.leaves ? EFFECT(SHUTS_DOWN) : 0;
+    return !health_of(cluster)->serving &&
+           (cluster->members_from || fault_find(cluster, (struct fault_query){.effects = effects}));
 }
 
 /* A fault that waits for a record may begin after the heal, and then nothing ends it. If it leaves
@@ -49,24 +51,6 @@ static bool fault_missed_heal(const struct cluster_state *cluster)
         return false;
     for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
         if (deed->began_ns > heal->began_ns && fault_end_ns(deed) == NS_MAX)
-            return true;
-    return false;
-}
-
-bool schedule_outsider_disrupts(const struct scenario *cluster, uint32_t id)
-{
-    const struct node_plan *node = &cluster->nodes[id];
-    return !node->options.pre_vote || node->backend.lacks & 1U << ABILITY_PRE_VOTE;
-}
-
-/* A node that a membership change left outside the voters may not know it, and campaign for ever.
- */
-static bool outsider_campaigns(const struct cluster_state *cluster)
-{
-    for (uint32_t id = 1; id <= cluster->node_count; id++)
-        if (node_runs(cluster, id) && cluster->nodes[id]->role == RAFT_CANDIDATE &&
-            !raft_set_has(&cluster->members.voters, id) &&
-            schedule_outsider_disrupts(cluster->scenario, id))
             return true;
     return false;
 }
@@ -87,18 +71,16 @@ void schedule_expect_harms(cJSON *storm, uint32_t harms)
     put_value(storm, "expected_harms", names);
 }
 
-/* What a schedule causes on purpose is no finding: long outages and churn during its faults, the
- * lag of nodes that it does not heal, the wait of clients that stop before they can try again, and
- * whatever lasts because it heals no quorum, leaves a node to disrupt the voters, or has a fault
- * after its heal. Without topics, data counts as lost only while its nodes are away. */
+/* Also excused: the lag of nodes that are not healed, the wait of clients that stop before they can
+ * try again, and whatever lasts because of a membership change or of a fault after the heal.
+ * Without topics, data counts as lost only while its nodes are away. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
     bool ends_with_fault = harm_at(id)->kind == HARM_STATE ||
                            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
     return is_always_excused(id) || (ends_with_fault && fault_missed_heal(cluster)) ||
-           (harm_at(id)->kind == HARM_STATE &&
-            (heals_no_quorum(cluster) || outsider_campaigns(cluster))) ||
+           (harm_at(id)->kind == HARM_STATE && change_left_no_leader(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }

@@ -15,9 +15,6 @@ uint32_t schedule_unexcused_harms(const struct run *run);
  * Its clients stop, and its own expectations say whether followers must catch up. */
 void schedule_expect_harms(cJSON *storm, uint32_t harms);
 
-/* Would the node depose leaders if it were removed and did not know it? It does unless it must win
- * a pre-vote first (thesis section 4.2.3). */
-bool schedule_outsider_disrupts(const struct scenario *cluster, uint32_t id);
 /* Does some client send until the run ends? */
 bool schedule_clients_go_on(const struct scenario *scenario);
 

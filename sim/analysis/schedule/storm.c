@@ -76,7 +76,7 @@ static bool has_ability(const struct scenario *cluster, enum ability ability)
 
 static bool has_pre_vote(const struct scenario *cluster)
 {
-    return !schedule_outsider_disrupts(cluster, 1);
+    return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
 }
 
 static void add(const struct schedule *schedule, const char *list, const char *text, uint32_t node)

@@ -1,13 +1,20 @@
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/judge/health.h"
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/metrics/waits.h"
 
-/* The oldest catch-up by snapshots that has not ended; NULL: there is none. */
+static bool is_cut_off(const struct cluster_state *cluster, uint32_t id)
+{
+    uint32_t leader = health_of(cluster)->serving;
+    return leader && !link_up(cluster, leader, id) && !link_up(cluster, id, leader);
+}
+
+/* The oldest catch-up by snapshots that has not ended and could; NULL: there is none. */
 static const struct catch_up *open_catch_up(const struct harm_view *view)
 {
     const struct catch_ups *all = measures_catch_ups(view->measures);
     for (size_t i = 0; i < all->count; i++)
-        if (all->items[i].end == CATCH_UP_OPEN)
+        if (all->items[i].end == CATCH_UP_OPEN && !is_cut_off(view->cluster, all->items[i].node))
             return &all->items[i];
     return NULL;
 }

@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# Storms in `test` and `explore`: for the built-in cores, electors and libraries. The shrunk failure
+# at the end of a test, and accepted rules.
+. tests/cli/lib/libraries.sh
+program=$(realpath "$program")
+
+storms() { "$program" test swarm --jobs 1 --runs "$@"; } # runs, flags
+inside() { (cd "$folder" && "$@"); }
+keep_shrunk() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/shrunk"; }
+replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; } # library
+
+for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
+    expect "storms raise no alarm with $change" 0 storms 60 --strict --set $change
+done
+expect "a follower that is cut off for good is not behind" 0 inside "$program" test --schedule 1379 --set cluster.backend=raft
+expect "an elector without epochs fails its storms" 3 storms 10 --set elector.rules=chronik-2.2.3
+keep_shrunk
+expect "  and so does the shrunk scenario" 3 sh "$folder/shrunk"
+expect "replicas that never leave the ISR are found" 1 storms 20 --set elector.replica_lag=0s
+
+expect "explore runs a storm for each seed" 0 "$program" explore --swarm --runs 30 --strict
+tells "  and counts them" "in 30 schedules and 30 storms"
+expect "a storm has a name" 0 "$program" explore --swarm --schedule s7
+refused "  but cannot be changed" "no schedule is called" explore --swarm --schedule s7+1
+
+library sound ''
+for name in 275 23+294; do
+    "$program" explore --swarm --strict --schedule $name --backend "$folder/libsound.so" >"$folder/out"
+    holds "a membership change that leaves no leader is no finding of schedule $name" lacks HARM
+done
+
+library bug 's/return take_read\(/return node->state.term > 1 || take_read(/'
+expect "explore finds a library that does not recover from a storm" 1 \
+    "$program" explore --swarm --runs 2 --backend "$folder/libbug.so" --out "$folder/found"
+tells "  and names what it missed" "RECOVERY read.count@calm"
+found=$(find "$folder/found" -name 'read-count-*' | head -n 1)
+expect "  its scenario fails" 1 "$program" run "$found" --backend "$folder/libbug.so"
+expect "  but not with a sound library" 0 "$program" run "$found" --backend "$folder/libsound.so"
+expect "test finds it too" 1 storms 30 --backend "$folder/libbug.so"
+keep_shrunk
+expect "  its shrunk storm fails" 1 replay_shrunk bug
+expect "  but not with a sound library" 0 replay_shrunk sound
+
+library bug 's/agree > voters/agree >= voters/'
+expect "a test of a library that breaks a rule" 3 storms 20 --backend "$folder/libbug.so"
+holds "  ends with one shrunk failure" [ "$(grep -c '^SHRUNK' "$folder/out")" -eq 1 ]
+keep_shrunk
+expect "  whose command fails" 3 replay_shrunk bug
+replay_shrunk sound >"$folder/out"
+tells "  until the bug is fixed" "safe,"
+
+late='s/if \(message->index > node->match\[peer\]\)//'
+library bug "$late"
+expect "a known failure fails the test" 3 storms 60 --backend "$folder/libbug.so"
+expect "  unless its rule is accepted" 0 storms 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
+holds "  and then it is listed" says_like "ACCEPTED match-never-back broke in [0-9]+ runs"
+seed=$(tr -d '\\' <"$folder/out" | tr -s ' \n' ' ' | grep -oE 'ACCEPTED match-never-back[^-]*--schedule [0-9]+' | grep -oE '[0-9]+$')
+inside "$program" test --schedule "$seed" --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match >/dev/null
+expect "  a run goes on past it" 0 "$program" run "$folder/swarm-$seed.json" --backend "$folder/libbug.so"
+tells "  and is not called safe" "safe except for accepted rules" "ACCEPTED match-never-back broke at"
+expect "  explore accepts it too" 0 "$program" explore --swarm --runs 4 --backend "$folder/libbug.so" \
+    --accept match-never-back --accept next-above-match
+tells "  and says so" "An accepted rule broke in"
+library bug "$late
+s/agree > voters/agree >= voters/"
+expect "an accepted rule hides no other" 3 storms 60 --backend "$folder/libbug.so" --accept match-never-back
+refused "only a rule can be accepted" "expected a safety rule" test swarm --accept library-failed
+refused "  also in a scenario" "no rule is called" run scenarios/leader-crash.json --set accept=nosuch
