@@ -358,7 +358,9 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     bool all_answer = !schedule->loses && !removes(schedule) && !has_spare(cluster);
-    cJSON_AddStringToObject(expected, "followers.behind", "== 0");
+    /* A snapshot under way stays unfinished if the last leader is lost. */
+    if (must_lead(schedule) || !schedule->loses || !storm_compacts(cluster))
+        cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!spare_may_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
     if (cluster->nodes[1].options.check_quorum && has_ability(cluster, ABILITY_CHECK_QUORUM) &&
@@ -401,6 +403,8 @@ static void expect(const struct schedule *schedule, uint64_t end_ns)
      * --strict would then fail it although no leader is required. */
     bool goes_on = recovers && !schedule->brief && (must_lead(schedule) || !schedule->strict);
     uint32_t harms = goes_on ? 0 : HARM_BIT(no_leader);
+    if (!recovers) /* then no request has to succeed in time either */
+        harms |= HARM_BIT(step_unfinished);
     if (schedule->loses && !must_lead(schedule)) /* the last voters may be among the lost nodes */
         harms |= HARM_BIT(data_lost);
     schedule_expect_harms(schedule->plan, harms);
