@@ -19,13 +19,19 @@ keep_shrunk
 expect "  and so does the shrunk scenario" 3 sh "$folder/shrunk"
 expect "replicas that never leave the ISR are found" 1 storms 20 --set elector.replica_lag=0s
 
+. tests/cli/lib/elector_mistakes.sh
+expect "the storms of a user's elector find its mistake" 3 storms 10 --elector "$(with_mistake no-epoch)"
+keep_shrunk
+expect "  and the shrunk one replays it" 3 sh "$folder/shrunk"
+refused "explore draws no clusters for an elector" "needs FILE" explore --swarm --elector examples/own-elector/elector.py
+
 expect "explore runs a storm for each seed" 0 "$program" explore --swarm --runs 30 --strict
 tells "  and counts them" "in 30 schedules and 30 storms"
 expect "a storm has a name" 0 "$program" explore --swarm --schedule s7
 refused "  but cannot be changed" "no schedule is called" explore --swarm --schedule s7+1
 
 library sound ''
-for name in 275 23+294; do
+for name in 275 23+294 s2978; do
     "$program" explore --swarm --strict --schedule $name --backend "$folder/libsound.so" >"$folder/out"
     holds "a membership change that leaves no leader is no finding of schedule $name" lacks HARM
 done

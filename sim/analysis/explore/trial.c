@@ -205,8 +205,8 @@ static void judge(struct testbed *bed, struct trial *trial)
     trial->events = cluster->events;
     trial->simulated_ns = cluster->now_ns;
     trial->harms = schedule_unexcused_harms(run);
-    if (bed->style == STYLE_RECOVERY)
-        trial->harms &= ~run->account.expected;
+    if (bed->style == STYLE_RECOVERY) /* its expectations say whether it needs a leader */
+        trial->harms &= ~(run->account.expected | HARM_BIT(no_leader));
     trial->expected = run->account.expected & trial->harms;
     trial->accepted = cluster->stream->accepted_count > 0;
     trial->liveness_judged =

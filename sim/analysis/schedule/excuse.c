@@ -79,8 +79,8 @@ bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
 {
     bool ends_with_fault = harm_at(id)->kind == HARM_STATE ||
                            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
-    return is_always_excused(id) || (ends_with_fault && fault_missed_heal(cluster)) ||
-           (harm_at(id)->kind == HARM_STATE && change_left_no_leader(cluster)) ||
+    return is_always_excused(id) ||
+           (ends_with_fault && (fault_missed_heal(cluster) || change_left_no_leader(cluster))) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }

@@ -42,7 +42,8 @@ cJSON *swarm_base(const cJSON *plan)
 struct swarm swarm_of_settings(const char *file, const struct settings *settings)
 {
     static const char core[] = "cluster.backend=";
-    struct swarm swarm = {.file = file, .settings = settings};
+    struct swarm swarm = {
+        .file = file, .settings = settings, .elector = settings_elector(settings) != NULL};
     for (uint32_t i = 0; i < settings->count; i++) {
         const char *item = settings->items[i];
         const char *name = starts_with(item, SETTING_BACKEND) ? item + strlen(SETTING_BACKEND)

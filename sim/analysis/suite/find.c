@@ -79,9 +79,10 @@ static void limit_seeds(const struct settings *settings, struct scenario *scenar
         if (starts_with(settings->items[i], "sweep=") ||
             starts_with(settings->items[i], "sweep.seeds="))
             return;
-    if (!backend->build)
+    if (!backend->build && !settings_elector(settings))
         return;
-    uint64_t most = library_shares_process(backend) ? LIBRARY_SEEDS : PROGRAM_SEEDS;
+    uint64_t most = library_shares_process(backend) && !settings_elector(settings) ? LIBRARY_SEEDS
+                                                                                   : PROGRAM_SEEDS;
     scenario->sweep_last = min_u64(scenario->sweep_last, scenario->sweep_first + most - 1);
 }
 
@@ -172,16 +173,16 @@ bool suite_add(struct suite *suite, const char *path, struct error *error)
     struct paths files = {0}, misnamed = {0};
     const char *swarm_folder = suite_swarm_folder(suite->settings);
     bool swarms = swarm_folder != NULL;
+    bool by_name = strcmp(path, "library") == 0 || strcmp(path, "elector") == 0;
     if (strcmp(path, SUITE_SWARM) == 0 && access(path, F_OK) != 0) {
         add_swarm(suite, false);
         return true;
     }
     bool folder, read = add_paths(&files, &misnamed, path, &folder, error);
     for (size_t i = 0; read && i < files.count; i++) {
-        add_file(suite, files.items[i], folder,
-                 folder && strcmp(path, "library") == 0 &&
-                     is_in_folder(files.items[i], "/scenarios/library/"));
         swarms = swarms && is_in_folder(files.items[i], swarm_folder);
+        add_file(suite, files.items[i], folder,
+                 folder && by_name && swarm_folder && is_in_folder(files.items[i], swarm_folder));
     }
     if (read && folder && swarms)
         add_swarm(suite, true);

@@ -128,6 +128,9 @@ static bool check_flags(const struct explore_flags *given, const char *file, str
 {
     if (given->swarm && file)
         return refuse(error, "expected FILE or --swarm, got both");
+    if (!file && settings_elector(&given->settings.settings))
+        return refuse(error, "--elector needs FILE, a scenario with topics; `raftsim test "
+                             "--elector` draws clusters for it");
     if (given->systematic && given->pairs)
         return refuse(error, "expected --systematic or --pairs, got both");
     if (!file && (given->systematic || given->pairs))
