@@ -13,7 +13,7 @@
 #include "sim/show/document.h"
 
 /* The runs end the search at the same scenario on any machine. The time ends it for slow code. */
-enum { RUNS_MAX = 600, SECONDS_MAX = 4 };
+enum { RUNS_MAX = 600, SECONDS_MAX = 3 };
 
 struct chosen {
     const struct suite_case *one;

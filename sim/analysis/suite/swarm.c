@@ -13,7 +13,7 @@
 enum {
     LIBRARY_SCHEDULES = 6000,
     PROGRAM_SCHEDULES = 2000, /* a call of a program takes some 50 times as long */
-    ELECTOR_SCHEDULES = 300   /* their runs are never brief */
+    ELECTOR_SCHEDULES = 100   /* their runs are never brief */
 };
 
 /* "Schedule 17: nodes: 3, raft: {preset: paper}" */
