@@ -191,13 +191,13 @@ void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
 {
     struct judge *judge = &cluster->stream->judge;
     const char *name = node_name(cluster, id);
-    bool first = !judge->broken, own = output->own_to > 0;
+    bool first = !judge->broken;
     cluster_break(cluster, LIBRARY_FAILED, id, 0, "%s %s", name, output->failure);
-    if (!first)
+    if (!first || output->own_to == 0)
         return;
     size_t size = strlen(judge->detail), before = strlen(name) + 1;
-    judge->own_from = (uint16_t)min_u64(before + (own ? output->own_from : 0), size);
-    judge->own_to = (uint16_t)(own ? min_u64(before + output->own_to, size) : size);
+    judge->own_from = (uint16_t)min_u64(before + output->own_from, size);
+    judge->own_to = (uint16_t)min_u64(before + output->own_to, size);
 }
 
 const char *rule_headline(const char *rule)

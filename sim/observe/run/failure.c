@@ -48,7 +48,11 @@ static size_t place_length(const char *at)
 static void add_library_key(const struct judge *judge, struct text *key)
 {
     enum { KEY_BYTES = 80 };
-    const char *at = judge->detail + judge->own_from, *end = judge->detail + judge->own_to;
+    /* If it wrote none, what it did counts. The first word is the node's name. */
+    const char *detail = judge->detail;
+    const char *at = detail + (judge->own_to ? judge->own_from : strcspn(detail, " "));
+    const char *end = detail + (judge->own_to ? judge->own_to : strlen(detail));
+    at += *at == ' ';
     while (at < end && (key->count < KEY_BYTES || (*at & 0xc0) == 0x80)) {
         size_t place = strchr(" \":(", at[-1]) ? place_length(at) : 0;
         size_t number = place ? 0 : number_length(at), length = place ? place : number ? number : 1;
@@ -69,7 +73,7 @@ struct run_failure failure_of_rule(const struct judge *judge)
                                   .harm = HARM_COUNT,
                                   .library = strcmp(judge->rule, LIBRARY_FAILED) == 0};
     struct text key = {0};
-    if (failure.library && judge->own_to > 0)
+    if (failure.library)
         add_library_key(judge, &key);
     else
         text_add(&key, "%s", judge->rule);
