@@ -276,15 +276,16 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
         memcpy(&trial, result.data, sizeof trial);
         swarm_read("swarm", schedule, &scenario);
         run_execute(whole, &scenario, scenario.seed, NULL);
-        /* A schedule may heal no quorum of changed members, or have a fault after its heal.
+        /* A schedule may change the members, or have a fault after its heal.
          * Neither is a finding. */
         const struct cluster_state *cluster = whole->cluster;
         const struct deed *heal =
             fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
         const struct deed *last = fault_find(cluster, (struct fault_query){.running = true});
         bool late = heal && last && last->began_ns > heal->began_ns;
-        bool by_design =
-            (cluster->members_from || late) && harms_have(whole->account.harms, HARM_no_leader);
+        bool changes = cluster->members_from ||
+                       fault_find(cluster, (struct fault_query){.effects = EFFECTS_ON_MEMBERS});
+        bool by_design = (changes || late) && harms_have(whole->account.harms, HARM_no_leader);
         if (trial.end <= EXPLORE_HARMED && !by_design) {
             ck_assert_msg((trial.harms & compared) == (whole->account.harms & compared),
                           "schedule %d: %x, but %x in the whole run", (int)seed, trial.harms,

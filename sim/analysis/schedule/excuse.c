@@ -71,16 +71,19 @@ void schedule_expect_harms(cJSON *storm, uint32_t harms)
     put_value(storm, "expected_harms", names);
 }
 
-/* Also excused: the lag of nodes that are not healed, the wait of clients that stop before they can
- * try again, and whatever lasts because of a membership change or of a fault after the heal.
- * Without topics, data counts as lost only while its nodes are away. */
+/* Without topics, data counts as lost only while its nodes are away. */
+static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id)
+{
+    return harm_at(id)->kind == HARM_STATE ||
+           (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
+}
+
+/* Also excused: whatever lasts because of a fault after the heal, the wait of clients that stop
+ * before they can try again, and the lag of nodes that are not healed. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
-    bool ends_with_fault = harm_at(id)->kind == HARM_STATE ||
-                           (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
-    return is_always_excused(id) ||
-           (ends_with_fault && (fault_missed_heal(cluster) || change_left_no_leader(cluster))) ||
+    return is_always_excused(id) || (ends_with_fault(cluster, id) && fault_missed_heal(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }
@@ -88,8 +91,10 @@ bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
 uint32_t schedule_unexcused_harms(const struct run *run)
 {
     uint32_t harms = run->account.harms;
+    bool leaderless = harms_have(harms, HARM_no_leader) && change_left_no_leader(run->cluster);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (harms_have(harms, id) && schedule_excuses(run->cluster, id, &run->account.signs[id]))
+        if (harms_have(harms, id) && ((leaderless && ends_with_fault(run->cluster, id)) ||
+                                      schedule_excuses(run->cluster, id, &run->account.signs[id])))
             harms &= ~(1U << id);
     return harms;
 }
