@@ -1,0 +1,100 @@
+#include "sim/analysis/schedule/excuse.h"
+
+#include "sim/analysis/schedule/draw.h"
+#include "sim/cluster/faults.h"
+#include "sim/observe/judge/health.h"
+#include "sim/observe/metrics/waits.h"
+
+bool schedule_clients_go_on(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (client_stops_ns(&scenario->clients[i]) >= scenario->duration_ns)
+            return true;
+    return false;
+}
+
+/* Can all the followers that lag be ones that the schedule leaves broken? */
+static bool only_broken_nodes_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
+{
+    uint32_t leader = health_of(cluster)->serving;
+    struct raft_set broken = {{0}};
+    for (uint32_t id = 1; leader && id <= cluster->node_count; id++) {
+        const struct fault_query query = {
+            .running = true, .node = id, .from = leader, .to = id, .both = true};
+        if ((id != leader || cluster->nodes[id]->apply_stalls) && node_runs(cluster, id) &&
+            fault_find(cluster, query))
+            raft_set_add(&broken, id);
+    }
+    return sign->subject && raft_set_has(&broken, sign->subject) &&
+           sign->count <= raft_set_count(&broken);
+}
+
+/* A membership change, even an unfinished one, may leave the healed nodes without a quorum, or a
+ * removed node to disrupt them. Then only the judge of liveness knows whether a leader is required.
+ */
+static bool change_left_no_leader(const struct cluster_state *cluster)
+{
+    uint64_t effects = EFFECTS_ON_MEMBERS;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        effects |= cluster->scenario->nodes[id].host.leaves ? EFFECT(SHUTS_DOWN) : 0;
+    return !health_of(cluster)->serving &&
+           (cluster->members_from || fault_find(cluster, (struct fault_query){.effects = effects}));
+}
+
+/* A fault that waits for a record may begin after the heal, and then nothing ends it. If it leaves
+ * a healthy quorum without a leader, the check of liveness says so. */
+static bool fault_missed_heal(const struct cluster_state *cluster)
+{
+    const struct fault_query query = {.running = true};
+    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
+    if (!heal || health_of(cluster)->serving)
+        return false;
+    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+        if (deed->began_ns > heal->began_ns && fault_end_ns(deed) == NS_MAX)
+            return true;
+    return false;
+}
+
+/* Faults cause outages and churn, and one that is drawn may find no target. */
+static bool is_always_excused(enum harm_id id)
+{
+    return harm_at(id)->kind == HARM_EXCESS || id == HARM_fault_not_fired;
+}
+
+void schedule_expect_harms(cJSON *storm, uint32_t harms)
+{
+    cJSON *names = cJSON_CreateArray();
+    harms |= HARM_BIT(clients_unserved) | HARM_BIT(followers_behind);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(harms, id) || is_always_excused(id))
+            cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(id)->name));
+    put_value(storm, "expected_harms", names);
+}
+
+/* Without topics, data counts as lost only while its nodes are away. */
+static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id)
+{
+    return harm_at(id)->kind == HARM_STATE ||
+           (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
+}
+
+/* Also excused: whatever lasts because of a fault after the heal, the wait of clients that stop
+ * before they can try again, and the lag of nodes that are not healed. */
+bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
+                      const struct harm_sign *sign)
+{
+    return is_always_excused(id) || (ends_with_fault(cluster, id) && fault_missed_heal(cluster)) ||
+           (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
+           (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
+}
+
+uint32_t schedule_unexcused_harms(const struct run *run)
+{
+    uint32_t harms = run->account.harms;
+    bool leaderless = harms_have(harms, HARM_no_leader) && change_left_no_leader(run->cluster);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms_have(harms, id) && ((leaderless && ends_with_fault(run->cluster, id)) ||
+                                      schedule_excuses(run->cluster, id, &run->account.signs[id])))
+            harms &= ~(1U << id);
+    return harms;
+}
