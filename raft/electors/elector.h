@@ -115,7 +115,8 @@ struct elector_output {
     uint64_t deadline_ns; /* TIMEOUT is due then, by the node's own clock; UINT64_MAX: never */
     /* Of a user's elector, or NULL; loans until its next step. */
     const char *failure; /* what it did instead of answering */
-    const char *log;     /* lines for people */
+    const char *log;     /* lines for people, each ended by a NUL */
+    size_t log_size;
 };
 
 struct metadata_command *elector_output_command(struct elector_output *output,
@@ -126,7 +127,8 @@ static inline void elector_output_clear(struct elector_output *output)
 {
     output->command_count = output->note_count = 0;
     output->deadline_ns = UINT64_MAX;
-    output->failure = output->log = NULL;
+    output->failure = NULL;
+    output->log_size = 0;
 }
 
 void elector_output_close(struct elector_output *output);

@@ -406,7 +406,7 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
     for (; item; item = item->next) {
         if (!cJSON_IsString(item))
             return wrong("log", item, "a list of texts", reading->error);
-        text_add(answer->log, "%s\n", item->valuestring);
+        text_bytes(answer->log, item->valuestring, strlen(item->valuestring) + 1);
     }
     if ((given(root, "wake") && !read_key(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
         !read_list(root, "propose", &item, reading->error))

@@ -245,7 +245,8 @@ static void step(void *self, const struct elector_input *input, struct elector_o
         node->wake_ns = UINT64_MAX;
     text_clear(&program->log);
     node->failed = !call(node, input, output);
-    output->log = program->log.count ? text_of(&program->log) : NULL;
+    output->log = text_of(&program->log);
+    output->log_size = program->log.count;
     if (!node->failed) {
         output->deadline_ns = max_u64(node->wake_ns, input->now_ns);
         return;

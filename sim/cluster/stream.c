@@ -202,7 +202,14 @@ void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
     judge->own_to = (uint16_t)min_u64(before + output->own_to, size);
 }
 
-const char *rule_headline(const char *rule)
+bool only_elector_is_own(const struct scenario *scenario)
 {
-    return strcmp(rule, LIBRARY_FAILED) == 0 ? "LIBRARY FAILED" : "SAFETY BROKEN";
+    return scenario->elector && scenario->elector->build && !scenario->nodes[1].backend.build;
+}
+
+const char *rule_headline(const struct scenario *scenario, const char *rule)
+{
+    if (strcmp(rule, LIBRARY_FAILED) != 0)
+        return "SAFETY BROKEN";
+    return only_elector_is_own(scenario) ? "ELECTOR FAILED" : "LIBRARY FAILED";
 }

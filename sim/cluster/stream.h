@@ -10,8 +10,10 @@
  * it, the node's output says so. */
 #define LIBRARY_FAILED "library-failed"
 
-/* "SAFETY BROKEN", or "LIBRARY FAILED". */
-const char *rule_headline(const char *rule);
+/* Then LIBRARY_FAILED can only be the failure of the user's elector. */
+bool only_elector_is_own(const struct scenario *scenario);
+/* "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
+const char *rule_headline(const struct scenario *scenario, const char *rule);
 
 /* In continue_after: every rule but those that show lost data. */
 #define UNTIL_LOSS "until-loss"

@@ -54,6 +54,7 @@ fails "a misspelled key is reported" "echo '{\"propse\": []}'" 'did you mean "pr
 fails "a leader that is no replica is reported" \
     "echo '{\"propose\": [{\"do\": \"change\", \"changes\": [{\"partition\": 0, \"partition_epoch\": 0, \"leader\": 5, \"isr\": []}]}]}'" \
     "of which it is no replica"
+fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
 fails "a timer that stops the clock is reported" "echo '{}'" '"wake" is a time' '{"wake": 5}'
 for liveness in heartbeat stream produce; do
     LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs 6 \

@@ -99,8 +99,8 @@ void headline_text(const struct explain *explain, struct text *text)
     const char *gap = run->account.harms ? "; " : "";
     uint32_t latency = latency_missed(run);
     if (judge->broken) {
-        text_add(text, "%s at %s: %s", rule_headline(judge->rule), short_instant(judge->at_ns).text,
-                 judge->rule);
+        text_add(text, "%s at %s: %s", rule_headline(explain->run->scenario, judge->rule),
+                 short_instant(judge->at_ns).text, judge->rule);
         return;
     }
     /* The wait is that harm, and its own words have the cause. */

@@ -95,7 +95,8 @@ static bool check_plan(struct shrink *shrink, const struct settings *settings,
     if (ok) {
         const struct raft_backend *backend = &scenario->nodes[1].backend;
         shrink->seed = aim.seed ? *aim.seed : scenario->seed;
-        shrink->program = backend->context && !library_shares_process(backend);
+        shrink->program = (backend->context && !library_shares_process(backend)) ||
+                          (shrink->given.elector && shrink->given.elector->build);
     }
     return ok;
 }

@@ -79,7 +79,9 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 {
     const struct harm_runs *harm = &sweep->news[id];
     bool library = id == HARM_safety && sweep_only_library_failed(sweep);
-    text_add(text, "%s", library ? "the library failed" : harm_at(id)->title);
+    const char *failed =
+        only_elector_is_own(sweep->scenario) ? "the elector failed" : "the library failed";
+    text_add(text, "%s", library ? failed : harm_at(id)->title);
     sweep_runs_text(sweep, harm->runs, text);
     if (harm->unexpected == 0 && !all_are_expected(sweep))
         text_add(text, " (expected)");

@@ -107,7 +107,8 @@ static void add_failure(const struct sweep_report *report, int status, struct te
         verdict++;
     must(verdict != VERDICT_PASS);
     bool only_library = verdict == VERDICT_SAFETY && sweep_only_library_failed(sweep);
-    text_add(text, "%s", only_library ? rule_headline(LIBRARY_FAILED) : words[verdict]);
+    text_add(text, "%s",
+             only_library ? rule_headline(sweep->scenario, LIBRARY_FAILED) : words[verdict]);
     if (sweep->verdicts[verdict])
         sweep_runs_text(sweep, sweep->verdicts[verdict], text);
     const char *gap = sweep->verdicts[verdict] ? "; " : ": ";

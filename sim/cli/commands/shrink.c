@@ -107,7 +107,7 @@ static void add_failure(struct doc *doc, const struct shrink *shrink)
     struct text *text = doc_text(doc);
     switch (shrink_failure(first)) {
     case VERDICT_SAFETY:
-        text_add(text, "%s   %s at %s\n", rule_headline(first->rule), first->rule,
+        text_add(text, "%s   %s at %s\n", rule_headline(&shrink->given, first->rule), first->rule,
                  short_instant(first->broken_ns).text);
         break;
     case VERDICT_LIVENESS:

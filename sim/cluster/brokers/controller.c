@@ -1,6 +1,9 @@
 /* A broker's part in agreeing about partitions: its elector and what it decides, the metadata that
  * Raft applies. */
+#include <string.h>
+
 #include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/user_log.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
@@ -73,8 +76,10 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
     elector_output_clear(output);
     input.now_ns = clock_own(world, node);
     brokers->rules->step(brokers->items[node->state.id].elector, &input, output);
+    for (size_t at = 0; at < output->log_size; at += strlen(output->log + at) + 1)
+        cluster_log(&world->state, node->state.id, output->log + at);
     if (output->failure)
-        cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "the elector of %s %s",
+        cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s's elector %s",
                       node_name(&world->state, node->state.id), output->failure);
     for (uint32_t i = 0; i < output->note_count; i++)
         say_note(world, node, &output->notes[i]);

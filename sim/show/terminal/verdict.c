@@ -25,8 +25,9 @@ const char *verdict_headline(const struct run *run)
         [VERDICT_UNDECIDED] = "UNDECIDED",
         [VERDICT_PASS] = "PASS",
     };
-    return run->verdict == VERDICT_SAFETY ? rule_headline(run->cluster->stream->judge.rule)
-                                          : words[run->verdict];
+    return run->verdict == VERDICT_SAFETY
+               ? rule_headline(run->scenario, run->cluster->stream->judge.rule)
+               : words[run->verdict];
 }
 
 /* "orders/4 without a leader for 7.95 s", of the worst loss. */

@@ -12,7 +12,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 {
     const char *rule = view->cluster->stream->judge.rule;
     if (strcmp(rule, LIBRARY_FAILED) == 0)
-        text_add(text, "the library failed");
+        text_add(text, "the %s failed",
+                 only_elector_is_own(view->cluster->scenario) ? "elector" : "library");
     else
         text_add(text, "the safety rule %s broke", rule);
     if (sign->count > 1)
