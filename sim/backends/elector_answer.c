@@ -113,6 +113,8 @@ static bool read_times(struct elector_options *options, const cJSON *root, struc
         if (value && *times[i].ns < NS_PER_MS)
             return wrong(times[i].key, value, "nanoseconds, at least 1000000", error);
     }
+    if (given(root, "timeout") && !given(root, "heartbeat") && options->heartbeat_ns)
+        options->heartbeat_ns = options->timeout_ns / 3;
     return true;
 }
 

@@ -23,6 +23,7 @@ struct program {
     struct line line;
     struct error error, failure;
     bool answered;
+    bool hung; /* it is not waited for again: a suite would take hours */
 };
 
 struct node {
@@ -184,6 +185,7 @@ static void exchange(void *context)
 static bool ask(struct program *program)
 {
     const char *ended = guard_call(guard_of_process(), CALL_ID, exchange, program);
+    program->hung |= ended != NULL;
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
@@ -219,6 +221,8 @@ static bool call(struct node *node, const struct elector_input *input,
 {
     struct program *program = node->program;
     struct text *question = &program->question;
+    if (program->hung)
+        return refuse(&program->error, "was not run, because it did not answer in an earlier run");
     if (input->kind == ELECTOR_START && !link_is_ready(&program->link) &&
         !start_process(program, &(struct elector_greeting){0}))
         return false;

@@ -187,10 +187,10 @@ static bool check_elector(struct reader *reader)
         const struct action *action = scenario->items[i].action;
         if (action_does(action,
                         EFFECT(REASSIGNS) | (rules->ignores_operators ? EFFECT(ELECTS) : 0)))
-            return refuse_value(
+            return refuse_unsupported(
                 reader,
                 json_member(reader->json->root, scenario->items[i].chaos ? "chaos" : "timeline"),
-                "the elector %s does not take \"%s\"", rules->name, action->name);
+                true, "the elector %s does not take \"%s\"", rules->name, action->name);
     }
     return true;
 }

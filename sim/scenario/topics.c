@@ -297,6 +297,12 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
     if (scenario->elector->build && scenario->elector_options.elr)
         return refuse_value(reader, json_member(value, "elr"),
                             "your own elector has no eligible leader replicas: leave this out");
+    const struct elector_options *times = &scenario->elector_options;
+    if (scenario->elector->build && scenario->elector->liveness == ELECTOR_BY_HEARTBEAT &&
+        (!times->heartbeat_ns || times->heartbeat_ns >= times->timeout_ns))
+        return refuse_value(
+            reader, value, "expected a heartbeat above 0 and shorter than the timeout, %s; got %s",
+            short_duration(times->timeout_ns).text, short_duration(times->heartbeat_ns).text);
     if (scenario->elector == &elector_kraft)
         default_by_version(scenario, value);
     return scenario->elector_options.timeout_ns > 0 || !json_member(value, "timeout") ||

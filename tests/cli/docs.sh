@@ -32,10 +32,10 @@ expect "a refused command fails, even if its output is left out" 1 docs \
     '```' '$ raftsim run gone.json' '...' '```' '`raftsim fly`, `raftsim run --fast`, `make tea`'
 tells "  also in prose" 'gone.json` exits with 2' 'fly --help` exits with 2' '--fast` exits with 2' "no goal tea"
 
-touch "$tree"/docs/{1..18}.md
+touch "$tree"/docs/{1..19}.md
 echo '[a](gone.md)' >"$tree/docs/1.md"
-expect "a nineteenth page fails" 1 docs ''
-tells "  and so does a dead link in a page that was not named" "docs/ has 19 pages" "docs/1.md:1: dead link"
+expect "a twentieth page fails" 1 docs ''
+tells "  and so does a dead link in a page that was not named" "docs/ has 20 pages" "docs/1.md:1: dead link"
 
 holds "the changelog's latest release is this program's version" \
     test "raftsim $(sed -n 's/^## \([0-9]\)/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"

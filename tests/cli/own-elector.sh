@@ -22,6 +22,8 @@ caught stale-isr 3 late-isr-request "a change of the ISR alone left out"
 caught empty-isr 4 last-replica-returns "its ISR was emptied"
 caught no-return 4 last-replica-returns "is available but was not elected"
 caught no-sessions 4 controller-and-broker-down "is down but was not fenced"
+caught never-shrinks 1 follower-cannot-fetch "client.wait_ms"
+caught ignores-stops 1 broker-stops "partition.leader_changes"
 
 expect "a run is the same twice" 0 "$program" run $down --elector $example --verify
 tells "and names the elector" "elector example (build " "--elector $example"
@@ -37,6 +39,16 @@ tells "but such a run is not called live" "Raft is live"
 expect "a built-in elector that leaves a partition without a leader keeps its exit status" 0 "$program" run $down \
     --set elector.rules=chronik-head --set 'expect={}' --set duration=3m --set 'clients=[]'
 tells "and is not called live either" "partitions not live"
+
+expect "nor does a sweep count it as live" 0 "$program" sweep scenarios/incidents/stale-elector.json --runs 3
+tells "  in any run" " 0 live"
+expect "a sweep that accepts a rule" 0 "$program" sweep scenarios/elector/elector-all-restart.json --runs 2 \
+    --elector "$(with_mistake any-replica)" --set accept=leader-in-isr
+tells "  does not call its runs safe" "safe except for accepted rules"
+expect "explore does not report partitions whose brokers it leaves broken" 0 "$program" explore \
+    scenarios/elector/elector-calm.json --seeds 1..25 --strict --out "$folder/found"
+refused "heartbeats that no session survives are refused" "shorter than the timeout" run $down --elector $example \
+    --set elector.heartbeat=5s
 
 # ---- a program that fails ----
 

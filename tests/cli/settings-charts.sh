@@ -13,14 +13,12 @@ charted() { python3 tests/cli/lib/charted.py "$1" "$folder/out" "$folder/$2.dat"
 expect "a network that loses packets is tuned" 0 "$program" tune $plan --runs 50 --budget 200ms \
     --set network.transport=tcp --set network.loss=0.06 --set cluster.raft.tick=10ms --format json --out "$folder/tune"
 holds "the chart of failovers has the quantiles of the JSON" charted failover tune/leader-crash-tune-failover
-holds "that of unplanned elections has its rates; where none was seen, the upper bound" \
+holds "that of needless elections has the measured rates, and the upper bounds of the others" \
     charted unplanned tune/leader-crash-tune-unplanned
-holds "and has a measured, a calculated and an unseen rate to show that" \
-    test "$(grep -cE '^# "(measured|calculated|none seen)' "$folder/tune/leader-crash-tune-unplanned.dat")" = 3
 holds "the page has the recommendation, both charts and the table" page_has tune \
-    'election timeout' 'p99 recommended' 'none seen: upper bound' 'split votes (%)'
+    'election timeout' 'p99 recommended' 'needless elections per month' 'split votes (%)'
 holds "its tiles and its table name the settings and their flaws in words" page_has tune \
-    '<dt>recommended</dt>' ': recommended</th>' ': now' 'unstable</th>' '<p>unstable: more needless elections'
+    '<dt>recommended</dt>' ': recommended</th>' ': now' 'unstable</th>' '<p>unstable: may cause more needless elections'
 holds "no setting is called best, and no row has a letter code" \
     sh -c "! sed '/<script>/,\$d' '$folder/tune/index.html' | grep -E '\bbest\b|<th[^>]*>(&gt;|[* a-z])+ [0-9]'"
 

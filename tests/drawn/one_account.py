@@ -3,6 +3,7 @@
 usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
 import base64
+import html
 import json
 import os
 import re
@@ -86,7 +87,7 @@ def named_by_commands(commands, run, titles):
     yield "compare", gravest(commands.tree("compare", "s.json", *seeds, "--set", "description=other"))
     commands.text("report", "s.db", "--out", "report", "--jobs", "1")
     banner = (commands.folder / "report/index.html").read_text().partition('class="verdict')[2].partition("</p>")[0]
-    yield "report", first_in(banner.lower(), titles)
+    yield "report", first_in(html.unescape(banner).lower(), titles)
     commands.text("plot", "s.json", "--out", "plot")
     page = next((commands.folder / "plot").glob("*.html")).read_text()
     yield "plot", gravest(facts_of(page))

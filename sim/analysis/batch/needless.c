@@ -92,10 +92,10 @@ static bool is_settled(const struct needless_request *request, const struct samp
 {
     uint32_t hits = wanted_hits(request);
     if (found->bounds.high <= limit)
-        return found->hits >= hits || found->bounds.high <= limit / 10 || !found->hits;
+        return found->hits >= hits || found->bounds.high <= limit / 10 || found->hits == 0;
     if (found->bounds.low > limit)
         return found->hits >= hits;
-    return !found->hits && found->unseen > limit * (1 + left) * 4; /* it cannot get below */
+    return found->hits == 0 && found->unseen > limit * (1 + left) * 4; /* it cannot get below */
 }
 
 static struct sampled_rate sample(const struct needless_request *request, struct sampler *sampler,

@@ -104,7 +104,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     size_t count = layout_of(sampler->tilt).count;
     double *weighted = allocate(count, sizeof *weighted);
     struct job_head head = {0};
-    for (uint64_t i = 0; i < round->job_runs && !head.sums.cut_short; i++) {
+    for (uint64_t i = 0; i < round->job_runs && head.sums.cut_short == 0; i++) {
         uint64_t seed = sampler->seed + job * round->job_runs + i;
         const struct incident *one = tilt_run(sampler->tilt, worlds[0], sampler->chances, seed);
         add_sums(&head.sums, &(struct tilt_sums){

@@ -61,7 +61,8 @@ static void add_expectations(const struct study *study, enum light light, struct
     else if (light != LIGHT_GREEN)
         text_add(words, " All %s passed their checks.", runs.text);
     else
-        text_add(words, " All %s were safe%s and passed their checks.", runs.text,
+        text_add(words, " All %s were %s%s and passed their checks.", runs.text,
+                 sweep_safe_word(sweep),
                  sweep->live < sweep->runs ? "" : ", elected a leader when they could,");
     text_close(&failures);
 }

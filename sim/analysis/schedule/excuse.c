@@ -55,6 +55,21 @@ static bool fault_missed_heal(const struct cluster_state *cluster)
     return false;
 }
 
+/* A heal may cover only the controllers. Whether a partition could have had a leader all the same
+ * is for the check of liveness to say. */
+static bool broker_stays_broken(const struct cluster_state *cluster)
+{
+    uint32_t leader = health_of(cluster)->serving;
+    for (uint32_t id = 0;
+         cluster->brokers && (id = raft_set_next(&cluster->scenario->brokers, id));) {
+        const struct fault_query query = {
+            .running = true, .node = id, .from = leader, .to = id, .both = true};
+        if (!node_runs(cluster, id) || fault_find(cluster, query))
+            return true;
+    }
+    return false;
+}
+
 /* Faults cause outages and churn, and one that is drawn may find no target. */
 static bool is_always_excused(enum harm_id id)
 {
@@ -79,12 +94,14 @@ static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id
 }
 
 /* Also excused: whatever lasts because of a fault after the heal, the wait of clients that stop
- * before they can try again, and the lag of nodes that are not healed. */
+ * before they can try again, and the lag or the partitions of nodes that are not healed. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
     return is_always_excused(id) || (ends_with_fault(cluster, id) && fault_missed_heal(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
+           ((id == HARM_partitions_down || id == HARM_clients_unserved) &&
+            broker_stays_broken(cluster)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }
 

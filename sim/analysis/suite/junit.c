@@ -187,6 +187,9 @@ static void add_output(struct text *text, const struct suite *suite)
     struct text lines = {0};
     suite_unchecked(suite, "", &lines);
     text_add(&lines, "%s", lines.count ? "\n" : "");
+    for (size_t i = 0; i < suite->accepted_count; i++)
+        text_add(&lines, "The accepted rule %s broke in %s.\n", suite->accepted[i].rule,
+                 short_counted(suite->accepted[i].runs, "run").text);
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
         if (!suite_kind_passes(one->kind) || (!one->harms && !one->veto.count && !suite_noted(one)))

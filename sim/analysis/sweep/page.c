@@ -141,6 +141,11 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     text_close(&harms);
 }
 
+const char *sweep_safe_word(const struct sweep *sweep)
+{
+    return sweep->scenario->accept.count ? "safe except for accepted rules" : "safe";
+}
+
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
     uint64_t harmed = sweep_failed_by_harm(sweep);
@@ -149,7 +154,8 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
         const char *words;
         bool if_any;
     } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs", false},
-                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED], "safe", false},
+                  {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED],
+                   sweep_safe_word(sweep), false},
                   {sweep->live, "live", false},
                   {sweep->harms[HARM_data_lost].runs, "lost data", true},
                   {sweep->verdicts[VERDICT_UNDECIDED], "undecided", false},

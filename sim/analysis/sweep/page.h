@@ -89,4 +89,7 @@ void sweep_outages_lines(const struct sweep *sweep, struct doc *doc);
 void sweep_lost_text(const struct sweep *sweep, struct text *text);
 void sweep_outages_tree(const struct sweep *sweep, cJSON *object);
 
+/* A sweep does not count the runs that break an accepted rule, so it must not call them safe. */
+const char *sweep_safe_word(const struct sweep *sweep);
+
 #endif

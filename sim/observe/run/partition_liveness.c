@@ -40,7 +40,7 @@ void partition_liveness_open(struct partition_liveness *state, const struct clus
     state->stuck[0] = '\0';
     if (!count || !cluster_knows(cluster, KNOWS_REPLICAS))
         return;
-    /* With such settings no broker keeps its session, whatever the elector does. */
+    /* With such settings no broker keeps its session for long. */
     if (scenario->elector->liveness == ELECTOR_BY_HEARTBEAT &&
         (!options->heartbeat_ns || options->heartbeat_ns >= options->timeout_ns))
         return;

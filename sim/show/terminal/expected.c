@@ -19,7 +19,9 @@ static void finding_row(const struct page *page, const struct finding *finding)
         return;
     size_t rules = invariants_judging(page->scenario),
            checked = invariants_checking(page->report->run->cluster);
-    if (checked < rules)
+    if (page->report->run->cluster->stream->accepted_count)
+        text_add(got, " (but see ACCEPTED)");
+    else if (checked < rules)
         text_add(got, " (%zu of %zu rules)", checked, rules);
     else
         text_add(got, " (%zu rules)", rules);

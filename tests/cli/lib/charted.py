@@ -43,18 +43,16 @@ def failover(page, series):
 
 
 def unplanned(page, series):
-    rates = [(c["timeout_ms"], c["unplanned"]) for c in page["candidates"]]
-    limit = page["allowed_a_day"]
+    limit = page["allowed_a_day"] * 30
+    rates = [(c["failover_ms"]["p99"]["at"], c["needless"]) for c in page["candidates"]]
+
+    def drawn(*numbers):
+        return [max(number, limit / 1000) for number in numbers]
+
     assert_rows([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
-    measured = series.pop("measured", [])
-    assert_rows(measured, [[x, u["a_day"], u["low"], u["high"]] for x, u in rates if u["count"]])
-    unseen = [[x, u["below_a_day"]] for x, u in rates if not u["count"] and u["calculated_a_day"] <= limit]
-    assert_rows(series.pop("none seen: upper bound"), unseen)
-    assert_rows(
-        series.pop("calculated, with a safety margin", []),
-        [[x, u["calculated_a_day"]] for x, u in rates if u["a_day"] <= limit < u["calculated_a_day"]],
-    )
-    assert not series, series
+    assert_rows(series.pop("measured"), [[x, *drawn(n["per_month"], n["low"], n["high"])] for x, n in rates if n["per_month"]])
+    assert_rows(series.pop("at most"), [[x, *drawn(n["high"])] for x, n in rates if n["method"].endswith("bound")])
+    assert sorted(name.partition(":")[0] for name in series) == ["now", "recommended"], series
 
 
 def tails(page, series):

@@ -12,6 +12,8 @@ with_mistake()
     no-return) edit='s/if not old\["leader"\] and broker in old\["isr"\]/if False/' ;;
     no-sessions) edit='s/dict.fromkeys(self.brokers, now)/{}/' ;;
     stale-isr) edit='s/if is_current and /if /' ;;
+    never-shrinks) edit='s/if is_current and /if is_current and len(call["isr"]) >= len(old["isr"]) and /' ;;
+    ignores-stops) edit='s/call\["stops"\]/False/' ;;
     esac
     sed "$edit" examples/own-elector/elector.py >"$folder/$1.py"
     chmod +x "$folder/$1.py"
