@@ -384,7 +384,7 @@ static bool read_command(const struct reading *reading, const cJSON *object)
     uint32_t kind;
     if (!cJSON_IsString(name))
         return wrong("do", name, "the name of a command", reading->error);
-    if (!find_name(name->valuestring, names, "command", &kind, reading->error))
+    if (!find_name(cJSON_GetStringValue(name), names, "command", &kind, reading->error))
         return false;
     bool epochs = reading->answer->config->rules->epochs;
     if ((kind < METADATA_ASSIGN) != epochs)

@@ -31,6 +31,7 @@ struct parser {
 
 static const char *next_line(const char *line)
 {
+    must(line != NULL);
     return line + strlen(line) + 1;
 }
 

@@ -61,7 +61,7 @@ static double silence_share(const struct heartbeat_path *path, double heartbeat_
 {
     double sum = 0;
     for (uint64_t i = 0; i < ARRIVALS; i++) {
-        uint64_t bits = (2 * i + 1) * (UINT64_MAX / (2 * ARRIVALS));
+        uint64_t bits = (2 * i + 1) * (UINT64_MAX / 2 / ARRIVALS);
         double first_ns = (double)distribution_sample(path->latency, bits);
         sum += path->resend_ns > 0 ? stall_after(path, first_ns + length_ns - heartbeat_ns)
                                    : silence_after(path, heartbeat_ns, first_ns, length_ns);
@@ -163,7 +163,7 @@ static double missed_share(const struct heartbeat_path *path, const struct raft_
     uint64_t timeout = timers->quorum_timeout ? timers->quorum_timeout : timers->election_base;
     if (path->resend_ns > 0)
         return fmin(1, 2 * silent_share(path, timers, timeout));
-    return pow(path->unanswered, (double)(timers->election_base / timers->heartbeat));
+    return pow(path->unanswered, floor((double)timers->election_base / (double)timers->heartbeat));
 }
 
 static const struct known *know(const struct calculation *about, uint32_t leader, uint32_t id)

@@ -299,7 +299,7 @@ static double mean_ns(const struct distribution *distribution)
     enum { POINTS = 256 };
     double sum = 0;
     for (uint64_t i = 0; i < POINTS; i++)
-        sum += (double)distribution_sample(distribution, (2 * i + 1) * (UINT64_MAX / (2 * POINTS)));
+        sum += (double)distribution_sample(distribution, (2 * i + 1) * (UINT64_MAX / 2 / POINTS));
     return sum / POINTS + 1;
 }
 

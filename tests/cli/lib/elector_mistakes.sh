@@ -15,7 +15,7 @@ with_mistake()
     never-shrinks) edit='s/if is_current and /if is_current and len(call["isr"]) >= len(old["isr"]) and /' ;;
     ignores-stops) edit='s/call\["stops"\]/False/' ;;
     esac
-    sed "$edit" examples/own-elector/elector.py >"$folder/$1.py"
+    sed "$edit" examples/own-elector/elector.py >"${folder:?}/$1.py"
     chmod +x "$folder/$1.py"
     echo "$folder/$1.py"
 }
