@@ -96,11 +96,14 @@ s/before > node->last \\? node->last : before - 1/node->state.commit/
 s/commit_to\\(node, body->commit < stored .*/commit_to(node, body->commit < node->last ? body->commit : node->last);/"
 expect "a follower that commits beyond a limited append is found" 3 "$program" test storm-with-small-appends \
     --runs 20 --backend "$folder/libeager.so"
+# Its leader must not read beyond its own log when it is told of entries that it does not have.
 library boastful "$limits
+s/before = node->next\\[peer\\] - 1/before = node->next[peer] > node->last ? node->last : node->next[peer] - 1/
 s/before > node->last \\? node->last : before - 1/node->state.commit/
 s/reply_append\\(node, message, 0, stored\\)/reply_append(node, message, 0, node->last)/"
 expect "so is one that acknowledges its own last index" 3 "$program" test storm-with-small-appends --runs 20 \
     --backend "$folder/libboastful.so"
+holds "  by a rule, not by a crash" eval 'says "SAFETY BROKEN" && lacks "LIBRARY FAILED"'
 
 library patient '/^static int take_read/,/^}/s/broadcast_append\(node\);//'
 expect "a read that waits for the next heartbeat is found" 1 "$program" test reads-without-delay --quick \

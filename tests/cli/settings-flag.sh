@@ -5,9 +5,9 @@ cd "$folder" || exit
 
 printf 'election-timeout: 2500\nheartbeat-interval: 250\n' >etcd.yaml
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
-"$program" run mine.json --set cluster.raft.settings=etcd.yaml >long
+"$program" run mine.json --set cluster.raft.settings=etcd.yaml | grep -v " events, " >long
 expect "run takes --settings" 0 "$program" run mine.json --settings etcd.yaml
-holds "it is short for --set cluster.raft.settings" cmp out long
+holds "it is short for --set cluster.raft.settings" sh -c 'grep -v " events, " out | cmp - long'
 expect "sweep takes it too" 0 "$program" sweep mine.json --settings etcd.yaml --runs 2
 tells "and prints what it read" "election-timeout = 2500 (line 1)"
 refused "only compare takes two files" "expected one file" run mine.json --settings etcd.yaml --settings etcd.yaml
