@@ -88,3 +88,15 @@ measure "a large command every hour, on a slow link" 1 --set network.bandwidth=1
     --set 'clients=[{"propose": {"every": "1h", "size": "50MB"}}]'
 measure "losses, where only the first node has long timeouts" 1 --set 'network={"latency": "1ms", "loss": 0.005}' \
     --set cluster.raft.preset=paper --set 'cluster.overrides={"n1": {"election_timeout": ["2s", "4s"]}}'
+measure "syncs above a histogram's last bucket" 1 \
+    --set 'disk.fsync={"histogram": {"2ms": 900000, "128ms": 999000, "+Inf": 1000000}}'
+expect "placeholder delays" 1 "$program" tune "$etcd" --needless --set invented_delays=true
+tells "give no verdict" "CANNOT TELL" "invented"
+slow='{"at": "0s", "do": "disk-slow", "node": "all", "fsync": {"mixture": [[5000, "1ms"], [1, "800ms"]]}, "for": "60s"}'
+expect "a shorter timeout on a disk that the timeline slows for a while" 0 "$program" compare "$etcd" --runs 20 \
+    --both duration=60s --both "timeline=[$slow, {\"at\": \"30s\", \"do\": \"crash\", \"node\": \"leader\"}]" \
+    --set cluster.raft.tick=30ms
+tells "is not advised" "NOT ADVISED" "disk-slow"
+expect "a shorter broker session on a lossy network" 0 "$program" compare scenarios/elector/elector-broker-stays-down.json \
+    --runs 20 --both network.loss=0.002 --set elector.timeout=2200ms
+tells "is not advised either" "NOT ADVISED"

@@ -73,6 +73,7 @@ static uint64_t stacked_ns(const struct scenario *quiet, uint64_t slack_ns)
 /* Short runs do not have this delay, so any moment might. */
 static void allow_for(struct delays *delays, uint64_t ns, const char *what)
 {
+    delays->assumes |= ns > delays->margins.slack_ns / 4;
     if (ns > delays->margins.slack_ns / 4 * 3)
         delays->unseen = what;
     else
@@ -270,12 +271,33 @@ static uint64_t step_factor(const struct scenario *quiet)
     return most;
 }
 
+static bool loses_packets(const struct scenario *quiet)
+{
+    for (uint32_t i = 0; i < quiet->class_count; i++)
+        if (quiet->classes[i].loss)
+            return true;
+    for (uint32_t i = 0; i < quiet->item_count; i++)
+        if (action_does(quiet->items[i].action, EFFECT(LOSES_PACKETS)))
+            return true;
+    return false;
+}
+
+static void find_unseen(struct delays *delays, const struct scenario *quiet, bool of_elector)
+{
+    for (size_t i = 0; i < quiet->measurement_count; i++)
+        if (quiet->measurements[i].open_ended)
+            delays->unseen = "a histogram has samples above its last bucket";
+    if (of_elector && loses_packets(quiet))
+        delays->unseen = "lost heartbeats of brokers are neither sampled nor calculated";
+}
+
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
 {
     *delays = (struct delays){0};
     find_margins(delays, quiet, of_elector);
     if (delays->obstacle)
         return;
+    find_unseen(delays, quiet, of_elector);
     uint64_t slack_ns = delays->margins.slack_ns;
     for (uint32_t i = 0; i < quiet->class_count; i++) {
         /* The next heartbeat overtakes a late one. KRaft's followers wait for their fetch. */

@@ -51,6 +51,7 @@ struct delays {
     uint32_t source_count, range_count;
     size_t source_room, range_room;
     const char *obstacle; /* why they cannot be sampled; NULL: they can */
+    bool assumes;         /* a delay that no run has takes over a quarter of the slack */
     const char *unseen;   /* what may cause elections that sampling does not find; or NULL */
 };
 

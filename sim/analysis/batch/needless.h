@@ -64,6 +64,18 @@ static inline bool needless_is_measured(const struct needless *needless)
     return needless->method >= NEEDLESS_COUNTED;
 }
 
+/* TOO_MANY includes a rate whose interval or bound for loss reaches above the limit. */
+enum needless_verdict { NEEDLESS_FEW_ENOUGH, NEEDLESS_TOO_MANY, NEEDLESS_CANNOT_TELL };
+
+static inline enum needless_verdict needless_verdict(const struct needless *needless, double limit)
+{
+    if (needless->bounds.high <= limit)
+        return NEEDLESS_FEW_ENOUGH;
+    return needless->method == NEEDLESS_UNKNOWN && needless->bounds.low <= limit
+               ? NEEDLESS_CANNOT_TELL
+               : NEEDLESS_TOO_MANY;
+}
+
 /* ---- needless_text.c ---- */
 
 #define NEEDLESS_ASSUMPTIONS                                                                       \

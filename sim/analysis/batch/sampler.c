@@ -309,6 +309,8 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
     found.hits = hits_of(sums.sum, sums.squares);
     found.bounds.low = gamma_interval(sums.least, sums.least_squares).low / windows;
     found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
+    if (tilt_delays(sampler->tilt)->assumes) /* that delay might make any of these an election */
+        found.bounds.high += sums.danger / windows;
     found.unseen = count_interval(0).high * more / windows;
     return found;
 }

@@ -153,17 +153,33 @@ static bool is_outlasted_only_now(const struct item *item, const struct cut *cut
                UINT64_MAX / 10;
 }
 
+/* A slowdown of the timeline that ends, and probably has a sync, step or message that outlasts the
+ * timeout. The estimate of needless elections covers only slowdowns that never end. */
+static bool slows_too_much(const struct item *item, const struct cut *cut)
+{
+    if (item->chaos || !item->for_given ||
+        !action_does(item->action, EFFECT(SLOWS_WRITES) | EFFECT(SLOWS_STEPS) | EFFECT(DELAYS)))
+        return false;
+    const struct distribution *delay = item_param(item, "fsync", FIELD_DISTRIBUTION);
+    delay = delay ? delay : item_param(item, "add", FIELD_DISTRIBUTION);
+    uint64_t gap_ns = max_u64(min_u64(cut->heartbeat_ns, 100 * NS_PER_MS), NS_PER_MS);
+    uint64_t draws = distribution_median(&item->length) / gap_ns + 1;
+    return distribution_share_above(delay, cut_silence_ns(cut)) > UINT64_MAX / 10 / draws;
+}
+
 static bool faults_forbid(const struct scenario *scenario, const struct cut *cut, struct text *why)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (!is_outlasted_only_now(item, cut))
+        if (!is_outlasted_only_now(item, cut) && !slows_too_much(item, cut))
             continue;
         if (why)
-            text_add(
-                why, "The \"%s\" of the scenario's %s forbids a timeout of %s: it lasts over %s.",
-                item->action->name, item->chaos ? "chaos" : "timeline",
-                short_duration(cut->timeout_ns).text, short_duration(cut_silence_ns(cut)).text);
+            text_add(why,
+                     "The \"%s\" of the scenario's %s forbids a timeout of %s: it can hold up "
+                     "heartbeats for over %s.",
+                     item->action->name, item->chaos ? "chaos" : "timeline",
+                     short_duration(cut->timeout_ns).text,
+                     short_duration(cut_silence_ns(cut)).text);
         return true;
     }
     return false;
@@ -199,14 +215,14 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
     const struct needless found = estimate(scenario, false);
-    return found.method != NEEDLESS_UNKNOWN && found.bounds.high > NEEDLESS_A_DAY &&
+    return needless_verdict(&found, NEEDLESS_A_DAY) == NEEDLESS_TOO_MANY &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 
 bool needless_exceed(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate(scenario, false);
-    return needless_is_measured(&found) && found.bounds.low > NEEDLESS_A_DAY &&
+    return found.bounds.low > NEEDLESS_A_DAY &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 

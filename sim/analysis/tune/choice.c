@@ -18,11 +18,9 @@ static enum flaw missed_demand(const struct candidate *candidate, const struct d
         return FLAW_REFUSED;
     if (!candidate->p99.at.known)
         return FLAW_UNENDED;
-    const struct needless *needless = &candidate->needless;
-    if (needless->bounds.high > demands->a_day)
-        return needless->method == NEEDLESS_UNKNOWN && needless->bounds.low <= demands->a_day
-                   ? FLAW_UNKNOWN
-                   : FLAW_UNPLANNED;
+    enum needless_verdict needless = needless_verdict(&candidate->needless, demands->a_day);
+    if (needless != NEEDLESS_FEW_ENOUGH)
+        return needless == NEEDLESS_TOO_MANY ? FLAW_UNPLANNED : FLAW_UNKNOWN;
     if (candidate->below_floor)
         return FLAW_FLOOR;
     return candidate->patience_ns < demands->stall_ns ? FLAW_STALL : FLAW_NONE;

@@ -44,6 +44,11 @@ static void keep_page(void *context, const char *delays)
     must(fclose(out) == 0);
 }
 
+bool tune_is_within(const struct tune *tune, const struct needless *needless)
+{
+    return needless->bounds.high <= tune->demands.a_day && !tune->placeholders;
+}
+
 static void print_text(const struct needless *needless, const struct example *example, FILE *out)
 {
     const struct tune *tune = example->report->tune;
@@ -52,7 +57,7 @@ static void print_text(const struct needless *needless, const struct example *ex
     double limit = tune->demands.a_day;
     struct text *head = doc_paragraph(&doc, "", 0);
     text_add(head, "%s: a timeout of %s ",
-             needless->bounds.high <= limit ? "WITHIN THE LIMIT"
+             tune_is_within(tune, needless) ? "WITHIN THE LIMIT"
              : needless->bounds.low > limit ? "ABOVE THE LIMIT"
                                             : "CANNOT TELL",
              timeout_words(&scenario->nodes[1].options).text);

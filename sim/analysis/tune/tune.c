@@ -262,11 +262,9 @@ static void measure_needless(struct tune *tune, struct candidate *candidate)
 
 static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
 {
-    const struct needless *needless = &candidate->needless;
     return *candidate->veto || candidate->below_floor ||
            candidate->patience_ns < tune->demands.stall_ns ||
-           (needless->bounds.high > tune->demands.a_day &&
-            (needless->method != NEEDLESS_UNKNOWN || needless->bounds.low > tune->demands.a_day));
+           needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
 }
 
 /* Goes from the longest timeout down. The first that is ruled out stays, to show where the search

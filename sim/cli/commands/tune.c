@@ -127,9 +127,8 @@ static int print_needless(const struct tune_report *report, const struct tune_fl
         return STATUS_SIGNAL + interrupt_signal();
     if (needless.lost)
         return STATUS_OWN_FAULT;
-    return needless.bounds.high <= report->tune->demands.a_day
-               ? STATUS_HELD
-               : verdict_status(VERDICT_EXPECTATION);
+    return tune_is_within(report->tune, &needless) ? STATUS_HELD
+                                                   : verdict_status(VERDICT_EXPECTATION);
 }
 
 /* ---- the command ---- */
