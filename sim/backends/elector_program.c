@@ -23,7 +23,7 @@ struct program {
     struct line line;
     struct error error, failure;
     bool answered;
-    bool hung; /* it is not waited for again: a suite would take hours */
+    bool hung, skips_after_hang;
 };
 
 struct node {
@@ -221,7 +221,7 @@ static bool call(struct node *node, const struct elector_input *input,
 {
     struct program *program = node->program;
     struct text *question = &program->question;
-    if (program->hung)
+    if (program->hung && program->skips_after_hang)
         return refuse(&program->error, "was not run, because it did not answer in an earlier run");
     if (input->kind == ELECTOR_START && !link_is_ready(&program->link) &&
         !start_process(program, &(struct elector_greeting){0}))
@@ -309,6 +309,11 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
     rules->step = step;
     rules->close = close_node;
     return rules;
+}
+
+void elector_program_skip_after_hang(const struct elector_rules *rules)
+{
+    ((struct program *)(uintptr_t)rules)->skips_after_hang = true;
 }
 
 void elector_program_close(const struct elector_rules *rules)

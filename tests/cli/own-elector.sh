@@ -41,7 +41,7 @@ expect "a built-in elector that leaves a partition without a leader keeps its ex
 tells "and is not called live either" "partitions not live"
 
 expect "nor does a sweep count it as live" 0 "$program" sweep scenarios/incidents/stale-elector.json --runs 3
-tells "  in any run" " 0 live"
+tells "  but only its Raft" "3 with Raft live"
 expect "a sweep that accepts a rule" 0 "$program" sweep scenarios/elector/elector-all-restart.json --runs 2 \
     --elector "$(with_mistake any-replica)" --set accept=leader-in-isr
 tells "  does not call its runs safe" "safe except for accepted rules"

@@ -249,7 +249,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     check->verdict = runs_verdict(runs, NOW);
     if (check->verdict != VERDICT_PASS)
         return;
-    bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest;
+    bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest &&
+                     strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
     check->model_changed = !same && !new_build;
     if (check->model_changed)
         judge_saved_harms(check);

@@ -4,6 +4,7 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/judge/health.h"
 #include "sim/observe/metrics/waits.h"
+#include "sim/observe/run/verdict.h"
 
 bool schedule_clients_go_on(const struct scenario *scenario)
 {
@@ -55,8 +56,7 @@ static bool fault_missed_heal(const struct cluster_state *cluster)
     return false;
 }
 
-/* A heal may cover only the controllers. Whether a partition could have had a leader all the same
- * is for the check of liveness to say. */
+/* A heal may cover only the controllers. */
 static bool broker_stays_broken(const struct cluster_state *cluster)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -94,14 +94,12 @@ static bool ends_with_fault(const struct cluster_state *cluster, enum harm_id id
 }
 
 /* Also excused: whatever lasts because of a fault after the heal, the wait of clients that stop
- * before they can try again, and the lag or the partitions of nodes that are not healed. */
+ * before they can try again, and the lag of nodes that are not healed. */
 bool schedule_excuses(const struct cluster_state *cluster, enum harm_id id,
                       const struct harm_sign *sign)
 {
     return is_always_excused(id) || (ends_with_fault(cluster, id) && fault_missed_heal(cluster)) ||
            (id == HARM_clients_unserved && !schedule_clients_go_on(cluster->scenario)) ||
-           ((id == HARM_partitions_down || id == HARM_clients_unserved) &&
-            broker_stays_broken(cluster)) ||
            (id == HARM_followers_behind && only_broken_nodes_lag(cluster, sign));
 }
 
@@ -109,6 +107,8 @@ uint32_t schedule_unexcused_harms(const struct run *run)
 {
     uint32_t harms = run->account.harms;
     bool leaderless = harms_have(harms, HARM_no_leader) && change_left_no_leader(run->cluster);
+    if (broker_stays_broken(run->cluster) && !run_stuck_partition(run))
+        harms &= ~(HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (harms_have(harms, id) && ((leaderless && ends_with_fault(run->cluster, id)) ||
                                       schedule_excuses(run->cluster, id, &run->account.signs[id])))

@@ -50,7 +50,8 @@ struct swarm swarm_of_settings(const char *file, const struct settings *settings
                            : starts_with(item, core)          ? item + strlen(core)
                                                               : NULL;
         swarm.backend = name && backend_find(name) ? name : swarm.backend;
-        swarm.elector = swarm.elector || starts_with(item, "elector");
+        swarm.elector =
+            swarm.elector || starts_with(item, "elector.rules=") || starts_with(item, "elector=");
     }
     return swarm;
 }

@@ -256,8 +256,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .broken = judge->broken,
                             .absent = run->liveness_absent,
                             .unjudged = run->only_unjudged,
-                            .judged = (run->liveness_holds && !run_stuck_partition(run)) ||
-                                      run->liveness_absent,
+                            .judged = run->liveness_holds || run->liveness_absent,
                             .harms_known = true,
                             .harms = run->account.harms,
                             .expected = run->account.expected,

@@ -8,7 +8,7 @@
 #include "sim/show/document.h"
 #include "sim/show/output.h"
 
-enum { SUITE_ACCEPTED_MAX = 8 };
+enum { SUITE_ACCEPTED_MAX = 64 }; /* more than there are rules */
 
 /* What a worker says of a run; the key, the detail, the three results of the own seed, a phrase
  * for each of `harms` and what was measured follow. */

@@ -146,6 +146,14 @@ const char *sweep_safe_word(const struct sweep *sweep)
     return sweep->scenario->accept.count ? "safe except for accepted rules" : "safe";
 }
 
+/* Only a user's elector fails liveness when a partition gets no leader. */
+static const char *live_word(const struct sweep *sweep)
+{
+    const struct elector_rules *elector = sweep->scenario->elector;
+    bool outages = sweep->harms[HARM_long_outage].runs || sweep->harms[HARM_partitions_down].runs;
+    return elector && !elector->build && outages ? "with Raft live" : "live";
+}
+
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
     uint64_t harmed = sweep_failed_by_harm(sweep);
@@ -156,7 +164,7 @@ static void print_counts(const struct sweep *sweep, struct doc *doc)
     } counts[] = {{sweep->runs, sweep->runs == 1 ? "run" : "runs", false},
                   {sweep->runs - sweep->unsafe - sweep->verdicts[VERDICT_DIED],
                    sweep_safe_word(sweep), false},
-                  {sweep->live, "live", false},
+                  {sweep->live, live_word(sweep), false},
                   {sweep->harms[HARM_data_lost].runs, "lost data", true},
                   {sweep->verdicts[VERDICT_UNDECIDED], "undecided", false},
                   {sweep->verdicts[VERDICT_EXPECTATION] - harmed, "failed a check", false},

@@ -11,6 +11,8 @@
 #include "sim/analysis/suite/suite.h"
 #include "sim/analysis/suite/swarm.h"
 #include "sim/analysis/suite/words.h"
+#include "sim/backends/elector_program.h"
+#include "sim/backends/library.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
@@ -325,6 +327,8 @@ static int command(int argc, char **argv)
     suite.runs = given.runs;
     suite.quick = given.quick;
     suite.tolerance = given.tolerance;
+    if (settings_elector(suite.settings))
+        elector_program_skip_after_hang(library_find_elector(settings_elector(suite.settings)));
     session.of_library = settings_have_backend(suite.settings);
     session.progress = progress_begin("scenarios");
     suite.can_shrink = command_find("shrink") != NULL;
