@@ -291,6 +291,12 @@ static inline uint64_t timer_unit_ns(const struct raft_options *options)
     return options->tick_ns ? options->tick_ns : 1;
 }
 
+/* The least time that a timer lasts. One of n ticks begins within a tick, so it may last n - 1. */
+static inline uint64_t timer_least_ns(const struct raft_options *options, uint64_t timeout)
+{
+    return timeout * timer_unit_ns(options) - options->tick_ns;
+}
+
 /* The longest time from a leader's last message to a follower's campaign, in units. A polled timer
  * may end just before the silence is long enough; then a second timeout passes. */
 static inline uint64_t raft_longest_wait(const struct raft_options *options)

@@ -17,8 +17,7 @@ struct program {
     struct elector_greeting greeting; /* first, and its rules are first in it */
     char *file;
     struct link link;
-    bool *taken; /* by the number that the program knows a node by */
-    size_t node_count, node_room;
+    struct node_numbers numbers;
     struct text question, log;
     struct line line;
     struct error error, failure;
@@ -260,25 +259,13 @@ static void step(void *self, const struct elector_input *input, struct elector_o
     output->failure = program->failure.text;
 }
 
-/* The least number that no other node has, so that a program forgets those that were. */
-static size_t take_number(struct program *program)
-{
-    size_t number = 0;
-    while (number < program->node_count && program->taken[number])
-        number++;
-    if (number == program->node_count)
-        program->taken = make_room(program->taken, &program->node_room, ++program->node_count,
-                                   sizeof *program->taken);
-    program->taken[number] = true;
-    return number;
-}
-
 static void *open_node(void *memory, const struct elector_config *config)
 {
     struct program *program = (struct program *)(uintptr_t)config->rules;
     struct node *node = memory ? memory : allocate(1, sizeof *node);
-    *node = (struct node){program, *config, memory ? node->number : take_number(program),
-                          node->told, .wake_ns = UINT64_MAX};
+    *node =
+        (struct node){program, *config, memory ? node->number : node_number_take(&program->numbers),
+                      node->told, .wake_ns = UINT64_MAX};
     metadata_open(&node->told, config->metadata->layout);
     return node;
 }
@@ -286,7 +273,7 @@ static void *open_node(void *memory, const struct elector_config *config)
 static void close_node(void *self)
 {
     struct node *node = self;
-    node->program->taken[node->number] = false;
+    node->program->numbers.taken[node->number] = false;
     metadata_close(&node->told);
     free(node);
 }
@@ -323,7 +310,7 @@ void elector_program_close(const struct elector_rules *rules)
     text_close(&program->question);
     text_close(&program->log);
     free(program->line.bytes);
-    free(program->taken);
+    free(program->numbers.taken);
     free(program->file);
     free(program);
 }

@@ -106,3 +106,15 @@ bool link_start(struct link *link, const char *file, struct error *error)
     link->lease->user = getpid();
     return true;
 }
+
+size_t node_number_take(struct node_numbers *numbers)
+{
+    size_t number = 0;
+    while (number < numbers->count && numbers->taken[number])
+        number++;
+    if (number == numbers->count)
+        numbers->taken =
+            make_room(numbers->taken, &numbers->room, ++numbers->count, sizeof *numbers->taken);
+    numbers->taken[number] = true;
+    return number;
+}

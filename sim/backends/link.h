@@ -30,6 +30,15 @@ bool link_ask(const struct link *link, struct text *question, struct line *answe
 void link_spoil(const struct link *link);
 void link_end(struct link *link);
 
+/* The numbers by which a program knows its nodes. {0} has none. */
+struct node_numbers {
+    bool *taken;
+    size_t count, room;
+};
+
+/* Takes the lowest free number. Reusing numbers lets the program drop the state of old nodes. */
+size_t node_number_take(struct node_numbers *numbers);
+
 /* ---- questions: printf would take most of the time ---- */
 
 static inline void add(struct text *text, const char *words)

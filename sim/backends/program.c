@@ -18,8 +18,7 @@ struct program {
     char *file;
     struct greeting greeting;
     struct link shared; /* runs all nodes, one run after another, unless each has its own process */
-    bool *running;      /* by the number that the program knows a node by */
-    size_t node_count, node_room;
+    struct node_numbers numbers;
     struct text question;
     struct line line;
     struct answer answer;
@@ -238,19 +237,6 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
         add_truth(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
-/* The least number that no running node has, so that a program forgets those that were. */
-static size_t take_number(struct program *program)
-{
-    size_t number = 0;
-    while (number < program->node_count && program->running[number])
-        number++;
-    if (number == program->node_count)
-        program->running = make_room(program->running, &program->node_room, ++program->node_count,
-                                     sizeof *program->running);
-    program->running[number] = true;
-    return number;
-}
-
 static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
 {
     struct program *program = (struct program *)(uintptr_t)host_library(sim);
@@ -258,7 +244,7 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     *node = (struct node){.program = program,
                           .host = host,
                           .sim = sim,
-                          .number = take_number(program),
+                          .number = node_number_take(&program->numbers),
                           .state = {.term = start->term, .vote = start->vote}};
     if (!make_ready(program, link_of(node))) {
         host_failed(sim, program->error.text);
@@ -312,7 +298,7 @@ static void state(const void *self, struct raftsim_state *state)
 static void crash(void *self)
 {
     struct node *node = self;
-    node->program->running[node->number] = false;
+    node->program->numbers.taken[node->number] = false;
     child_kill(&node->own.child);
     link_end(&node->own);
     free(node->progress);
@@ -356,7 +342,7 @@ void program_close(const struct raftsim_library *library)
     link_end(&program->shared);
     answer_close(&program->answer);
     text_close(&program->question);
-    free(program->running);
+    free(program->numbers.taken);
     free(program->line.bytes);
     free(program->file);
     free(program);

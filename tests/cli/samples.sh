@@ -43,8 +43,6 @@ rejects "two columns of durations are ambiguous" 'data:1:10: both "min_ms" and "
 rejects "a delay without a unit competes with a column that has one" 'data:1:9: both' 'time_ms,rtt\n1000,2\n'
 rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
 rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
-rejects "a time column beside values is not taken for the samples" "may hold the samples" 'time_s,value\n0,1.5\n60,1.6\n'
-rejects "counts of samples are not ignored" "may hold the samples" 'rtt_ms,count\n1,999\n900,1\n'
 rejects "a header needs a unit" "data:1:1: expected a duration such as" 'n,took\n1,2\n'
 rejects "a unit is never guessed" "data:2:3: missing unit" 'n,rtt\n1,2\n'
 rejects "a comma that may separate thousands is ambiguous" "data:3:2: this comma" 'rtt_us\n900\n"1,250"\n'

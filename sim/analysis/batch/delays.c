@@ -100,7 +100,7 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
         const struct raft_options *own = &quiet->nodes[id].options;
         uint64_t unit_ns = timer_unit_ns(own), beat_ns = own->heartbeat * unit_ns;
         uint64_t longest_ns = max_u64(own->election_max, own->candidate_max) * unit_ns;
-        add_timer(margins, own->election_min * unit_ns - own->tick_ns, longest_ns, beat_ns);
+        add_timer(margins, timer_least_ns(own, own->election_min), longest_ns, beat_ns);
         margins->spare_link &= refuses_pre_votes(own);
         if (own->check_quorum && own->quorum_timeout)
             add_timer(margins, own->quorum_timeout * unit_ns, own->quorum_timeout * unit_ns,

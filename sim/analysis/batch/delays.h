@@ -3,11 +3,10 @@
 #ifndef SIM_ANALYSIS_BATCH_DELAYS_H
 #define SIM_ANALYSIS_BATCH_DELAYS_H
 
+#include "sim/analysis/batch/quiet.h"
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-#define DAY_NS (86400 * NS_PER_S)
-enum { DAYS_A_MONTH = 30 };
 /* In the longest timeout: from when a stall is in a steady state, and to what it is cut. Elections
  * between the two stand for those of the rest. */
 enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };

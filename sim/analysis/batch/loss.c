@@ -14,7 +14,6 @@ enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
 #define LOSS_MAX 0.75 /* the formula counts from heartbeats that arrive, so it fails if few do */
 #define NEGLIGIBLE 1e-40
-#define DAY_NS 86400e9
 #define RESEND_MARGIN_NS 244e6 /* Linux: tcp_rto_min_us, a delayed acknowledgement and a jiffy */
 
 /* The probability of a latency above `ns`. */
@@ -71,20 +70,14 @@ static double silence_share(const struct heartbeat_path *path, double heartbeat_
 
 static double heartbeats_a_day(const struct heartbeat_path *path, double heartbeat_ns)
 {
-    return DAY_NS / heartbeat_ns * (1 - path->lost);
-}
-
-/* A timer of n ticks begins within one, so it lasts n - 1 to n of them. */
-static double least_ns(const struct raft_options *timers, uint64_t timeout)
-{
-    return timers->tick_ns ? (double)((timeout - 1) * timers->tick_ns) : (double)timeout;
+    return (double)DAY_NS / heartbeat_ns * (1 - path->lost);
 }
 
 double timeouts_a_day(const struct heartbeat_path *path, const struct raft_options *timers)
 {
     double unit_ns = (double)timer_unit_ns(timers), sum = 0;
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
-    double from_ns = least_ns(timers, timers->election_min);
+    double from_ns = (double)timer_least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
     for (int i = 0; i < TIMEOUTS; i++)
         sum += silence_share(path, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
@@ -98,12 +91,12 @@ static double silent_share(const struct heartbeat_path *path, const struct raft_
     enum { STEPS_A_HEARTBEAT = 4, STEPS_MAX = 400 };
     double heartbeat_ns = (double)timers->heartbeat * (double)timer_unit_ns(timers);
     double step_ns = heartbeat_ns / STEPS_A_HEARTBEAT, sum = 0, share = 1;
-    double from_ns = least_ns(timers, timeout);
+    double from_ns = (double)timer_least_ns(timers, timeout);
     for (int i = 0; i < STEPS_MAX && share > NEGLIGIBLE; i++) {
         share = silence_share(path, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
         sum += share * step_ns;
     }
-    return fmin(1, sum / DAY_NS * heartbeats_a_day(path, heartbeat_ns));
+    return fmin(1, sum / (double)DAY_NS * heartbeats_a_day(path, heartbeat_ns));
 }
 
 /* The probability of at least `least` successes in `count` trials. */
@@ -180,7 +173,7 @@ static const struct known *know(const struct calculation *about, uint32_t leader
                                   .longest_ns = INFINITY};
     if (link->fifo || about->scenario->tcp)
         path.longest_ns = (double)distribution_median(&link->latency) +
-                          (least_ns(timers, timers->election_min) -
+                          ((double)timer_least_ns(timers, timers->election_min) -
                            (double)(timers->heartbeat * timer_unit_ns(timers))) /
                               4;
     bool in_time = path.ordered && path.unanswered == 0;
@@ -220,7 +213,7 @@ static double unplanned_of(const struct calculation *about, uint32_t leader)
     /* A leader with a timeout of its own for the quorum notices any stall that outlasts it. */
     uint64_t period =
         about->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
-    double checks_a_day = DAY_NS / ((double)period * (double)timer_unit_ns(timers));
+    double checks_a_day = (double)DAY_NS / ((double)period * (double)timer_unit_ns(timers));
     if (timers->check_quorum && others > 0)
         timeouts += checks_a_day * at_least(others - count / 2 + 1, others, missed);
     return timeouts;
@@ -241,8 +234,8 @@ static double added_loss(const struct scenario *scenario, const struct raft_opti
     double arrives = 1;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        bool is_short =
-            (double)distribution_high(&item->length) < least_ns(timers, timers->election_min);
+        bool is_short = (double)distribution_high(&item->length) <
+                        (double)timer_least_ns(timers, timers->election_min);
         if (action_does(item->action, EFFECT(LOSES_PACKETS)) &&
             (item->chaos ? !(loss_is_heavy(item) && is_short) : item_is_standing(scenario, item)))
             arrives *= pow(1 - item_loss(item), item_overlaps(item));

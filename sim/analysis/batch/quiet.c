@@ -57,7 +57,7 @@ uint32_t item_overlaps(const struct item *item)
     double length_ns = (double)distribution_high(&item->length);
     double gap_ns = (double)distribution_median(&item->every) + 1;
     double most = 1 + length_ns / ((double)distribution_min(&item->every) + 1);
-    double times = 1000 * 30 * 86400e9 / gap_ns * length_ns / gap_ns;
+    double times = 1000.0 * DAYS_A_MONTH * (double)DAY_NS / gap_ns * length_ns / gap_ns;
     uint32_t count = 1;
     for (; times >= 1 && count + 1 <= most && count < MOST; count++)
         times *= length_ns / gap_ns / (count + 1);

@@ -6,6 +6,9 @@
 
 #include "sim/scenario/scenario.h"
 
+#define DAY_NS (86400 * NS_PER_S)
+enum { DAYS_A_MONTH = 30 };
+
 /* A slow disk gets a client that writes, unless the scenario has one that writes this often. */
 #define QUIET_WRITE_GAP_NS (60 * NS_PER_S)
 

@@ -271,7 +271,7 @@ static enum harm_id added_harm(const struct day *before, const struct day *after
 static bool fails_long_run(const struct scenario *was, const struct scenario *is, struct text *why)
 {
     struct quiet_plan plan = {
-        .duration_ns = 86400 * NS_PER_S, .standing = true, .topics = shortens_elector(was, is)};
+        .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector(was, is)};
     uint64_t pilot_ns = run_day(is, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);

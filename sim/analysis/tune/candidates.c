@@ -26,9 +26,8 @@ enum { DIGITS = 4, TICK_DIGITS = 2 };
 
 uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
 {
-    /* A timer of n ticks begins within one, so it lasts at least n - 1 of them. */
     uint64_t unit_ns = timer_unit_ns(timers);
-    uint64_t least_ns = timers->election_min * unit_ns - timers->tick_ns;
+    uint64_t least_ns = timer_least_ns(timers, timers->election_min);
     return least_ns - min_u64(least_ns, timers->heartbeat * unit_ns + slow_message_ns(scenario));
 }
 
