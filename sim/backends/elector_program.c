@@ -208,11 +208,10 @@ static bool keeps_time_moving(struct node *node, const struct elector_input *inp
     node->own_calls += input->kind == ELECTOR_TIMEOUT || input->kind == ELECTOR_DROPPED ||
                        input->kind == ELECTOR_APPLIED;
     return node->own_calls <= OWN_CALLS_MAX + node->told.layout->partition_count * UINT64_C(4) ||
-           refuse(
-               &node->program->error, "%s without end",
-               input->kind == ELECTOR_TIMEOUT
-                   ? "asked to be woken at once; \"wake\" is a time, not a delay, and so was called"
-                   : "proposed again at once, and so was called");
+           refuse(&node->program->error, "%s",
+                  input->kind == ELECTOR_TIMEOUT
+                      ? "keeps setting \"wake\" to a time that has passed; use now + delay"
+                      : "proposes in an endless loop");
 }
 
 static bool call(struct node *node, const struct elector_input *input,

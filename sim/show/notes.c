@@ -38,7 +38,6 @@ static void samples_left_out(const struct scenario *scenario, struct text *text)
     }
 }
 
-/* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
 static void rules_accepted(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->accept.count; i++)
@@ -46,6 +45,7 @@ static void rules_accepted(const struct scenario *scenario, struct text *text)
                  scenario->accept.items[i].name);
 }
 
+/* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
 static const struct note {
     const char *name;
     void (*write)(const struct scenario *scenario, struct text *text);

@@ -18,7 +18,7 @@ caught no-epoch 3 broker-stays-down "in leader epoch 0, in which"
 caught any-replica 3 only-a-lagging-replica-is-left "was not in sync when it was chosen"
 caught elects-dead 3 broker-stays-down "is fenced and still in the ISR"
 caught fenced-joins 3 fenced-broker-asked-into-isr "is fenced and still in the ISR"
-caught stale-isr 3 late-isr-request "a change of the ISR alone left out"
+caught stale-isr 3 late-isr-request "was a stale ISR request accepted"
 caught empty-isr 4 last-replica-returns "its ISR was emptied"
 caught no-return 4 last-replica-returns "is available but was not elected"
 caught no-sessions 4 controller-and-broker-down "is down but was not fenced"
@@ -67,7 +67,7 @@ fails "a leader that is no replica is reported" \
     "echo '{\"propose\": [{\"do\": \"change\", \"changes\": [{\"partition\": 0, \"partition_epoch\": 0, \"leader\": 5, \"isr\": []}]}]}'" \
     "of which it is no replica"
 fails "its own lines are shown" "echo '{\"log\": [\"first\", \"second\"], \"wake\": -1}'" "second"
-fails "a timer that stops the clock is reported" "echo '{}'" '"wake" is a time' '{"wake": 5}'
+fails "a timer that stops the clock is reported" "echo '{}'" 'use now + delay' '{"wake": 5}'
 for liveness in heartbeat stream produce; do
     LIVENESS=$liveness "$program" sweep scenarios/elector/elector-broker-stops.json --runs 6 \
         --elector tests/cli/lib/wild_elector.py --set continue_after=until-loss >"$folder/out" 2>&1

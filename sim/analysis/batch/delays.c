@@ -70,7 +70,7 @@ static uint64_t stacked_ns(const struct scenario *quiet, uint64_t slack_ns)
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
-/* Short runs do not have this delay, so any moment might. */
+/* Short runs never contain this delay, so subtract it from the slack as if it were always there. */
 static void allow_for(struct delays *delays, uint64_t ns, const char *what)
 {
     delays->assumes |= ns > delays->margins.slack_ns / 4;

@@ -1,5 +1,5 @@
-/* The random delays of a quiet scenario that can be long enough to cost a leader: those of links,
- * disks and steps, and the faults of its chaos. tilt.h draws them more often. */
+/* Finds the link, disk and step delays and the chaos faults that can be long enough to cause an
+ * election. tilt.h samples them more often. */
 #ifndef SIM_ANALYSIS_BATCH_DELAYS_H
 #define SIM_ANALYSIS_BATCH_DELAYS_H
 
@@ -7,8 +7,8 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* In the longest timeout: from when a stall is in a steady state, and to what it is cut. Elections
- * between the two stand for those of the rest. */
+/* In multiples of the longest election timeout: a stall is steady after 3 and truncated at 4.
+ * Elections in between are extrapolated to its full length. */
 enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 
 /* The timers that a delay must outlast, over all voters. */

@@ -178,7 +178,7 @@ static const char *why_unknown(const struct sampled_rate *found)
     if (found->vague)
         return "its faults last too long to simulate";
     return found->hits > 0 ? "a few runs hold most of the estimate"
-                           : "no run had one, but long delays are too frequent to rule them out";
+                           : "no run had an election, but delays often come close to the timeout";
 }
 
 static void conclude(struct needless *needless, const struct sampled_rate *found, double limit)

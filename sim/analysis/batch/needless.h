@@ -7,7 +7,7 @@
 #include "sim/analysis/batch/tilt.h"
 #include "sim/base/sampling.h"
 
-/* At most one needless election per month is acceptable, unless `tune` is told otherwise. */
+/* The default limit: one needless election per month. `tune --spurious` changes it. */
 #define NEEDLESS_A_DAY (1.0 / DAYS_A_MONTH)
 
 /* An estimate may always take so many events for the fewest runs that give an answer. */

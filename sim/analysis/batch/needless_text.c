@@ -57,7 +57,8 @@ void needless_text(const struct needless *needless, bool with_cause, struct text
         return;
     }
     if (needless->method == NEEDLESS_UNKNOWN) {
-        text_add(text, "causes an unknown number of needless elections: %s.", needless->obstacle);
+        text_add(text, "may cause needless elections. Their rate cannot be measured: %s.",
+                 needless->obstacle);
         return;
     }
     if (!needless_is_measured(needless) || is_tiny(needless)) {

@@ -48,7 +48,8 @@ bool item_is_standing(const struct scenario *scenario, const struct item *item)
     return !item->chaos && !item->for_given && action_does(item->action, slows);
 }
 
-/* Their number is Poisson's, unless the gaps have a least length. */
+/* The number of overlapping faults is Poisson-distributed, and capped if the gaps have a minimum.
+ */
 uint32_t item_overlaps(const struct item *item)
 {
     enum { MOST = 1000 };

@@ -11,8 +11,8 @@ enum { ROUND_JOBS = 8 };
 /* Before anything is learned: the long delays that are added to a window, or to a timeout's time of
  * an incident. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
-/* No draw is moved more often, and at most these shares of a chance are learned. That limits
- * weights. */
+/* Caps on the probability of biasing a draw, and on the two learning rates. They bound the weights.
+ */
 #define CHANCE_MAX 0.8
 #define FROM_ELECTIONS 0.6
 #define FROM_DANGER 0.25

@@ -41,8 +41,8 @@ struct incident {
 
 struct tilt;
 
-/* Hooks the distributions of `quiet`, which must outlive it and then only be closed. Its runs are
- * ordinary ones, except those of tilt_run. `of_elector`: as for delays_find. */
+/* Hooks the distributions of `quiet`, so do not run it after tilt_free. Only tilt_run and
+ * tilt_replay bias the draws. With `of_elector`, elections of partition leaders count too. */
 struct tilt *tilt_new(struct scenario *quiet, bool of_elector);
 void tilt_free(struct tilt *tilt);
 const struct delays *tilt_delays(const struct tilt *tilt);

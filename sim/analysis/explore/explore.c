@@ -313,7 +313,7 @@ static void take_storm(struct explore *explore, uint64_t seed, const struct tria
     explore->failed[at].count++;
 }
 
-/* Its plan is told as it is: what ends raftsim cannot be made smaller within it. Takes the name. */
+/* Reports a schedule that crashed raftsim, without shrinking it. Takes ownership of `name`. */
 static void take_death(struct explore *explore, char *name, const char *how)
 {
     struct trial trial = {.end = EXPLORE_DIED};

@@ -1,8 +1,6 @@
-/* Schedules of faults, drawn from a seed as swarm testing does: of each one some kinds of fault are
- * left out and others are frequent. First faults at will; then a core, a quorum or more, is healed,
- * the rest stays broken, and progress is owed.
- * These are the scattered schedules; storm.h has the
- * other kind.
+/* Scattered schedules of faults; storm.h has the other kind. As in swarm testing, each seed omits
+ * some kinds of fault and uses others often. After the faults, at least a quorum is healed and must
+ * elect a leader. The other nodes stay broken.
  *
  * A schedule is a plan in the user's own format. It depends on the seed and on `struct swarm`. */
 #ifndef SIM_ANALYSIS_SCHEDULE_SCHEDULE_H

@@ -471,9 +471,9 @@ static uint64_t most_events(const struct schedule *schedule, uint64_t duration_n
     return least + heartbeats * cluster->node_count * EVENTS_A_HEARTBEAT;
 }
 
-/* Some schedules leave a minority broken, as those of `explore` do; the rest have a storm. In half
- * of all the clients stop before the faults do: a later command, or the snapshot that it causes,
- * often frees a follower that is stuck. */
+/* A schedule either leaves a minority broken, like a scattered one, or has a storm. In half of the
+ * schedules the clients stop before the faults end, because a later command or its snapshot would
+ * often free a stuck follower and hide the bug. */
 static cJSON *draw_schedule(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;

@@ -140,7 +140,7 @@ static void add_rates(struct diagram *diagram, const struct tune *tune, bool mea
     }
 }
 
-/* Only two points get a name, since those of similar timeouts lie close together. */
+/* Labels only the current and the chosen timeout: more labels would overlap. */
 static void add_names(struct diagram *diagram, const struct tune *tune)
 {
     for (uint32_t i = 0; i < tune->count; i++) {

@@ -51,9 +51,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     uint16_t leader = metadata_bit(metadata->layout, partition, is->leader);
     bool of_isr = record->detail == METADATA_ISR_SHRINK || record->detail == METADATA_ISR_EXPAND;
     if (!(leader & is->isr) && of_isr)
-        blame(
-            cluster, partition, is,
-            "a change of the ISR alone left out this leader, as a request of an earlier one would");
+        blame(cluster, partition, is,
+              "was then removed from the ISR; was a stale ISR request accepted?");
     else if (!(leader & is->isr))
         blame(cluster, partition, is, "is not among its replicas in sync");
     else if (before.eligible && !(leader & before.eligible) &&
