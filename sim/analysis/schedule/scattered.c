@@ -50,8 +50,10 @@ struct swarm swarm_of_settings(const char *file, const struct settings *settings
                            : starts_with(item, core)          ? item + strlen(core)
                                                               : NULL;
         swarm.backend = name && backend_find(name) ? name : swarm.backend;
+        /* A library's swarm is not lost to a mere option of the elector. */
         swarm.elector =
-            swarm.elector || starts_with(item, "elector.rules=") || starts_with(item, "elector=");
+            swarm.elector ||
+            starts_with(item, settings_have_backend(settings) ? "elector.rules=" : "elector");
     }
     return swarm;
 }

@@ -150,7 +150,7 @@ const char *sweep_safe_word(const struct sweep *sweep)
 static const char *live_word(const struct sweep *sweep)
 {
     const struct elector_rules *elector = sweep->scenario->elector;
-    bool outages = sweep->harms[HARM_long_outage].runs || sweep->harms[HARM_partitions_down].runs;
+    bool outages = sweep->live && sweep->harms[HARM_long_outage].runs;
     return elector && !elector->build && outages ? "with Raft live" : "live";
 }
 
