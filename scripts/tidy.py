@@ -72,6 +72,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),
     (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
     (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/analysis/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
+    (r"\b__builtin_prefetch\b", PRODUCT, "sim/cluster/brokers/prefetch.c", "it gained less than 5 % anywhere else"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")

@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "sim/base/arena.h"
-#include "sim/base/prefetch.h"
 
 enum {
     PACKED_FIRST = 4, /* rows; few, because each of thousands of partitions has several arrays */
@@ -77,11 +76,11 @@ static inline void *packed_reach(struct packed *array, const struct row_type *ty
     return packed_at(array, type, index);
 }
 
-/* Prefetches the place of the next row. */
-static inline void packed_prefetch(const struct packed *array, const struct row_type *type)
+/* Where the next row will be written, or NULL if no memory is reserved yet. */
+static inline const void *packed_next(const struct packed *array, const struct row_type *type)
 {
-    if (array->recent)
-        prefetch(array->recent + (size_t)(array->count - array->first) * type->size);
+    return array->recent ? array->recent + (size_t)(array->count - array->first) * type->size
+                         : NULL;
 }
 
 /* Keeps the first `count` rows. */

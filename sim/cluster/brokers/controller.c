@@ -181,10 +181,8 @@ static inline void touch(void *context, uint32_t partition)
     const struct holder *holder = context;
     if (!holder->positions[partition])
         return;
-    struct replica *replica =
-        replica_at(holder->brokers, partition, holder->positions[partition] - 1u);
-    prefetch(&replica->leads);
-    replica_list_add(holder->touched, replica);
+    replica_list_add(holder->touched,
+                     replica_at(holder->brokers, partition, holder->positions[partition] - 1u));
 }
 
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
@@ -267,13 +265,10 @@ static inline bool apply_entry(struct world *world, struct node *node, struct lo
     struct broker *broker = broker_of(world, node->state.id);
     struct holder holder = holder_of(world, node->state.id);
     struct metadata_command *command = discarded ? NULL : command_of(brokers, entry.id);
-    if (command && entry.index <= brokers->applied && node->state.role != RAFT_LEADER &&
-        metadata_repeat(&broker->metadata, command, entry.index, touch, &holder)) {
-        if (entry.id - COMMAND_FIRST + 2 < brokers->command_count)
-            prefetch(command[2].outcome);
-    } else {
+    bool repeated = command && entry.index <= brokers->applied && node->state.role != RAFT_LEADER &&
+                    metadata_repeat(&broker->metadata, command, entry.index, touch, &holder);
+    if (!repeated)
         work_out(world, node, entry, command);
-    }
     return command && command->kind == METADATA_UNFENCE && command->broker != node->state.id;
 }
 

@@ -317,7 +317,6 @@ static void add_partition(struct world *world, struct draft *draft,
         return;
     follower->news = false;
     uint32_t position = follower->position;
-    prefetch_bytes(replica - replica->position + position, sizeof *replica); /* the follower's */
     if (follower->fetched_ns != session->received_ns)
         update_fetch_state(follower, follower->end, session->received_ns,
                            session->parked ? follower->end : replica->end);

@@ -89,7 +89,6 @@ void in_sync_lag(struct world *world, struct node *node)
 {
     const struct replica_list *held = &broker_of(world, node->state.id)->held;
     for (size_t i = 0; i < held->count; i++) {
-        prefetch_held(world, node->state.id, i);
         if (held->items[i]->leads)
             in_sync_look(world, node, held->items[i]->partition, true);
     }

@@ -209,28 +209,8 @@ void producers_free(struct world *world);
 
 /* ---- sim/cluster/brokers/prefetch.c ---- */
 
-/* Fewer partitions stay in the caches anyway. */
-enum { PREFETCH_MIN = 500 };
-
 /* A record is produced to this partition: prefetches what it and the next ones will need. */
 void prefetch_partitions(const struct world *world, uint32_t partition);
-
-/* A broker goes through the partitions that it holds, and is at this one: prefetches later ones. */
-static inline void prefetch_held(const struct world *world, uint32_t id, size_t at)
-{
-    enum { LEADERSHIPS_AHEAD = 9, REPLICAS_AHEAD = 18 };
-    const struct replica_list *held = &broker_of(world, id)->held;
-    if (at + REPLICAS_AHEAD >= held->count || held->count < PREFETCH_MIN)
-        return;
-    prefetch_bytes(held->items[at + REPLICAS_AHEAD], sizeof(struct replica));
-    const struct replica *next = held->items[at + LEADERSHIPS_AHEAD];
-    if (!next->leads)
-        return;
-    prefetch(partition_known(world, id, next->partition));
-    prefetch_bytes(next->leadership,
-                   sizeof(struct leadership) +
-                       world->state.brokers->layout->stride * sizeof(struct follower));
-}
 
 /* ---- hooks of the world: see sim/cluster/world/broker_hooks.h ---- */
 

@@ -3,9 +3,33 @@
  * With thousands of partitions, each record finds its replicas, their logs and their fetches only
  * in main memory, and each pointer on the way is one more wait. Producers take partitions in turn,
  * so every record follows one more pointer for each of the next partitions. Nothing here changes a
- * result. */
+ * result; reports/speed.md says what it gains. */
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/route.h"
+
+/* Fewer partitions stay in the caches anyway. */
+enum { PREFETCH_MIN = 500 };
+
+/* Any address is allowed, also NULL. */
+static inline void prefetch(const void *address)
+{
+    __builtin_prefetch(address);
+    __asm__ volatile(""); /* else GCC removes the calls of functions that only prefetch */
+}
+
+static inline void prefetch_bytes(const void *bytes, size_t size)
+{
+    enum { CACHE_LINE = 64 };
+    for (size_t at = 0; at < size; at += CACHE_LINE)
+        prefetch((const char *)bytes + at);
+}
+
+/* The partition that gets a record `turns` records after this one. */
+static uint32_t partition_later(const struct metadata_layout *layout, uint32_t partition,
+                                uint32_t turns)
+{
+    return partition + turns < layout->partition_count ? partition + turns : 0;
+}
 
 static void prefetch_replicas(const struct brokers *brokers, uint32_t partition)
 {
@@ -32,7 +56,7 @@ static void prefetch_logs(const struct world *world, uint32_t partition)
     for (uint32_t position = 0; position < stride; position++) {
         const struct replica *replica = replica_at(brokers, partition, position);
         uint32_t id = metadata_replica(brokers->layout, partition, position);
-        packed_prefetch(&replica->log, &replica_record_type);
+        prefetch(packed_next(&replica->log, &replica_record_type));
         if (replica->leads) {
             prefetch_bytes(replica->leadership,
                            sizeof(struct leadership) + stride * sizeof(struct follower));

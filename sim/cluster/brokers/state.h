@@ -273,14 +273,6 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
     return cluster->brokers->items[broker].positions[partition] - 1u;
 }
 
-/* Producers take partitions in turn, so this one gets a record so many turns later. With thousands
- * of partitions its state has left the processor's caches by then, and is worth prefetching. */
-static inline uint32_t partition_later(const struct metadata_layout *layout, uint64_t partition,
-                                       uint32_t turns)
-{
-    return partition + turns < layout->partition_count ? (uint32_t)(partition + turns) : 0;
-}
-
 /* How many of the latest records stay unpacked in an array with a row for each. The more partitions
  * a failover stalls, the further back lie the records that are still in use. */
 static inline uint32_t records_at_hand(const struct metadata_layout *layout)

@@ -121,7 +121,6 @@ __attribute__((noinline)) static void
 on_appended(struct acked *acked, const struct cluster_state *cluster, const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
-    promise_book_prefetch(&acked->book, cluster, (uint32_t)record->index);
     said_of(acked, replica_record_at(replica, record->value)->record)->stored = record->value + 1;
 }
 
@@ -155,7 +154,6 @@ __attribute__((noinline)) static void on_end(struct acked *acked,
 {
     for (uint32_t i = 0; i < cluster->scenario->layout.partition_count; i++) {
         uint32_t leader = partition_leader(cluster, i);
-        promise_book_prefetch(&acked->book, cluster, i);
         if (leader && !acked->book.partitions[i].unclean)
             judge(acked, cluster, i, leader);
     }

@@ -61,7 +61,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
             *last = record->value;
         return;
     }
-    prefetch(&watermarks->last[(size_t)partition_later(layout, record->index, 4) * layout->stride]);
     judge(cluster, record, *last);
     *last = broker_replica(cluster, record->node, (uint32_t)record->index)->high_watermark;
 }

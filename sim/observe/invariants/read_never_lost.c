@@ -93,7 +93,6 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind == RECORD_PARTITION_LED && book->any && !promises->unclean) {
         on_led(promises, cluster, record);
     } else if (record->kind == RECORD_HIGH_WATERMARK && !promises->unclean) {
-        promise_book_prefetch(book, cluster, (uint32_t)record->index);
         on_high_watermark(book, promises, cluster, record);
     }
 }

@@ -105,16 +105,6 @@ static inline bool promise_void(const struct promises *promises, const struct pr
     return promise->epoch < promises->void_epoch && promise->end > promises->void_end;
 }
 
-/* For the records that follow one of this partition: see partition_later. */
-static inline void promise_book_prefetch(const struct promise_book *book,
-                                         const struct cluster_state *cluster, uint32_t partition)
-{
-    const struct metadata_layout *layout = &cluster->scenario->layout;
-    const struct promises *later = &book->partitions[partition_later(layout, partition, 4)];
-    prefetch(later);
-    prefetch(book->partitions[partition_later(layout, partition, 2)].items.recent);
-}
-
 /* "orders/0": as the plan calls it. */
 struct short_text partition_name(const struct scenario *scenario, uint32_t partition);
 

@@ -358,10 +358,6 @@ static void appended(struct partition_episodes *episodes, const struct cluster_s
     uint32_t partition = (uint32_t)record->index;
     const struct partition_state *state = &episodes->states[partition];
     struct partition_episode *episode = last(episodes, partition);
-    uint32_t later = partition_later(&cluster->scenario->layout, partition, 4);
-    prefetch(&episodes->states[later]);
-    prefetch_bytes(&episodes->items[later],
-                   sizeof *episode); /* most have only their first episode */
     if (!state->open && state->leader == record->node && episode->produced_ns == UINT64_MAX)
         episode->produced_ns = cluster->now_ns;
 }

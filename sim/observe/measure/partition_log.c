@@ -158,16 +158,6 @@ static void acknowledged(struct partition_logs *logs, const struct cluster_state
     *(struct acked *)packed_add(&log->acked, &acked_type) = acked;
 }
 
-/* For the records that follow one of this partition: see partition_later. */
-static inline void prefetch_later(const struct partition_logs *logs,
-                                  const struct metadata_layout *layout, uint64_t partition)
-{
-    const struct partition_log *next = &logs->items[partition_later(layout, partition, 2)];
-    prefetch_bytes(&logs->items[partition_later(layout, partition, 4)], sizeof *next);
-    prefetch(next->acked.recent);
-    prefetch(next->stored.recent);
-}
-
 /* Two brokers stored different records at one offset, each as the leader. */
 static void stored(struct partition_logs *logs, const struct cluster_state *cluster,
                    const struct record *record)
@@ -175,7 +165,6 @@ static void stored(struct partition_logs *logs, const struct cluster_state *clus
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     uint32_t number = replica_record_at(replica, record->value)->record;
     uint32_t *least = offset_of(logs, number);
-    prefetch_later(logs, &cluster->scenario->layout, record->index);
     if (!*least || record->value < *least)
         *least = (uint32_t)record->value + 1;
     struct stored *first =
@@ -208,7 +197,6 @@ void partition_logs_finish(void *state, const struct cluster_state *cluster)
     for (uint32_t partition = 0; partition < logs->partition_count; partition++) {
         struct partition_log *log = &logs->items[partition];
         uint16_t leader = logs->leaders[partition].id;
-        prefetch_later(logs, &cluster->scenario->layout, partition);
         if (log->acked.count > 0)
             look_for_lost(logs, best_replica(cluster, partition, leader), 0,
                           (struct records_lost){.at_ns = cluster->now_ns,

@@ -250,8 +250,6 @@ static void end_partition_wait(struct service *service, uint32_t number, bool ac
 
 static void on_produced(struct service *service, const struct produced *produced)
 {
-    const struct metadata_layout *layout = &service->cluster->scenario->layout;
-    prefetch(&service->partitions[partition_later(layout, produced->partition, 4)]);
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
         client_sent(service, (struct flow_id){produced->client, FLOW_COMMANDS});
     if (produced->acks != ACKS_NONE)
