@@ -232,6 +232,17 @@ def guard(path, text, found):
         found.append(f"{path}: its include guard is not {name}")
 
 
+def shared_type_names(headers: dict[str, str]) -> list[str]:
+    """A search for a type must find one definition. Files that lint exempts may share names among themselves."""
+    exempt = set(pathlib.Path("scripts/lint-exempt.txt").read_text().splitlines())
+    homes: dict[str, list[str]] = {}
+    for path, code in headers.items():
+        for name in re.findall(r"^(?:struct|enum|union) (\w+) \{", code, re.M):
+            homes.setdefault(name, []).append(path)
+    return [f"{' and '.join(paths)}: each defines a type called {name}"
+            for name, paths in homes.items() if len(paths) > 1 and not exempt.issuperset(paths)]
+
+
 def rows(path):
     return re.findall(r"^ROW\((\w+)", pathlib.Path(path).read_text(), re.M)
 
@@ -274,7 +285,7 @@ def proofs(found):
 
 
 def main():
-    graph, found = {}, []
+    graph, headers, found = {}, {}, []
     files = [file for folder in ("raft", "sim", "tests") for kind in ("c", "h", "def")
              for file in sorted(pathlib.Path(folder).rglob(f"*.{kind}"))]
     for file in files:
@@ -294,7 +305,10 @@ def main():
             globals_in(path, code, found)
         if file.suffix == ".h":
             guard(path, text, found)
+        if file.suffix == ".h" and product:
+            headers[path] = code
     found += unmatched_patterns([str(file) for file in files])
+    found += shared_type_names(headers)
     rings(graph, found)
     tables(found)
     proofs(found)

@@ -384,7 +384,7 @@ static bool take_line(struct cursor *cursor, const char *const *keys, take_key *
 
 static bool take_optional(struct cursor *cursor, void *context)
 {
-    struct greeting *greeting = context;
+    struct program_greeting *greeting = context;
     uint32_t number = 0;
     if (!take_name(cursor, "takes", ability_name, &number))
         return false;
@@ -394,7 +394,7 @@ static bool take_optional(struct cursor *cursor, void *context)
 
 static bool take_need(struct cursor *cursor, void *context)
 {
-    struct greeting *greeting = context;
+    struct program_greeting *greeting = context;
     uint32_t need = 0;
     if (!take_name(cursor, "needs", need_name, &need))
         return false;
@@ -404,7 +404,7 @@ static bool take_need(struct cursor *cursor, void *context)
 
 static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
 {
-    struct greeting *greeting = context;
+    struct program_greeting *greeting = context;
     struct piece name;
     if (key == 0)
         return take_whole(cursor, "version", &greeting->version);
@@ -424,22 +424,23 @@ static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
     return scan_is_utf8(greeting->name) || wrong(cursor, "the name is not UTF-8, or too long");
 }
 
-bool greeting_read(struct greeting *greeting, const char *line, size_t size, struct error *error)
+bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
+                   struct error *error)
 {
     static const char *const keys[] = {"version", "name", "takes", "one_node", "needs", NULL};
     struct cursor cursor = {line, line, line + size, error};
-    *greeting = (struct greeting){0};
+    *greeting = (struct program_greeting){0};
     return take_line(&cursor, keys, take_greeting, greeting);
 }
 
 /* ---- an answer ---- */
 
 struct reading {
-    struct answer *answer;
+    struct program_answer *answer;
     struct raftsim_state *state;
 };
 
-static bool take_save(struct cursor *cursor, struct answer *answer)
+static bool take_save(struct cursor *cursor, struct program_answer *answer)
 {
     struct piece save;
     uint64_t vote = 0;
@@ -461,7 +462,7 @@ static bool take_save(struct cursor *cursor, struct answer *answer)
 /* ["add_voter", 4] */
 static bool take_change(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     uint32_t number = answer->change_count++;
     answer->changes =
         make_room(answer->changes, &answer->change_room, number + 1, sizeof *answer->changes);
@@ -474,7 +475,7 @@ static bool take_change(struct cursor *cursor, void *context)
 }
 
 /* Its data will stand in `changes`, from commands[number] on. */
-static bool take_members(struct cursor *cursor, struct answer *answer, uint32_t number)
+static bool take_members(struct cursor *cursor, struct program_answer *answer, uint32_t number)
 {
     uint32_t before = answer->change_count;
     if (!take_list(cursor, "members", take_change, answer))
@@ -489,7 +490,7 @@ static bool take_members(struct cursor *cursor, struct answer *answer, uint32_t 
 /* [term, 17], [term, null], [term, anything else] or [term, "members", changes] */
 static bool take_entry(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     struct piece term, value;
     uint32_t number = answer->entry_count++;
     answer->entries =
@@ -522,7 +523,7 @@ static bool take_entry(struct cursor *cursor, void *context)
 /* [read, index] */
 static bool take_read(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     uint32_t number = answer->read_count++;
     answer->reads = make_room(answer->reads, &answer->read_room, number + 1, sizeof *answer->reads);
     return (skip(cursor, '[') || unexpected(cursor, "reads", "[read, index]")) &&
@@ -535,7 +536,7 @@ static bool take_read(struct cursor *cursor, void *context)
 /* [node, next, match] */
 static bool take_progress(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     uint32_t number = answer->progress_count++;
     answer->progress =
         make_room(answer->progress, &answer->progress_room, number + 1, sizeof *answer->progress);
@@ -552,7 +553,7 @@ static bool take_progress(struct cursor *cursor, void *context)
 /* [index, value] */
 static bool take_apply(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     answer->applies = make_room(answer->applies, &answer->apply_room, answer->apply_count + 1,
                                 sizeof *answer->applies);
     struct applied_entry *entry = &answer->applies[answer->apply_count++];
@@ -566,7 +567,7 @@ static bool take_apply(struct cursor *cursor, void *context)
 
 static bool take_voter(struct cursor *cursor, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     answer->voters = make_room(answer->voters, &answer->voter_room, answer->voter_count + 1,
                                sizeof *answer->voters);
     return take_small(cursor, "voters", &answer->voters[answer->voter_count++]);
@@ -593,7 +594,7 @@ static bool take_log_line(struct cursor *cursor, void *context)
 
 static bool take_append(struct cursor *cursor, uint32_t key, void *context)
 {
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     return key == 0 ? take_whole(cursor, "from", &answer->from)
                     : take_list(cursor, "entries", take_entry, answer);
 }
@@ -634,7 +635,7 @@ static bool take_message(struct cursor *cursor, void *context)
         [TO] = "to",           [KIND] = "kind",     [TERM] = "term",
         [INDEX] = "index",     [REJECT] = "reject", [AFTER_APPEND] = "after_append",
         [ENTRIES] = "entries", [BODY] = "body",     NULL};
-    struct answer *answer = context;
+    struct program_answer *answer = context;
     answer->messages = make_room(answer->messages, &answer->message_room, answer->message_count + 1,
                                  sizeof *answer->messages);
     struct raftsim_message *message = &answer->messages[answer->message_count++];
@@ -673,7 +674,7 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
 {
     static const char *const append_keys[] = {"from", "entries", NULL};
     struct reading *reading = context;
-    struct answer *answer = reading->answer;
+    struct program_answer *answer = reading->answer;
     struct raftsim_state *state = reading->state;
     switch (key) {
     case SAVE:
@@ -728,8 +729,8 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
     }
 }
 
-bool answer_read(struct answer *answer, const char *line, size_t size, struct raftsim_state *state,
-                 struct error *error)
+bool answer_read(struct program_answer *answer, const char *line, size_t size,
+                 struct raftsim_state *state, struct error *error)
 {
     static const char *const keys[] = {[SAVE] = "save",
                                        [APPEND] = "append",
@@ -777,7 +778,7 @@ bool answer_read(struct answer *answer, const char *line, size_t size, struct ra
     return true;
 }
 
-void answer_close(struct answer *answer)
+void answer_close(struct program_answer *answer)
 {
     free(answer->entries);
     free(answer->commands);
@@ -788,5 +789,5 @@ void answer_close(struct answer *answer)
     free(answer->applies);
     free(answer->voters);
     text_close(&answer->lines);
-    *answer = (struct answer){0};
+    *answer = (struct program_answer){0};
 }

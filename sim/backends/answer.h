@@ -6,7 +6,7 @@
 #include "sim/base/text.h"
 
 /* Its arrays are kept from answer to answer. What they point to is in the line. */
-struct answer {
+struct program_answer {
     bool saves, saves_commit, appends;
     uint32_t restores;
     uint64_t term; /* saves */
@@ -39,17 +39,18 @@ struct answer {
 };
 
 /* `state`: as before, changed by what the line says. False: `error` says what is wrong with it. */
-bool answer_read(struct answer *answer, const char *line, size_t size, struct raftsim_state *state,
-                 struct error *error);
-void answer_close(struct answer *answer);
+bool answer_read(struct program_answer *answer, const char *line, size_t size,
+                 struct raftsim_state *state, struct error *error);
+void answer_close(struct program_answer *answer);
 
-struct greeting {
+struct program_greeting {
     uint64_t version;
     uint32_t takes, needs; /* as in raftsim_library */
     uint32_t one_node;     /* 1: each node needs a process of its own, which its crash kills */
     char name[64];
 };
-bool greeting_read(struct greeting *greeting, const char *line, size_t size, struct error *error);
+bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
+                   struct error *error);
 
 /* How the lines call the inputs, the kinds of message and the changes of members; NULL: there is no
  * such number. */

@@ -86,7 +86,7 @@ static bool read_list(const cJSON *object, const char *key, const cJSON **first,
     return !value || cJSON_IsArray(value) || wrong(key, value, "a list", error);
 }
 
-static bool open_line(struct json *json, const struct line *line, struct error *error)
+static bool open_line(struct json *json, const struct answer_line *line, struct error *error)
 {
     struct error why;
     return json_open(json, "answer", line->bytes, line->size, &why) ||
@@ -175,7 +175,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
     return read_times(&greeting->rules.options, root, error);
 }
 
-bool elector_greeting_read(struct elector_greeting *greeting, const struct line *line,
+bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
                            struct error *error)
 {
     struct json json;
@@ -419,7 +419,7 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
     return true;
 }
 
-bool elector_answer_read(const struct elector_answer *answer, const struct line *line,
+bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,
                          struct error *error)
 {
     struct json json;

@@ -13,7 +13,7 @@ struct elector_greeting {
     bool takes_log_ends;
 };
 
-bool elector_greeting_read(struct elector_greeting *greeting, const struct line *line,
+bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
                            struct error *error);
 
 struct elector_answer {
@@ -24,7 +24,7 @@ struct elector_answer {
     struct text *log;              /* gets its lines */
 };
 
-bool elector_answer_read(const struct elector_answer *answer, const struct line *line,
+bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,
                          struct error *error);
 
 #endif

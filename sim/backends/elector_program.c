@@ -16,10 +16,10 @@ enum { OWN_CALLS_MAX = 1000 };
 struct program {
     struct elector_greeting greeting; /* first, and its rules are first in it */
     char *file;
-    struct link link;
+    struct program_link link;
     struct node_numbers numbers;
     struct text question, log;
-    struct line line;
+    struct answer_line line;
     struct error error, failure;
     bool answered;
     bool hung, skips_after_hang;
@@ -40,30 +40,30 @@ struct node {
 static void add_brokers(struct text *text, const char *before, const struct metadata_layout *layout,
                         uint32_t partition, uint16_t set)
 {
-    add(text, before);
+    question_add(text, before);
     for (uint32_t i = 0, count = 0; i < layout->stride; i++)
         if (set & metadata_at(i))
-            add_whole(text, count++ ? "," : "", metadata_replica(layout, partition, i));
-    add(text, "]");
+            question_add_number(text, count++ ? "," : "", metadata_replica(layout, partition, i));
+    question_add(text, "]");
 }
 
 static void add_start(struct text *text, const struct elector_config *config)
 {
     const struct metadata_layout *layout = config->metadata->layout;
-    add_whole(text, ",\"id\":", config->id);
-    add_whole(text, ",\"timeout\":", config->options.timeout_ns);
-    add_whole(text, ",\"heartbeat\":", config->options.heartbeat_ns);
-    add_whole(text, ",\"check\":", config->options.check_ns);
-    add_whole(text, ",\"rebalance\":", config->options.rebalance_ns);
-    add(text, ",\"partitions\":[");
+    question_add_number(text, ",\"id\":", config->id);
+    question_add_number(text, ",\"timeout\":", config->options.timeout_ns);
+    question_add_number(text, ",\"heartbeat\":", config->options.heartbeat_ns);
+    question_add_number(text, ",\"check\":", config->options.check_ns);
+    question_add_number(text, ",\"rebalance\":", config->options.rebalance_ns);
+    question_add(text, ",\"partitions\":[");
     for (uint32_t i = 0; i < layout->partition_count; i++) {
-        add_whole(text, i ? ",{\"partition\":" : "{\"partition\":", i);
+        question_add_number(text, i ? ",{\"partition\":" : "{\"partition\":", i);
         add_brokers(text, ",\"replicas\":[", layout, i, metadata_all(layout, i));
-        add_whole(text, ",\"min_insync\":", metadata_topic(layout, i)->min_insync);
-        add_truth(text, ",\"unclean\":", metadata_topic(layout, i)->unclean);
-        add(text, "}");
+        question_add_number(text, ",\"min_insync\":", metadata_topic(layout, i)->min_insync);
+        question_add_bool(text, ",\"unclean\":", metadata_topic(layout, i)->unclean);
+        question_add(text, "}");
     }
-    add(text, "]");
+    question_add(text, "]");
 }
 
 /* Every write but the first counts a partition's epoch. */
@@ -74,12 +74,12 @@ static void add_changed_partitions(struct text *text, const struct metadata *tol
         const struct metadata_partition *was = &told->partitions[i], *is = &now->partitions[i];
         if (was->assigned == is->assigned && was->partition_epoch == is->partition_epoch)
             continue;
-        add_whole(text, count++ ? ",{\"partition\":" : "{\"partition\":", i);
-        add_whole(text, ",\"leader\":", is->leader);
+        question_add_number(text, count++ ? ",{\"partition\":" : "{\"partition\":", i);
+        question_add_number(text, ",\"leader\":", is->leader);
         add_brokers(text, ",\"isr\":[", now->layout, i, is->isr);
-        add_whole(text, ",\"leader_epoch\":", is->leader_epoch);
-        add_whole(text, ",\"partition_epoch\":", is->partition_epoch);
-        add(text, "}");
+        question_add_number(text, ",\"leader_epoch\":", is->leader_epoch);
+        question_add_number(text, ",\"partition_epoch\":", is->partition_epoch);
+        question_add(text, "}");
     }
 }
 
@@ -90,11 +90,11 @@ static void add_changed_brokers(struct text *text, const struct metadata *told,
         const struct metadata_broker *was = &told->brokers[id], *is = &now->brokers[id];
         if (was->epoch == is->epoch && was->fenced == is->fenced)
             continue;
-        add_whole(text, count++ ? ",{\"broker\":" : "{\"broker\":", id);
-        add_whole(text, ",\"epoch\":", is->epoch);
-        add_whole(text, ",\"incarnation\":", is->incarnation);
-        add_truth(text, ",\"fenced\":", is->fenced);
-        add(text, "}");
+        question_add_number(text, count++ ? ",{\"broker\":" : "{\"broker\":", id);
+        question_add_number(text, ",\"epoch\":", is->epoch);
+        question_add_number(text, ",\"incarnation\":", is->incarnation);
+        question_add_bool(text, ",\"fenced\":", is->fenced);
+        question_add(text, "}");
     }
 }
 
@@ -102,29 +102,29 @@ static void add_applied(struct text *text, struct node *node)
 {
     const struct metadata *now = node->config.metadata;
     bool changed = now->digest != node->told.digest;
-    add_whole(text, ",\"index\":", now->applied);
-    add(text, ",\"partitions\":[");
+    question_add_number(text, ",\"index\":", now->applied);
+    question_add(text, ",\"partitions\":[");
     if (changed)
         add_changed_partitions(text, &node->told, now);
-    add(text, "],\"brokers\":[");
+    question_add(text, "],\"brokers\":[");
     if (changed) {
         add_changed_brokers(text, &node->told, now);
         metadata_copy(&node->told, now);
     }
-    add(text, "]");
+    question_add(text, "]");
 }
 
 static void add_log_ends(struct text *text, const struct elector_config *config, uint32_t broker)
 {
     const struct metadata_layout *layout = config->metadata->layout;
-    add(text, ",\"log_ends\":[");
+    question_add(text, ",\"log_ends\":[");
     for (uint32_t i = 0, count = 0; i < layout->partition_count; i++)
         if (metadata_bit(layout, i, broker)) {
-            add_whole(text, count++ ? ",[" : "[", i);
-            add_whole(text, ",", config->log_end(config->host, broker, i));
-            add(text, "]");
+            question_add_number(text, count++ ? ",[" : "[", i);
+            question_add_number(text, ",", config->log_end(config->host, broker, i));
+            question_add(text, "]");
         }
-    add(text, "]");
+    question_add(text, "]");
 }
 
 static void add_fields(struct text *text, struct node *node, const struct elector_input *input)
@@ -132,31 +132,31 @@ static void add_fields(struct text *text, struct node *node, const struct electo
     bool of_partition = input->kind == ELECTOR_ALTER_ISR || input->kind == ELECTOR_ELECT ||
                         input->kind == ELECTOR_PRODUCED || input->kind == ELECTOR_STREAM;
     if (input->broker)
-        add_whole(text, ",\"broker\":", input->broker);
+        question_add_number(text, ",\"broker\":", input->broker);
     if (of_partition && input->partition != ELECTOR_ALL)
-        add_whole(text, ",\"partition\":", input->partition);
+        question_add_number(text, ",\"partition\":", input->partition);
     if (input->kind == ELECTOR_START) {
         add_start(text, &node->config);
     } else if (input->kind == ELECTOR_ROLE) {
-        add_truth(text, ",\"leads\":", input->leads);
-        add_whole(text, ",\"leader\":", input->leader);
-        add_whole(text, ",\"term\":", input->term);
-        add_whole(text, ",\"index\":", input->applied);
+        question_add_bool(text, ",\"leads\":", input->leads);
+        question_add_number(text, ",\"leader\":", input->leader);
+        question_add_number(text, ",\"term\":", input->term);
+        question_add_number(text, ",\"index\":", input->applied);
     } else if (input->kind == ELECTOR_APPLIED) {
         add_applied(text, node);
     } else if (input->kind == ELECTOR_HEARTBEAT) {
-        add_whole(text, ",\"incarnation\":", input->incarnation);
-        add_whole(text, ",\"applied\":", input->applied);
-        add_truth(text, ",\"stops\":", input->stops);
+        question_add_number(text, ",\"incarnation\":", input->incarnation);
+        question_add_number(text, ",\"applied\":", input->applied);
+        question_add_bool(text, ",\"stops\":", input->stops);
         if (node->program->greeting.takes_log_ends)
             add_log_ends(text, &node->config, input->broker);
     } else if (input->kind == ELECTOR_ALTER_ISR) {
-        add_whole(text, ",\"leader_epoch\":", input->leader_epoch);
-        add_whole(text, ",\"partition_epoch\":", input->partition_epoch);
+        question_add_number(text, ",\"leader_epoch\":", input->leader_epoch);
+        question_add_number(text, ",\"partition_epoch\":", input->partition_epoch);
         add_brokers(text, ",\"isr\":[", node->told.layout, input->partition, input->isr);
     } else if (input->kind == ELECTOR_ELECT) {
-        add_truth(text, ",\"preferred\":", input->prefers);
-        add_truth(text, ",\"unclean\":", input->unclean);
+        question_add_bool(text, ",\"preferred\":", input->prefers);
+        question_add_bool(text, ",\"unclean\":", input->unclean);
     }
 }
 
@@ -191,8 +191,8 @@ static bool ask(struct program *program)
 static bool start_process(struct program *program, struct elector_greeting *greeting)
 {
     text_clear(&program->question);
-    add_whole(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
-    add(&program->question, "}");
+    question_add_number(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
+    question_add(&program->question, "}");
     return link_start(&program->link, program->file, &program->error) && ask(program) &&
            elector_greeting_read(greeting, &program->line, &program->error);
 }
@@ -225,12 +225,12 @@ static bool call(struct node *node, const struct elector_input *input,
         !start_process(program, &(struct elector_greeting){0}))
         return false;
     text_clear(question);
-    add(question, "{\"call\":\"");
-    add(question, call_of(input));
-    add_whole(question, "\",\"node\":", node->number);
-    add_whole(question, ",\"now\":", input->now_ns);
+    question_add(question, "{\"call\":\"");
+    question_add(question, call_of(input));
+    question_add_number(question, "\",\"node\":", node->number);
+    question_add_number(question, ",\"now\":", input->now_ns);
     add_fields(question, node, input);
-    add(question, "}");
+    question_add(question, "}");
     const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
                                           &program->log};
     return keeps_time_moving(node, input) && ask(program) &&

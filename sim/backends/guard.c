@@ -59,7 +59,7 @@ struct guard {
     struct report report;       /* the last copy's */
     struct surroundings around; /* a copy's, when it began */
     uint64_t deadly;            /* the call that ended the copy; 0: none did */
-    struct kept *kept;
+    struct process_resource *kept;
     struct sigaction before[countof(faults)];
     char words[80];
     char last_output[400]; /* the last line that the copy wrote to stderr; or "" */
@@ -139,7 +139,7 @@ static void on_exit_of_process(void)
     if (guard->calling)
         leave(guard, EXITED);
     while (guard->kept) {
-        struct kept *kept = guard->kept;
+        struct process_resource *kept = guard->kept;
         guard->kept = kept->next;
         kept->close(kept);
     }
@@ -168,7 +168,7 @@ static struct guard *make(void)
     return guard;
 }
 
-void guard_keep(struct kept *kept)
+void guard_keep(struct process_resource *kept)
 {
     struct guard *guard = guard_now();
     if (!guard)
@@ -177,7 +177,7 @@ void guard_keep(struct kept *kept)
     guard->kept = kept;
 }
 
-struct kept *guard_kept(void)
+struct process_resource *guard_kept(void)
 {
     struct guard *guard = guard_now();
     return guard ? guard->kept : NULL;

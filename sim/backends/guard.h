@@ -33,13 +33,13 @@ void guard_review(void);
 
 /* What lasts as long as the process: the files that the command line named (library.h). It is the
  * first member of its struct, and `close` frees that at the end. */
-struct kept {
-    struct kept *next;
-    void (*close)(struct kept *kept);
+struct process_resource {
+    struct process_resource *next;
+    void (*close)(struct process_resource *kept);
 };
-void guard_keep(struct kept *kept);
+void guard_keep(struct process_resource *kept);
 /* The one kept last, or NULL. */
-struct kept *guard_kept(void);
+struct process_resource *guard_kept(void);
 /* fork() for raftsim itself: within a call, a plain one counts as the library's fault. */
 pid_t guard_fork(void);
 

@@ -17,14 +17,14 @@
 #include "sim/base/paths.h"
 
 struct loaded {
-    struct kept kept; /* first */
+    struct process_resource kept; /* first */
     char *name;
     const struct raftsim_library *program; /* NULL: a shared object, which stays loaded */
     struct raft_backend backend;
     const struct elector_rules *elector; /* or NULL: it is a Raft */
 };
 
-static void forget(struct kept *kept)
+static void forget(struct process_resource *kept)
 {
     struct loaded *loaded = (struct loaded *)(void *)kept;
     if (loaded->program)
@@ -116,7 +116,8 @@ bool library_load(const char *name, const char *file, struct error *error)
 
 bool library_shares_process(const struct raft_backend *backend)
 {
-    for (struct kept *kept = backend->context ? guard_kept() : NULL; kept; kept = kept->next) {
+    for (struct process_resource *kept = backend->context ? guard_kept() : NULL; kept;
+         kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (!loaded->program && !loaded->elector)
             return true;
@@ -126,7 +127,7 @@ bool library_shares_process(const struct raft_backend *backend)
 
 const struct raft_backend *library_find(const char *name)
 {
-    for (struct kept *kept = guard_kept(); kept; kept = kept->next) {
+    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (!loaded->elector && strcmp(loaded->name, name) == 0)
             return &loaded->backend;
@@ -154,7 +155,7 @@ bool library_load_elector(const char *file, struct error *error)
 
 const struct elector_rules *library_find_elector(const char *file)
 {
-    for (struct kept *kept = guard_kept(); kept; kept = kept->next) {
+    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (loaded->elector && strcmp(loaded->name, file) == 0)
             return loaded->elector;

@@ -16,7 +16,7 @@ struct lease {
     atomic_bool asked; /* and it has not answered as it must: it cannot be asked again */
 };
 
-static bool say(const struct link *link, const struct text *question, struct error *error)
+static bool say(const struct program_link *link, const struct text *question, struct error *error)
 {
     const char *at = text_of(question);
     size_t left = question->count;
@@ -32,7 +32,7 @@ static bool say(const struct link *link, const struct text *question, struct err
     return true;
 }
 
-static bool hear(const struct link *link, struct line *line, struct error *error)
+static bool hear(const struct program_link *link, struct answer_line *line, struct error *error)
 {
     line->size = 0;
     for (;;) {
@@ -56,7 +56,7 @@ static bool hear(const struct link *link, struct line *line, struct error *error
     }
 }
 
-bool link_ask(const struct link *link, struct text *question, struct line *answer,
+bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error)
 {
     link->lease->asked = true;
@@ -67,14 +67,14 @@ bool link_ask(const struct link *link, struct text *question, struct line *answe
     return true;
 }
 
-void link_spoil(const struct link *link)
+void link_spoil(const struct program_link *link)
 {
     if (link->lease)
         link->lease->asked = true;
 }
 
 /* While workers run, the process that forked them only waits for them. */
-static bool take_lease(const struct link *link)
+static bool take_lease(const struct program_link *link)
 {
     int user = link->lease->user;
     bool free = user == link->child.owner || (kill(user, 0) < 0 && errno == ESRCH);
@@ -82,7 +82,7 @@ static bool take_lease(const struct link *link)
            (free && atomic_compare_exchange_strong(&link->lease->user, &user, getpid()));
 }
 
-void link_end(struct link *link)
+void link_end(struct program_link *link)
 {
     child_end(&link->child);
     if (link->lease)
@@ -90,12 +90,12 @@ void link_end(struct link *link)
     link->lease = NULL;
 }
 
-bool link_is_ready(const struct link *link)
+bool link_is_ready(const struct program_link *link)
 {
     return link->lease && !link->lease->asked && take_lease(link);
 }
 
-bool link_start(struct link *link, const char *file, struct error *error)
+bool link_start(struct program_link *link, const char *file, struct error *error)
 {
     link_end(link);
     if (!child_start(&link->child, file))

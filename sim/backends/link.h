@@ -8,27 +8,27 @@
 #include "sim/base/text.h"
 
 /* {0} has no process. */
-struct link {
+struct program_link {
     struct child child;
     struct lease *lease; /* in memory that forked processes share */
 };
 
 /* An answer, without its line break. */
-struct line {
+struct answer_line {
     char *bytes;
     size_t size, room;
 };
 
 /* A process runs, nobody else talks to it, and it has answered all that it was asked. */
-bool link_is_ready(const struct link *link);
+bool link_is_ready(const struct program_link *link);
 /* Ends the process that it has, and starts another. */
-bool link_start(struct link *link, const char *file, struct error *error);
+bool link_start(struct program_link *link, const char *file, struct error *error);
 /* Ends the question's line, and sends it. False: `error` says what the program did instead. */
-bool link_ask(const struct link *link, struct text *question, struct line *answer,
+bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error);
 /* Its answer was wrong, so the next run gets a new process. */
-void link_spoil(const struct link *link);
-void link_end(struct link *link);
+void link_spoil(const struct program_link *link);
+void link_end(struct program_link *link);
 
 /* The numbers by which a program knows its nodes. {0} has none. */
 struct node_numbers {
@@ -41,26 +41,26 @@ size_t node_number_take(struct node_numbers *numbers);
 
 /* ---- questions: printf would take most of the time ---- */
 
-static inline void add(struct text *text, const char *words)
+static inline void question_add(struct text *text, const char *words)
 {
     text_bytes(text, words, strlen(words));
 }
 
-static inline void add_whole(struct text *text, const char *before, uint64_t value)
+static inline void question_add_number(struct text *text, const char *before, uint64_t value)
 {
     char digits[20];
     size_t at = sizeof digits;
     do
         digits[--at] = (char)('0' + value % 10);
     while (value /= 10);
-    add(text, before);
+    question_add(text, before);
     text_bytes(text, digits + at, sizeof digits - at);
 }
 
-static inline void add_truth(struct text *text, const char *before, bool truth)
+static inline void question_add_bool(struct text *text, const char *before, bool truth)
 {
-    add(text, before);
-    add(text, truth ? "true" : "false");
+    question_add(text, before);
+    question_add(text, truth ? "true" : "false");
 }
 
 #endif

@@ -16,12 +16,13 @@ enum { PROTOCOL = 1 }; /* new calls and keys come only to programs that say what
 struct program {
     struct raftsim_library library; /* first */
     char *file;
-    struct greeting greeting;
-    struct link shared; /* runs all nodes, one run after another, unless each has its own process */
+    struct program_greeting greeting;
+    struct program_link
+        shared; /* runs all nodes, one run after another, unless each has its own process */
     struct node_numbers numbers;
     struct text question;
-    struct line line;
-    struct answer answer;
+    struct answer_line line;
+    struct program_answer answer;
     struct error error;
 };
 
@@ -30,20 +31,20 @@ struct node {
     const struct raftsim_host *host;
     void *sim;
     size_t number; /* its id is not enough: `run --verify` runs two clusters side by side */
-    struct link own;
+    struct program_link own;
     struct raftsim_state state;
     struct raftsim_progress *progress; /* of `state` */
     size_t progress_room;
     uint64_t shown_applied, highest_applied; /* by its answers; with those taken from `commit` */
 };
 
-static struct link *link_of(struct node *node)
+static struct program_link *link_of(struct node *node)
 {
     return node->program->greeting.one_node ? &node->own : &node->program->shared;
 }
 
 /* Asks what stands in `question`; the answer is in `line` until the next call. */
-static bool ask(struct program *program, const struct link *link)
+static bool ask(struct program *program, const struct program_link *link)
 {
     return link_ask(link, &program->question, &program->line, &program->error);
 }
@@ -53,17 +54,17 @@ static bool ask(struct program *program, const struct link *link)
 static void begin_question(struct program *program, const char *call)
 {
     text_clear(&program->question);
-    add(&program->question, "{\"call\":\"");
-    add(&program->question, call);
-    add(&program->question, "\"");
+    question_add(&program->question, "{\"call\":\"");
+    question_add(&program->question, call);
+    question_add(&program->question, "\"");
 }
 
-static bool greet(struct program *program, const struct link *link)
+static bool greet(struct program *program, const struct program_link *link)
 {
-    struct greeting *greeting = &program->greeting;
+    struct program_greeting *greeting = &program->greeting;
     begin_question(program, "hello");
-    add_whole(&program->question, ",\"version\":", PROTOCOL);
-    add(&program->question, "}");
+    question_add_number(&program->question, ",\"version\":", PROTOCOL);
+    question_add(&program->question, "}");
     if (!ask(program, link) ||
         !greeting_read(greeting, program->line.bytes, program->line.size, &program->error))
         return false;
@@ -76,14 +77,14 @@ static bool greet(struct program *program, const struct link *link)
     return *greeting->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
-static bool make_ready(struct program *program, struct link *link)
+static bool make_ready(struct program *program, struct program_link *link)
 {
     return link_is_ready(link) ||
            (link_start(link, program->file, &program->error) && greet(program, link));
 }
 
 /* All nodes share one answer, so a node keeps a copy. It lasts while the node leads. */
-static void keep_progress(struct node *node, const struct answer *answer)
+static void keep_progress(struct node *node, const struct program_answer *answer)
 {
     if (node->state.role != RAFTSIM_LEADER) {
         node->state.progress_count = 0;
@@ -99,7 +100,7 @@ static void keep_progress(struct node *node, const struct answer *answer)
 
 /* An answer without "applied" has applied all that is committed. That is only a default, so a later
  * answer goes back only if it is below what the program itself has shown. */
-static void keep_applied(struct node *node, const struct answer *answer)
+static void keep_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
     if (answer->shows_applied && applied < node->shown_applied)
@@ -111,7 +112,7 @@ static void keep_applied(struct node *node, const struct answer *answer)
 
 static void do_answer(struct node *node)
 {
-    const struct answer *answer = &node->program->answer;
+    const struct program_answer *answer = &node->program->answer;
     static const uint32_t nobody;
     keep_progress(node, answer);
     keep_applied(node, answer);
@@ -143,9 +144,9 @@ static void do_answer(struct node *node)
 static void finish_question(struct node *node)
 {
     struct program *program = node->program;
-    add_whole(&program->question,
-              ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
-    add(&program->question, "}");
+    question_add_number(&program->question,
+                        ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
+    question_add(&program->question, "}");
     if (ask(program, link_of(node)) &&
         answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
                     &program->error)) {
@@ -158,52 +159,52 @@ static void finish_question(struct node *node)
 
 static void add_changes(struct text *text, const struct raftsim_change *changes, uint32_t count)
 {
-    add(text, "[");
+    question_add(text, "[");
     for (uint32_t i = 0; i < count; i++) {
-        add(text, i > 0 ? ",[\"" : "[\"");
-        add(text, change_name(changes[i].kind));
-        add_whole(text, "\",", changes[i].node);
-        add(text, "]");
+        question_add(text, i > 0 ? ",[\"" : "[\"");
+        question_add(text, change_name(changes[i].kind));
+        question_add_number(text, "\",", changes[i].node);
+        question_add(text, "]");
     }
-    add(text, "]");
+    question_add(text, "]");
 }
 
 static void add_entry(struct text *text, const struct raftsim_entry *entry)
 {
     uint64_t command;
-    add_whole(text, "[", entry->term);
-    add(text, ",");
+    question_add_number(text, "[", entry->term);
+    question_add(text, ",");
     if (entry->kind == RAFTSIM_OWN) {
         text_bytes(text, entry->data, entry->size);
     } else if (entry->kind == RAFTSIM_MEMBERS) {
-        add(text, "\"members\",");
+        question_add(text, "\"members\",");
         add_changes(text, entry->data, entry->size / (uint32_t)sizeof(struct raftsim_change));
     } else if (entry->kind == RAFTSIM_COMMAND) {
         memcpy(&command, entry->data, sizeof command);
-        add_whole(text, "", command);
+        question_add_number(text, "", command);
     } else {
-        add(text, "null");
+        question_add(text, "null");
     }
-    add(text, "]");
+    question_add(text, "]");
 }
 
 static void add_ids(struct text *text, const char *before, const uint32_t *ids, uint32_t count)
 {
-    add(text, before);
+    question_add(text, before);
     for (uint32_t i = 0; i < count; i++)
-        add_whole(text, i > 0 ? "," : "", ids[i]);
-    add(text, "]");
+        question_add_number(text, i > 0 ? "," : "", ids[i]);
+    question_add(text, "]");
 }
 
 static void add_start(struct text *text, const struct raftsim_start *start, uint32_t takes)
 {
-    add_whole(text, ",\"id\":", start->id);
-    add_whole(text, ",\"now\":", start->now_ns);
-    add_whole(text, ",\"term\":", start->term);
-    add_whole(text, ",\"vote\":", start->vote);
-    add(text, ",\"log\":[");
+    question_add_number(text, ",\"id\":", start->id);
+    question_add_number(text, ",\"now\":", start->now_ns);
+    question_add_number(text, ",\"term\":", start->term);
+    question_add_number(text, ",\"vote\":", start->vote);
+    question_add(text, ",\"log\":[");
     for (uint64_t i = 0; i < start->entry_count; i++) {
-        add(text, i > 0 ? "," : "");
+        question_add(text, i > 0 ? "," : "");
         add_entry(text, &start->entries[i]);
     }
     add_ids(text, "],\"voters\":[", start->voters, start->voter_count);
@@ -212,29 +213,29 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
     if (start->outgoing_count > 0)
         add_ids(text, ",\"outgoing\":[", start->outgoing, start->outgoing_count);
     if (start->snapshot_index > 0) {
-        add_whole(text, ",\"snapshot\":[", start->snapshot_index);
-        add_whole(text, ",", start->snapshot_term);
-        add(text, "]");
+        question_add_number(text, ",\"snapshot\":[", start->snapshot_index);
+        question_add_number(text, ",", start->snapshot_term);
+        question_add(text, "]");
     }
-    add_whole(text, ",\"election_min\":", start->election_min_ns);
-    add_whole(text, ",\"election_max\":", start->election_max_ns);
-    add_whole(text, ",\"heartbeat\":", start->heartbeat_ns);
-    add_whole(text, ",\"tick\":", start->tick_ns);
-    add_whole(text, ",\"tick_phase\":", start->tick_phase_ns);
-    add_truth(text, ",\"pre_vote\":", start->pre_vote);
-    add_truth(text, ",\"check_quorum\":", start->check_quorum);
+    question_add_number(text, ",\"election_min\":", start->election_min_ns);
+    question_add_number(text, ",\"election_max\":", start->election_max_ns);
+    question_add_number(text, ",\"heartbeat\":", start->heartbeat_ns);
+    question_add_number(text, ",\"tick\":", start->tick_ns);
+    question_add_number(text, ",\"tick_phase\":", start->tick_phase_ns);
+    question_add_bool(text, ",\"pre_vote\":", start->pre_vote);
+    question_add_bool(text, ",\"check_quorum\":", start->check_quorum);
     if (start->commit > start->snapshot_index)
-        add_whole(text, ",\"commit\":", start->commit);
+        question_add_number(text, ",\"commit\":", start->commit);
     if (takes >> RAFTSIM_APPEND_LIMITS & 1) {
-        add_whole(text, ",\"max_entries\":", start->max_entries);
-        add_whole(text, ",\"max_inflight\":", start->max_inflight);
+        question_add_number(text, ",\"max_entries\":", start->max_entries);
+        question_add_number(text, ",\"max_inflight\":", start->max_inflight);
     }
     if (takes >> RAFTSIM_SNAPSHOTS & 1) {
-        add_whole(text, ",\"snapshot_every\":", start->snapshot_every);
-        add_whole(text, ",\"snapshot_keep\":", start->snapshot_keep);
+        question_add_number(text, ",\"snapshot_every\":", start->snapshot_every);
+        question_add_number(text, ",\"snapshot_keep\":", start->snapshot_keep);
     }
     if (takes >> RAFTSIM_STEP_DOWN_ON_REMOVAL & 1)
-        add_truth(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
+        question_add_bool(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
 static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
@@ -251,7 +252,7 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
         return node;
     }
     begin_question(program, "start");
-    add_whole(&program->question, ",\"node\":", node->number);
+    question_add_number(&program->question, ",\"node\":", node->number);
     add_start(&program->question, start, program->library.takes);
     finish_question(node);
     return node;
@@ -259,14 +260,14 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
 
 static void add_message(struct text *text, const struct raftsim_message *message)
 {
-    add_whole(text, ",\"from\":", message->peer);
-    add(text, ",\"kind\":\"");
-    add(text, message_name(message->kind));
-    add_whole(text, "\",\"term\":", message->term);
-    add_whole(text, ",\"index\":", message->index);
-    add_truth(text, ",\"reject\":", message->reject);
+    question_add_number(text, ",\"from\":", message->peer);
+    question_add(text, ",\"kind\":\"");
+    question_add(text, message_name(message->kind));
+    question_add_number(text, "\",\"term\":", message->term);
+    question_add_number(text, ",\"index\":", message->index);
+    question_add_bool(text, ",\"reject\":", message->reject);
     if (message->size > 0) {
-        add(text, ",\"body\":");
+        question_add(text, ",\"body\":");
         text_bytes(text, message->body, message->size);
     }
 }
@@ -277,15 +278,15 @@ static void step(void *self, const struct raftsim_input *input)
     struct text *question = &node->program->question;
     bool change = input->kind == RAFTSIM_CHANGE || input->kind == RAFTSIM_JOINT_CHANGE;
     begin_question(node->program, call_name(input->kind));
-    add_whole(question, ",\"node\":", node->number);
-    add_whole(question, ",\"now\":", input->now_ns);
+    question_add_number(question, ",\"node\":", node->number);
+    question_add_number(question, ",\"now\":", input->now_ns);
     if (change) {
-        add(question, ",\"changes\":");
+        question_add(question, ",\"changes\":");
         add_changes(question, input->changes, input->change_count);
     } else if (input->kind == RAFTSIM_RECEIVE) {
         add_message(question, input->message);
     } else if (input->kind != RAFTSIM_TIME && input->kind != RAFTSIM_CAMPAIGN) {
-        add_whole(question, ",\"value\":", input->value);
+        question_add_number(question, ",\"value\":", input->value);
     }
     finish_question(node);
 }

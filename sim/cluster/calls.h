@@ -21,7 +21,7 @@ struct call {
 };
 
 /* A client's side. Calls end in the order in which they expire, so those open are a queue. */
-struct caller {
+struct client_calls {
     uint64_t keys[2]; /* of the chance of its commands, of its reads: enum call_kind */
     uint32_t counts[2];
     uint64_t *open; /* ids, [first .. count), some of which have ended */
@@ -39,12 +39,12 @@ struct machine {
 
 struct calls {
     struct prefixes prefixes;
-    struct packed items;      /* see call_at */
-    struct packed applied;    /* [index - 1] of the Raft log: the prefix of the node that applied it
-                                 first, which is what a snapshot up to there holds */
-    uint64_t arriving;        /* the command that its node is being told of; 0: none */
-    struct caller *callers;   /* [client] */
-    struct machine *machines; /* [node] */
+    struct packed items;   /* see call_at */
+    struct packed applied; /* [index - 1] of the Raft log: the prefix of the node that applied it
+                              first, which is what a snapshot up to there holds */
+    uint64_t arriving;     /* the command that its node is being told of; 0: none */
+    struct client_calls *callers; /* [client] */
+    struct machine *machines;     /* [node] */
     uint32_t caller_room, machine_room;
 };
 

@@ -85,7 +85,7 @@ static bool open_stream(void *context, struct log_stream *stream)
     if (is_apple_double(stream)) {
         if (stream->name == walk->path)
             skip(walk, stream->name, "a macOS metadata file");
-    } else if (!is_packed(stream)) {
+    } else if (!archive_recognised(stream)) {
         walk->visitor->file(walk->visitor->context, stream);
     } else if (walk->depth == CONTAINER_DEPTH) {
         walk->refused =
@@ -93,7 +93,7 @@ static bool open_stream(void *context, struct log_stream *stream)
                     walk->path, CONTAINER_DEPTH);
     } else {
         walk->depth++;
-        if (!unpack(stream, open_stream, walk, &why))
+        if (!archive_unpack(stream, open_stream, walk, &why))
             skip(walk, stream->name, why.text);
         walk->depth--;
     }

@@ -143,7 +143,7 @@ static bool choose_format(struct log_reader *reader, const struct log_format *fo
 /* 1 + the position of the source for the entry's stretch; 0: there are too many. */
 static uint32_t source_of_entry(struct log_reader *reader)
 {
-    struct stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
+    struct log_stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
     const struct log_source source = {.path = reader->files[reader->file_count - 1].path,
                                       .label = stretch->origin.label,
                                       .unit = stretch->origin.unit,
@@ -316,7 +316,7 @@ static void read_file(void *context, struct log_stream *stream)
     if (!split_stream(stream, &splitting, &why))
         file->problem = copy_text(why.text);
     for (size_t i = 0; i < tracks->stretch_count; i++) {
-        const struct stretch *stretch = &tracks->stretches[i];
+        const struct log_stretch *stretch = &tracks->stretches[i];
         if (!stretch->source)
             continue;
         struct log_source *source = &logs->sources[stretch->source - 1];

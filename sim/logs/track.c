@@ -14,7 +14,8 @@ static void begin_stretch(struct tracks *tracks, struct track *track,
                                   tracks->stretch_count + 1, sizeof *tracks->stretches);
     track->stretch = tracks->stretch_count++;
     track->stretch_count++;
-    tracks->stretches[track->stretch] = (struct stretch){.origin = *origin, .first_ns = UINT64_MAX};
+    tracks->stretches[track->stretch] =
+        (struct log_stretch){.origin = *origin, .first_ns = UINT64_MAX};
 }
 
 static struct track *track_of(struct tracks *tracks, const struct log_origin *origin)
@@ -127,7 +128,7 @@ const struct track *tracks_add(struct tracks *tracks, const struct log_entry *en
         return track;
     if (track->stamp.grain_ns)
         step(tracks, track, &stamp, &entry->origin);
-    struct stretch *stretch = &tracks->stretches[track->stretch];
+    struct log_stretch *stretch = &tracks->stretches[track->stretch];
     stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
     stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);
     stretch->has_year = stamp.has_year;

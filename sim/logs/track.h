@@ -8,7 +8,7 @@
 
 enum { TRACKS_MAX = 2000, STRETCHES_MAX = 200 /* of a track */ };
 
-struct stretch {
+struct log_stretch {
     struct log_origin origin;
     uint64_t first_ns, last_ns; /* the earliest and the latest time */
     bool has_year;
@@ -33,7 +33,7 @@ struct tracks {
     struct map by_origin;
     struct track *tracks;
     size_t count, room;
-    struct stretch *stretches;
+    struct log_stretch *stretches;
     size_t stretch_count, stretch_room;
     uint64_t forwards, backwards; /* steps from a line to the next of its origin */
 };

@@ -45,7 +45,7 @@ static const struct packing *packing_of(const struct log_stream *stream)
     return NULL;
 }
 
-bool is_packed(const struct log_stream *stream)
+bool archive_recognised(const struct log_stream *stream)
 {
     return packing_of(stream) != NULL;
 }
@@ -299,8 +299,9 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
 
 #endif
 
-bool unpack(struct log_stream *packed, bool (*take)(void *context, struct log_stream *inner),
-            void *context, struct error *why)
+bool archive_unpack(struct log_stream *packed,
+                    bool (*take)(void *context, struct log_stream *inner), void *context,
+                    struct error *why)
 {
     struct unpacking *unpacking = allocate(1, sizeof *unpacking);
     unpacking->packed = packed;

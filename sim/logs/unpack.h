@@ -6,11 +6,12 @@
 #include "sim/logs/stream.h"
 
 /* Does the stream's head show one of these formats? */
-bool is_packed(const struct log_stream *stream);
+bool archive_recognised(const struct log_stream *stream);
 
 /* Passes each regular file of a packed stream to `take`, until that returns false. False: the rest
  * of the stream cannot be read, and `why` says why. */
-bool unpack(struct log_stream *packed, bool (*take)(void *context, struct log_stream *inner),
-            void *context, struct error *why);
+bool archive_unpack(struct log_stream *packed,
+                    bool (*take)(void *context, struct log_stream *inner), void *context,
+                    struct error *why);
 
 #endif

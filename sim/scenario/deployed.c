@@ -34,7 +34,7 @@ struct row {
 
 /* The value that the file gives to a row. */
 struct hit {
-    const struct finding *finding; /* the first; NULL: there is none */
+    const struct found_setting *finding; /* the first; NULL: there is none */
     double number;
 };
 
@@ -133,7 +133,7 @@ static bool broker_value_parse(const struct broker_setting *setting, const char 
 }
 
 /* Where a finding belongs; NULL: nowhere, and the lookup has the reason. */
-static struct hit *hit_of(struct deployment *deployment, const struct finding *finding)
+static struct hit *hit_of(struct deployment *deployment, const struct found_setting *finding)
 {
     const struct row *row = &deployment->rows[finding->setting];
     if (!finding->topic && !(row->broker && row->broker->of_topic_only))
@@ -151,7 +151,8 @@ static struct hit *hit_of(struct deployment *deployment, const struct finding *f
     return NULL;
 }
 
-static bool take(struct deployment *deployment, const struct finding *finding, struct error *error)
+static bool take(struct deployment *deployment, const struct found_setting *finding,
+                 struct error *error)
 {
     const struct row *row = &deployment->rows[finding->setting];
     const char *file = deployment->lookup.file;
@@ -286,7 +287,7 @@ static void add_of_brokers(struct deployment *deployment)
 
 /* ---- what was read ---- */
 
-static void add_hit(const char *name, const struct finding *finding, struct text *text)
+static void add_hit(const char *name, const struct found_setting *finding, struct text *text)
 {
     if (!finding)
         return;

@@ -43,8 +43,8 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
     if (old)
         cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
-    found->items[found->count++] = (struct difference){copy_text(text_of(&walk->path)),
-                                                       row_of(walk, key), json_text(walk->root)};
+    found->items[found->count++] = (struct key_difference){
+        copy_text(text_of(&walk->path)), row_of(walk, key), json_text(walk->root)};
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     if (own)
         cJSON_AddItemToObject(object, key, own);

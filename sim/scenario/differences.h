@@ -5,14 +5,14 @@
 #include "sim/scenario/scenario.h"
 
 /* A key that two scenarios write differently. Its meaning may still be the same. */
-struct difference {
+struct key_difference {
     char *path;                /* "cluster.raft.pre_vote" */
     const struct field *field; /* its row; NULL: it has none, as "preset" */
     char *undone;              /* the text of the second scenario, with this key as in the first */
 };
 
 struct differences {
-    struct difference *items;
+    struct key_difference *items;
     size_t count, room;
 };
 

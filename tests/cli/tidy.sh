@@ -8,6 +8,8 @@ echo '#include "sim/cli/flags.h"' >>"$tree/sim/cluster/world/net.c"
 echo '#include "sim/analysis/tune/tune.h"' >>"$tree/sim/analysis/explain/gist.c"
 echo 'void stop(void) { quick_exit(1); }' >>"$tree/sim/base/csv.c"
 echo 'void order(void) { qsort(0, 0, 1, 0); }' | tee -a "$tree/raft/log.c" >>"$tree/sim/base/map.c"
+echo 'void hurry(void) { __builtin_prefetch(0); }' >>"$tree/sim/observe/invariants/read_never_lost.c"
+sed -i 's/^struct job_batch {/struct scenario {/' "$tree/sim/analysis/batch/batch.h"
 mv "$tree/sim/cluster/actions" "$tree/sim/cluster/faults"
 (cd "$tree" && scripts/tidy.py) >"$folder/out" 2>"$folder/err"
 holds "tidy fails on them" [ $? -eq 1 ]
@@ -16,6 +18,8 @@ holds "so is one of a later subfolder" said "gist.c: sim/analysis/tune/tune.h is
 holds "quick_exit is refused" said "csv.c:.* quick_exit: macOS lacks it"
 holds "qsort is refused in sim/" said "map.c:.* qsort: use stable_sort"
 holds "  and in raft/" said "raft/log.c:.* qsort: use stable_sort"
+holds "a safety rule may not prefetch" said "read_never_lost.c:.* __builtin_prefetch"
+holds "two headers may not define one type name" said "batch.h and .*: each defines a type called scenario"
 holds "a pattern that matches no file is named" said "sim/cluster/actions matches no file"
 holds "a folder that the list lacks is named" said "faults/crash.c: belongs to no layer"
 

@@ -362,7 +362,7 @@ END_TEST
     }
 static const struct {
     const char *name;
-    struct move moves[3]; /* the rest are SAME */
+    struct criterion_change moves[3]; /* the rest are SAME */
     struct ranked wanted;
 } rankings[] = {
     {"nothing changes", {{.worth = WORTH_SAME}}, {WORTH_SAME, NO_MOVE, NO_MOVE}},

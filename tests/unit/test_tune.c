@@ -105,7 +105,7 @@ START_TEST(the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands)
         struct candidate candidates[4];
         for (uint32_t i = 0; i < choices[row].count; i++)
             candidates[i] = candidate_of(&choices[row].settings[i]);
-        uint32_t chosen = choose(candidates, choices[row].count, &demands);
+        uint32_t chosen = tune_choose(candidates, choices[row].count, &demands);
         ck_assert_msg(chosen == choices[row].chosen, "%s: got %u", choices[row].why, chosen);
         for (uint32_t i = 0; i < choices[row].count; i++) {
             ck_assert_msg(candidates[i].flaw == choices[row].settings[i].flaw, "%s: flaw of %u",

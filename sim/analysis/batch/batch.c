@@ -29,7 +29,7 @@ uint64_t run_cost(const struct run *run)
 }
 
 struct running {
-    const struct batch *batch;
+    const struct job_batch *batch;
     struct run *worlds[SIDES_MAX]; /* each worker has its own copy */
     struct bytes *waiting; /* [job]: results until it is their turn; NULL: order does not matter */
     uint64_t done;
@@ -75,7 +75,7 @@ static void lose(void *context, uint64_t job, const char *why)
 static enum workers_stop tick(void *context)
 {
     struct running *running = context;
-    const struct batch *batch = running->batch;
+    const struct job_batch *batch = running->batch;
     progress_show(&running->progress, running->done, batch->count);
     if (running->enough)
         return WORKERS_ENOUGH;
@@ -94,14 +94,14 @@ static void run_forked(struct running *running)
                                   .tick = tick});
 }
 
-void batch_run(const struct batch *batch)
+void batch_run(const struct job_batch *batch)
 {
     struct running running = {.batch = batch, .progress = progress_begin(batch->what)};
     run_forked(&running);
     progress_end(&running.progress);
 }
 
-void batch_run_in_order(const struct batch *batch)
+void batch_run_in_order(const struct job_batch *batch)
 {
     struct running running = {.batch = batch,
                               .waiting = allocate(batch->count, sizeof(struct bytes)),

@@ -15,7 +15,7 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
 /* What a finished run took to simulate, in events. */
 uint64_t run_cost(const struct run *run);
 
-struct batch {
+struct job_batch {
     const char *what; /* the jobs, in the line of progress: "seeds" */
     uint64_t count;   /* jobs, numbered from 0 */
     uint32_t workers; /* 0: one for each processor */
@@ -31,9 +31,9 @@ struct batch {
 };
 
 /* Takes results as they come. A job that kills its worker is lost, and the others go on. */
-void batch_run(const struct batch *batch);
+void batch_run(const struct job_batch *batch);
 /* Takes results in the order of jobs, so where `take` stops does not depend on the number of
  * workers. No job may be lost. A single worker is this process itself. */
-void batch_run_in_order(const struct batch *batch);
+void batch_run_in_order(const struct job_batch *batch);
 
 #endif

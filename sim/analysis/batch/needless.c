@@ -66,8 +66,8 @@ static void count_plain(const struct needless_request *request, struct tilt *til
                         struct needless *needless)
 {
     struct plain plain = {.tilt = tilt, .seed = request->seed * SEED_STRIDE};
-    batch_run(&(struct batch){"runs without a crash", PLAIN_RUNS, request->jobs, &plain, run_plain,
-                              take_plain, .lost = lose_plain});
+    batch_run(&(struct job_batch){"runs without a crash", PLAIN_RUNS, request->jobs, &plain,
+                                  run_plain, take_plain, .lost = lose_plain});
     for (size_t i = 0; i < PLAIN_RUNS; i++) {
         run_hits_add(&needless->seen, plain.runs[i].elections, 1);
         needless->days += (double)plain.runs[i].ns / (double)DAY_NS;
@@ -128,7 +128,7 @@ static struct sampled_rate sample(const struct needless_request *request, struct
 static void replay(const struct needless_replay *wanted, const struct sampler *sampler)
 {
     struct text text = {0};
-    const struct incident *incident =
+    const struct tilted_result *incident =
         tilt_replay(sampler->tilt, wanted->run, sampler->example.chances, sampler->example.seed,
                     &wanted->options);
     for (uint32_t i = 0; i < incident->delay_count; i++) {

@@ -138,7 +138,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
         judged->account.amounts[id].extent = (float)value_ms(length_ns + 1).number;
     }
     for (uint32_t i = 0; i < run->finding_count; i++) {
-        const struct finding *finding = &run->findings[i];
+        const struct expectation_result *finding = &run->findings[i];
         uint32_t position = (uint32_t)(finding->expectation - run->scenario->expect.items);
         if (!finding->held && !finding->unchecked && !expectation_is_strict(finding->expectation))
             judged->account.missed |= UINT64_C(1) << missed_bit(position);
@@ -412,8 +412,8 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
         packed_results_open(&side->tally, &side->columns);
         results_keep_curves(side->tally.tally, side->curves);
     }
-    batch_run(&(struct batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
-                              .take = take, .lost = lose});
+    batch_run(&(struct job_batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
+                                  .take = take, .lost = lose});
     for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
         runs->sides[i].results = packed_results_finish(&runs->sides[i].tally);
 }

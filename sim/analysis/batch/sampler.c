@@ -64,7 +64,8 @@ struct round {
 };
 
 /* The first round has no tilt. It sums the draws of each source, and the runs that had any. */
-static void add_draws(const struct sampler *sampler, const struct incident *incident, double *sums)
+static void add_draws(const struct sampler *sampler, const struct tilted_result *incident,
+                      double *sums)
 {
     const struct layout at = layout_of(sampler->tilt);
     uint32_t count = tilt_delays(sampler->tilt)->source_count;
@@ -75,8 +76,8 @@ static void add_draws(const struct sampler *sampler, const struct incident *inci
     }
 }
 
-static void add_weighted(const struct layout *at, const struct incident *incident, double weight,
-                         double *sums)
+static void add_weighted(const struct layout *at, const struct tilted_result *incident,
+                         double weight, double *sums)
 {
     for (size_t i = 0; i < at->draw_count; i++)
         sums[i] += weight * incident->draws[i];
@@ -84,7 +85,7 @@ static void add_weighted(const struct layout *at, const struct incident *inciden
         sums[at->draw_count + i] += weight * incident->taken[i];
 }
 
-static void add_incident(const struct sampler *sampler, const struct incident *incident,
+static void add_incident(const struct sampler *sampler, const struct tilted_result *incident,
                          double *sums)
 {
     const struct layout at = layout_of(sampler->tilt);
@@ -106,7 +107,8 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     struct job_head head = {0};
     for (uint64_t i = 0; i < round->job_runs && head.sums.cut_short == 0; i++) {
         uint64_t seed = sampler->seed + job * round->job_runs + i;
-        const struct incident *one = tilt_run(sampler->tilt, worlds[0], sampler->chances, seed);
+        const struct tilted_result *one =
+            tilt_run(sampler->tilt, worlds[0], sampler->chances, seed);
         add_sums(&head.sums, &(struct tilt_sums){
                                  1, (double)run_cost(worlds[0]), one->cut_short, one->found_busy,
                                  one->elections, one->elections * one->elections, one->danger,
@@ -149,8 +151,8 @@ static void run_round(struct sampler *sampler, uint64_t runs)
     const struct layout at = layout_of(sampler->tilt);
     struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
                           .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
-    batch_run(&(struct batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs, &round,
-                              work, take, .lost = lose});
+    batch_run(&(struct job_batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs,
+                                  &round, work, take, .lost = lose});
     struct tilt_sums sums = {0};
     const struct job_head *largest = round.heads;
     for (size_t job = 0; job < ROUND_JOBS; job++) {

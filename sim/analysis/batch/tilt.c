@@ -58,7 +58,7 @@ struct tilt {
     uint64_t window_ns;
     const struct run_options *observers; /* of a replay */
     struct tilted_run now;
-    struct incident incident;
+    struct tilted_result incident;
 };
 
 static double uniform(struct tilted_run *now)
@@ -307,7 +307,7 @@ static double mean_ns(const struct distribution *distribution)
 static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
 {
     const struct delays *delays = &tilt->delays;
-    struct incident *incident = &tilt->incident;
+    struct tilted_result *incident = &tilt->incident;
     struct tilted_run *now = &tilt->now;
     *now = (struct tilted_run){.chances = chances,
                                .key = rng_base(seed, RNG_TILT),
@@ -315,7 +315,7 @@ static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
                                .served_ns = NS_MAX,
                                .from_ns = NS_MAX,
                                .stretch = 1};
-    *incident = (struct incident){.draws = incident->draws, .taken = incident->taken};
+    *incident = (struct tilted_result){.draws = incident->draws, .taken = incident->taken};
     if (!chances)
         return;
     memset(incident->draws, 0, sizeof(double) * TILT_STAGES * delays->source_count);
@@ -364,10 +364,10 @@ static bool run_incident(struct tilt *tilt, struct run *run)
     return true;
 }
 
-const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
-                                uint64_t seed)
+const struct tilted_result *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
+                                     uint64_t seed)
 {
-    struct incident *incident = &tilt->incident;
+    struct tilted_result *incident = &tilt->incident;
     begin_run(tilt, chances, seed);
     prepare(tilt, run, seed, RUN_EVENTS_MAX);
     incident->cut_short = !run_incident(tilt, run);
@@ -385,8 +385,8 @@ const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double
     return incident;
 }
 
-const struct incident *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
-                                   uint64_t seed, const struct run_options *options)
+const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
+                                        uint64_t seed, const struct run_options *options)
 {
     tilt->quiet->duration_ns = tilt_run(tilt, run, chances, seed)->end_ns;
     tilt->observers = options;

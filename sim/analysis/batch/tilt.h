@@ -21,7 +21,7 @@ struct long_delay {
 };
 
 /* What one run found. Rates are per day. */
-struct incident {
+struct tilted_result {
     /* Weighted. The true number is between the two: the second leaves out the rest of a stall that
      * was cut, and the first ignores that a new leader may not use the stalled link. */
     double elections, least_elections;
@@ -51,11 +51,11 @@ double tilt_window_ratio(const struct tilt *tilt);
 
 /* `chances`: [TILT_STAGES * range_count], how likely a draw is moved into each range; less than 1
  * together for each source and stage. The result is a loan until the next run. */
-const struct incident *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
-                                uint64_t seed);
+const struct tilted_result *tilt_run(struct tilt *tilt, struct run *run, const double *chances,
+                                     uint64_t seed);
 /* The same run again, with more observers, and judged. */
-const struct incident *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
-                                   uint64_t seed, const struct run_options *options);
+const struct tilted_result *tilt_replay(struct tilt *tilt, struct run *run, const double *chances,
+                                        uint64_t seed, const struct run_options *options);
 
 /* An ordinary run of about so many events, and at least ten timeouts. Returns its needless
  * elections; `ns` gets the time since its first leader. */

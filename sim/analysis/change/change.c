@@ -20,7 +20,7 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
 {
     const struct runs *runs = verdict->harms.runs;
     const uint32_t *sides = verdict->harms.sides;
-    struct move moves[CRITERIA_MAX];
+    struct criterion_change moves[CRITERIA_MAX];
     verdict->count = criteria->count;
     verdict->comparisons = allocate(criteria->count, sizeof *verdict->comparisons);
     for (uint32_t i = 0; i < criteria->count; i++) {
@@ -28,7 +28,7 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
         struct comparison *c = &verdict->comparisons[i];
         compare_sides(c, runs, chosen->metric, sides,
                       criteria_tolerance(criteria, chosen, runs, tolerance));
-        moves[i] = (struct move){c->verdict, c->gain, c->loss, .named = !chosen->row};
+        moves[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
     struct ranked ranked = ranking_decide(moves, (int)criteria->count);
     verdict->of_criteria = ranked.worth;

@@ -7,15 +7,15 @@
 
 enum { CRITERIA_MAX = 12, CRITERIA_LISTED_MAX = 5 };
 
-enum episodes { EPISODES_NONE, EPISODES_OF_PARTITIONS, EPISODES_OF_FAILOVER, EPISODES_OF_START };
+enum episode_set { EPISODES_NONE, EPISODES_OF_PARTITIONS, EPISODES_OF_FAILOVER, EPISODES_OF_START };
 
 struct criterion {
     const char *metric, *title;
     const char *results[2]; /* the printed results that it judges, by their paths in JSON */
     double least_ms;        /* smaller changes do not matter */
     bool of_topics;
-    enum episodes episodes; /* the metric is narrowed to their usual cause */
-    bool with_churn;        /* its comparison also judges term churn */
+    enum episode_set episodes; /* the metric is narrowed to their usual cause */
+    bool with_churn;           /* its comparison also judges term churn */
     /* Its place among the tables of `compare`, from 1, if any run has more than usual_ms.
      * 0: it is printed only if it affects the verdict. */
     uint32_t listed;

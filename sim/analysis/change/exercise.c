@@ -39,8 +39,8 @@ static bool take(void *context, uint64_t job, const struct bytes *result)
 static bool any_run_differs(const struct runs *runs, uint32_t side, const struct scenario *undone)
 {
     struct trial trial = {runs, &runs->sides[side], undone, false};
-    batch_run_in_order(&(struct batch){"seeds with one setting undone", runs->done, runs->jobs,
-                                       &trial, .work = work, .take = take});
+    batch_run_in_order(&(struct job_batch){"seeds with one setting undone", runs->done, runs->jobs,
+                                           &trial, .work = work, .take = take});
     return trial.differs || interrupt_signal();
 }
 
@@ -64,7 +64,7 @@ static bool lacks_sign(const struct runs *runs, const struct side *side, const c
 }
 
 static bool is_unexercised(const struct runs *runs, uint32_t before, uint32_t after,
-                           const struct difference *difference)
+                           const struct key_difference *difference)
 {
     const struct scenario *changed = runs->sides[after].plan;
     const struct exercise *exercise = difference->field ? difference->field->exercise : NULL;
@@ -106,7 +106,7 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
 
 /* ---- in words ---- */
 
-static const char *fault_of(const struct difference *difference)
+static const char *fault_of(const struct key_difference *difference)
 {
     const struct field *field = difference->field;
     return field && field->exercise ? field->exercise->fault : "different faults";
@@ -114,7 +114,7 @@ static const char *fault_of(const struct difference *difference)
 
 void unexercised_text(const struct differences *unexercised, struct text *text)
 {
-    const struct difference *items = unexercised->items;
+    const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
         bool continues = i > 0 && fault_of(&items[i - 1]) == fault_of(&items[i]);
         text_add(text, "%s", continues ? ", " : i ? " No run exercised " : "no run exercised ");

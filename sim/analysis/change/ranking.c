@@ -2,14 +2,14 @@
 
 #define LIKE_SIZE .25
 
-static bool has_moved(const struct move *move)
+static bool has_moved(const struct criterion_change *move)
 {
     return move->worth == WORTH_BETTER || move->worth == WORTH_WORSE || move->worth == WORTH_MIXED;
 }
 
 /* The first that changed, unless one cannot be outweighed. The gain of a named metric has no size,
  * so it comes last. Without a change, the worst. */
-static int find_decider(const struct move *moves, int count)
+static int find_decider(const struct criterion_change *moves, int count)
 {
     int found = NO_MOVE;
     for (int i = 0; i < count; i++)
@@ -28,12 +28,12 @@ static int find_decider(const struct move *moves, int count)
     return found;
 }
 
-static double size_of(const struct move *move, enum worth direction)
+static double size_of(const struct criterion_change *move, enum worth direction)
 {
     return direction == WORTH_BETTER ? move->gain_ms : move->loss_ms;
 }
 
-static int largest_with(const struct move *moves, int count, enum worth direction)
+static int largest_with(const struct criterion_change *moves, int count, enum worth direction)
 {
     int found = NO_MOVE;
     for (int i = 0; i < count; i++)
@@ -44,12 +44,12 @@ static int largest_with(const struct move *moves, int count, enum worth directio
     return found;
 }
 
-struct ranked ranking_decide(const struct move *moves, int count)
+struct ranked ranking_decide(const struct criterion_change *moves, int count)
 {
     int at = find_decider(moves, count);
     if (at == NO_MOVE)
         return (struct ranked){WORTH_SAME, NO_MOVE, NO_MOVE};
-    const struct move *decider = &moves[at];
+    const struct criterion_change *decider = &moves[at];
     struct ranked ranked = {decider->worth, at, NO_MOVE};
     bool better = decider->worth == WORTH_BETTER;
     if (!better && (decider->worth != WORTH_WORSE || decider->named))

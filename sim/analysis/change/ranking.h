@@ -5,7 +5,7 @@
 #include "sim/analysis/change/comparison.h"
 
 /* The answer of one criterion. */
-struct move {
+struct criterion_change {
     enum worth worth;
     /* The largest significant change in each direction, in ms; for UNSURE, the estimates. */
     double gain_ms, loss_ms;
@@ -23,6 +23,6 @@ struct ranked {
 /* The first criterion that changed decides. A later one that changed the other way is its price,
  * or makes the answer MIXED if it is at least a quarter as large. The answer is UNSURE if an
  * undecided criterion seems to have changed more in the other direction. */
-struct ranked ranking_decide(const struct move *moves, int count);
+struct ranked ranking_decide(const struct criterion_change *moves, int count);
 
 #endif

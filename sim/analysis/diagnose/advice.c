@@ -29,12 +29,12 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     return most_ns;
 }
 
-static void run_pairs(const struct scenario *logged, struct variant *with, uint32_t seeds,
+static void run_pairs(const struct scenario *logged, struct trial_variant *with, uint32_t seeds,
                       struct attempt *attempt)
 {
     struct trials trials = {logged, .aim = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
                             .jobs = 1, .event_limit = EVENTS_BUDGET};
-    struct variant without = {0};
+    struct trial_variant without = {0};
     for (uint32_t i = 0; i < seeds && trials.spent < 2 * (uint64_t)EVENTS_BUDGET; i++) {
         trials_run(&trials, &without, i + 1);
         trials_run(&trials, with, i + 1);
@@ -55,7 +55,7 @@ static struct attempt try_change(const struct incident *incident, enum lost_caus
     enum { STALLED_MAX = 48 };
     struct attempt attempt = {0};
     struct scenario logged = {0}, changed = {0};
-    struct variant cure = {0};
+    struct trial_variant cure = {0};
     uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
     if (stalled <= STALLED_MAX && replay_scenario(incident, &logged)) {
         if (cause == LOST_REJOIN)

@@ -202,7 +202,7 @@ static void add_stance(const struct incident *incident, const struct standing *s
 }
 
 /* Does the failure add nothing to the fact that its peer is down? */
-static bool is_expected(const struct incident *incident, const struct link *link)
+static bool is_expected(const struct incident *incident, const struct broken_link *link)
 {
     const struct standing *peer = standing_of(&incident->end, incident->logs, link->peer);
     return peer && peer->stance == STANCE_DOWN && !reason_is_specific(link->shown->reason);
@@ -226,7 +226,7 @@ static void print_member(struct doc *doc, const struct incident *incident,
                     text_add(text, " %s", name_text(logs, standing->voters[j]).text);
     }
     for (size_t i = 0; i < incident->end.link_count; i++) {
-        const struct link *link = &incident->end.links[i];
+        const struct broken_link *link = &incident->end.links[i];
         bool is_in_answer = obstacle.kind == OBSTACLE_LINKS &&
                             link->shown->reason == obstacle.reason &&
                             incident->end.leading != LEADING_YES;
@@ -234,7 +234,8 @@ static void print_member(struct doc *doc, const struct incident *incident,
             (!verbose && (is_in_answer || is_expected(incident, link))))
             continue;
         text = doc_paragraph(doc, "", LABEL_WIDTH);
-        text_add(text, is_answer(link->shown->reason) ? "is rejected by " : "cannot reach ");
+        text_add(text,
+                 reason_is_refusal(link->shown->reason) ? "is rejected by " : "cannot reach ");
         target_text(logs, link, text);
         text_add(text, ": ");
         reason_text(logs, link->shown, text);
@@ -343,7 +344,7 @@ static cJSON *tree_of_standing(const struct incident *incident, const struct sta
         cJSON_AddItemToArray(voters, cJSON_CreateString(name_text(logs, standing->voters[i]).text));
     cJSON *links = cJSON_AddArrayToObject(tree, "cannot_reach");
     for (size_t i = 0; i < incident->end.link_count; i++) {
-        const struct link *link = &incident->end.links[i];
+        const struct broken_link *link = &incident->end.links[i];
         if (link->node != standing->id)
             continue;
         struct text peer = {0};

@@ -31,7 +31,8 @@ static bool are_all_loopback(const char *addresses)
 static bool is_dialed_remotely(const struct end *end, const char *address)
 {
     const char *colon = strrchr(address, ':');
-    for (const struct link *link = end->links; colon && link < end->links + end->link_count; link++)
+    for (const struct broken_link *link = end->links; colon && link < end->links + end->link_count;
+         link++)
         if (link->shown->port == strtoul(colon + 1, NULL, 10) &&
             !strstr(link->shown->text, "/127.") && !strstr(link->shown->text, "localhost"))
             return true;

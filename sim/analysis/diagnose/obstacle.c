@@ -60,7 +60,7 @@ size_t stance_names_text(const struct incident *incident, enum stance stance, st
     return names.count;
 }
 
-void target_text(const struct logs *logs, const struct link *link, struct text *text)
+void target_text(const struct logs *logs, const struct broken_link *link, struct text *text)
 {
     if (link->peer)
         text_add(text, "%s", name_text(logs, link->peer).text);
@@ -189,7 +189,7 @@ void reason_text(const struct logs *logs, const struct fact *fact, struct text *
 
 /* Kafka does not log why an attempt failed, but tries again at once. A closed port answers at once,
  * whereas the search for a missing host takes three seconds. */
-static void add_guess(const struct link *link, struct text *text)
+static void add_guess(const struct broken_link *link, struct text *text)
 {
     if (link->count < 3)
         return;
@@ -212,14 +212,14 @@ static void add_unreached(const struct names *nodes, const struct names *peers, 
     bool mutual = shown > others.count + 1;
     names_text(nodes, text);
     text_add(text, " %s %s%s",
-             !is_answer(reason)        ? "cannot reach"
-             : mutual && !others.count ? "reject"
-             : nodes->count > 1        ? "are rejected by"
-                                       : "is rejected by",
+             !reason_is_refusal(reason) ? "cannot reach"
+             : mutual && !others.count  ? "reject"
+             : nodes->count > 1         ? "are rejected by"
+                                        : "is rejected by",
              mutual ? "each other" : "",
-             !mutual || !others.count ? ""
-             : is_answer(reason)      ? " and "
-                                      : " or ");
+             !mutual || !others.count    ? ""
+             : reason_is_refusal(reason) ? " and "
+                                         : " or ");
     names_text(mutual ? &others : peers, text);
     names_close(&others);
 }
@@ -230,10 +230,10 @@ static void add_links(const struct incident *incident, const struct fact *failur
     const struct logs *logs = incident->logs;
     struct names nodes = {0}, peers = {0};
     struct text peer = {0};
-    const struct link *shown = NULL;
+    const struct broken_link *shown = NULL;
     bool all_run = true;
     for (size_t i = 0; i < incident->end.link_count; i++) {
-        const struct link *link = &incident->end.links[i];
+        const struct broken_link *link = &incident->end.links[i];
         if (link->shown->reason != failure->reason || is_down(incident, link->peer))
             continue;
         /* Beside a leader, the leader's view says who is left out. */

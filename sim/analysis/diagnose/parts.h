@@ -89,7 +89,7 @@ void misconfiguration_text(const struct incident *incident, struct text *text);
 /* "connections are refused on port 2380" */
 void reason_text(const struct logs *logs, const struct fact *fact, struct text *text);
 /* Whom the link's node cannot reach. */
-void target_text(const struct logs *logs, const struct link *link, struct text *text);
+void target_text(const struct logs *logs, const struct broken_link *link, struct text *text);
 /* "m1 and m2": the voters with that stance. Returns how many. */
 size_t stance_names_text(const struct incident *incident, enum stance stance, struct text *text);
 /* Whether there is a leader at the end, the obstacle, and stalls that cost no leader. */

@@ -600,8 +600,8 @@ static bool write_nearest(struct replay *replay, struct text *text, struct liken
         replay->idle = idle;
         bool read = read_scenario(replay, &search.scenario, error);
         if (read)
-            batch_run_in_order(&(struct batch){"seeds", SEEDS_MAX, .context = &search,
-                                               .work = try_seed, .take = keep_best});
+            batch_run_in_order(&(struct job_batch){"seeds", SEEDS_MAX, .context = &search,
+                                                   .work = try_seed, .take = keep_best});
         scenario_close(&search.scenario);
         if (!read)
             return false;

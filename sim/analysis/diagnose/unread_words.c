@@ -25,7 +25,7 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
-static bool names_peer(const struct logs *logs, const char *text, const struct link *link)
+static bool names_peer(const struct logs *logs, const char *text, const struct broken_link *link)
 {
     const struct member *peer = logs_member(logs, link->peer);
     char id[32];
@@ -53,7 +53,7 @@ static bool tells_of_network(const char *text)
 /* A peer that cannot be reached causes no errors of certificates, authorisation or disks, and no
  * other errors that name it after the last failure to reach it. */
 static bool contradicts(const struct logs *logs, const struct unread *group,
-                        const struct link *link)
+                        const struct broken_link *link)
 {
     if (!is_repeated(group) || reason_tells(link->shown->reason) >= TELLS_MISTAKE)
         return false;
@@ -72,7 +72,8 @@ const struct unread *unread_against_end(const struct incident *incident)
         reason_tells(obstacle.reason) >= TELLS_MISTAKE)
         return NULL;
     for (size_t i = 0; i < logs->unread_count; i++)
-        for (const struct link *link = end->links; link < end->links + end->link_count; link++) {
+        for (const struct broken_link *link = end->links; link < end->links + end->link_count;
+             link++) {
             /* A peer's own log proves that it ended. */
             const struct standing *peer = standing_of(end, logs, link->peer);
             bool has_ended = peer && peer->stance == STANCE_DOWN && peer->since->node == peer->id;

@@ -62,7 +62,7 @@ static struct node_fault weightiest(const struct explain *explain, struct fault_
         if (deed->began_ns <= when->from_ns)
             ns += (when->to_ns - when->from_ns) / 2;
         uint64_t weight = (ns / NS_PER_MS + 1) * (action_does(deed->action, MILD) ? 1 : SEVERE);
-        best = weightier(best, (struct node_fault){deed, query, weight});
+        best = node_fault_heavier(best, (struct node_fault){deed, query, weight});
     }
     return best;
 }
@@ -79,7 +79,7 @@ static struct node_fault fault_of_link(const struct explain *explain, struct exc
         query.to = back ? exchange.node : exchange.peer;
         query.kinds = back ? exchange.back : exchange.there;
         if (query.kinds)
-            fault = weightier(fault, weightiest(explain, query));
+            fault = node_fault_heavier(fault, weightiest(explain, query));
     }
     return fault;
 }
@@ -96,7 +96,7 @@ struct node_fault fault_of(const struct explain *explain, struct exchange exchan
     if (exchange.there && (!exchange.peer || exchange.peer == exchange.node))
         own.effects |= EFFECT(PARTITIONS);
     struct node_fault fault = weightiest(explain, own);
-    return exchange.peer ? weightier(fault, fault_of_link(explain, exchange)) : fault;
+    return exchange.peer ? node_fault_heavier(fault, fault_of_link(explain, exchange)) : fault;
 }
 
 /* A client uses the best link of the nodes next to it, so all of these must have a fault. */

@@ -10,7 +10,7 @@ struct node_fault {
     uint64_t weight;          /* higher for a fault that explains more of the time */
 };
 
-static inline struct node_fault weightier(struct node_fault a, struct node_fault b)
+static inline struct node_fault node_fault_heavier(struct node_fault a, struct node_fault b)
 {
     return b.weight > a.weight ? b : a;
 }

@@ -7,9 +7,9 @@
 
 /* ---- what became of each vote ---- */
 
-static enum answer of_refusal(const struct ballot *ballot)
+static enum request_outcome of_refusal(const struct watched_vote *ballot)
 {
-    static const enum answer answers[RAFT_NOTE_KINDS] = {
+    static const enum request_outcome answers[RAFT_NOTE_KINDS] = {
         [RAFT_NOTE_REFUSED_VOTED] = ANSWER_VOTED,       [RAFT_NOTE_REFUSED_LEADER] = ANSWER_LEADER,
         [RAFT_NOTE_REFUSED_LOG] = ANSWER_LOG,           [RAFT_NOTE_REFUSED_LEASE] = ANSWER_LEASE,
         [RAFT_NOTE_REFUSED_PRIORITY] = ANSWER_PRIORITY, [RAFT_NOTE_REFUSED_STALE] = ANSWER_STALE,
@@ -17,22 +17,22 @@ static enum answer of_refusal(const struct ballot *ballot)
     return answers[ballot->note];
 }
 
-static enum answer of_loss(const struct ballot *ballot)
+static enum request_outcome of_loss(const struct watched_vote *ballot)
 {
-    static const enum answer answers[] = {[LOSS_CHANCE] = ANSWER_CHANCE,
-                                          [LOSS_CUT] = ANSWER_CUT,
-                                          [LOSS_PLAN] = ANSWER_PLAN,
-                                          [LOSS_DOWN] = ANSWER_DOWN,
-                                          [LOSS_NO_TRANSPORT] = ANSWER_NO_TRANSPORT,
-                                          [LOSS_DISCARDED] = ANSWER_DISCARDED,
-                                          [LOSS_BACKOFF] = ANSWER_UNSENT,
-                                          [LOSS_CONNECTION] = ANSWER_CONNECTION,
-                                          [LOSS_QUEUE] = ANSWER_UNSENT,
-                                          [LOSS_REPLACED] = ANSWER_UNSENT};
+    static const enum request_outcome answers[] = {[LOSS_CHANCE] = ANSWER_CHANCE,
+                                                   [LOSS_CUT] = ANSWER_CUT,
+                                                   [LOSS_PLAN] = ANSWER_PLAN,
+                                                   [LOSS_DOWN] = ANSWER_DOWN,
+                                                   [LOSS_NO_TRANSPORT] = ANSWER_NO_TRANSPORT,
+                                                   [LOSS_DISCARDED] = ANSWER_DISCARDED,
+                                                   [LOSS_BACKOFF] = ANSWER_UNSENT,
+                                                   [LOSS_CONNECTION] = ANSWER_CONNECTION,
+                                                   [LOSS_QUEUE] = ANSWER_UNSENT,
+                                                   [LOSS_REPLACED] = ANSWER_UNSENT};
     return answers[ballot->lost - 1];
 }
 
-enum answer answer_of(const struct campaign *campaign, const struct ballot *ballot)
+enum request_outcome answer_of(const struct campaign *campaign, const struct watched_vote *ballot)
 {
     bool heard = ballot->heard_ns != NONE_NS;
     if (heard && ballot->granted)
@@ -61,7 +61,7 @@ enum answer answer_of(const struct campaign *campaign, const struct ballot *ball
     return ballot->writing && !ballot->written ? ANSWER_DISK : ANSWER_UNANSWERED;
 }
 
-const char *answer_name(enum answer answer)
+const char *answer_name(enum request_outcome answer)
 {
 #define X(id, name, counted, words) name,
     static const char *const names[] = {ANSWERS(X)};
@@ -103,7 +103,7 @@ void answers_add(const struct explain *explain, uint32_t campaign, struct answer
 {
     const struct campaign_start *start = &explain->watch->starts[campaign];
     for (uint32_t i = 0; i < start->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
+        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         answers->count[answer_of(&explain->page.campaigns[campaign], ballot)]++;
         answers->all++;
     }
@@ -343,11 +343,12 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
 /* ---- what came of it ---- */
 
 /* The facts behind the refusals of `group`, which are the same for all of them. */
-static void reason_text(const struct explain *explain, uint32_t at, const struct ballot *ballot,
-                        const struct raft_set *group, struct text *text)
+static void reason_text(const struct explain *explain, uint32_t at,
+                        const struct watched_vote *ballot, const struct raft_set *group,
+                        struct text *text)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum answer answer = answer_of(&explain->page.campaigns[at], ballot);
+    enum request_outcome answer = answer_of(&explain->page.campaigns[at], ballot);
     bool alone = raft_set_count(group) == 1;
     if (answer == ANSWER_VOTED)
         text_add(text, " for %s",
@@ -368,21 +369,21 @@ static void reason_text(const struct explain *explain, uint32_t at, const struct
 }
 
 /* Was the voter itself the leader for whose sake it refused? */
-static bool leads_itself(enum answer answer, const struct ballot *ballot)
+static bool leads_itself(enum request_outcome answer, const struct watched_vote *ballot)
 {
     return (answer == ANSWER_LEASE || answer == ANSWER_LEADER) && ballot->a == ballot->voter;
 }
 
 /* "n3 and n5 had voted for n3" */
-static void group_text(const struct explain *explain, uint32_t at, const struct ballot *first,
+static void group_text(const struct explain *explain, uint32_t at, const struct watched_vote *first,
                        struct raft_set *said, struct text *text)
 {
     const struct campaign *campaign = &explain->page.campaigns[at];
     const struct campaign_start *start = &explain->watch->starts[at];
-    enum answer answer = answer_of(campaign, first);
+    enum request_outcome answer = answer_of(campaign, first);
     struct raft_set group = {{0}};
     for (uint32_t i = 0; i < start->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
+        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         bool alike = ballot->a == first->a && (answer == ANSWER_LEASE || ballot->b == first->b);
         if (answer_of(campaign, ballot) != answer || !alike || raft_set_has(said, ballot->voter) ||
             leads_itself(answer, ballot) != leads_itself(answer, first))
@@ -409,7 +410,7 @@ static void refusals_text(const struct explain *explain, uint32_t at, struct tex
     const struct campaign_start *start = &explain->watch->starts[at];
     struct raft_set said = votes_of(explain, at);
     for (uint32_t i = 0; i < start->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
+        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (!raft_set_has(&said, ballot->voter) && answer_of(campaign, ballot) != ANSWER_GRANTED)
             group_text(explain, at, ballot, &said, text);
     }
@@ -496,7 +497,7 @@ static void deciding_text(const struct explain *explain, uint32_t at, struct tex
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     for (uint32_t i = 0; i < start->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
+        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
             wait_text(explain, wait_of_ballot(explain, at, ballot), text);
             return;

@@ -48,7 +48,7 @@
     X(TRAVELS, "still on the way", "~ still unanswered", "had not answered yet")                   \
     X(UNASKED, "never asked", "~ never sent", "~ never asked")
 
-enum answer {
+enum request_outcome {
 #define X(id, name, counted, words) ANSWER_##id,
     ANSWERS(X)
 #undef X
@@ -59,8 +59,8 @@ struct answers {
     uint64_t count[ANSWER_COUNT], all;
 };
 
-enum answer answer_of(const struct campaign *campaign, const struct ballot *ballot);
-const char *answer_name(enum answer answer);
+enum request_outcome answer_of(const struct campaign *campaign, const struct watched_vote *ballot);
+const char *answer_name(enum request_outcome answer);
 /* The votes that counted for a campaign, its own included. */
 struct raft_set votes_of(const struct explain *explain, uint32_t campaign);
 /* Counts what a campaign's voters said. */

@@ -105,7 +105,7 @@ const struct message_wait *wait_before(const struct explain *explain, uint32_t c
 }
 
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                          const struct ballot *ballot)
+                                          const struct watched_vote *ballot)
 {
     const struct campaign *begun = &explain->page.campaigns[campaign];
     uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;

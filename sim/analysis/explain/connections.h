@@ -8,7 +8,7 @@
 const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign);
 /* The same for the answer of one voter. */
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
-                                          const struct ballot *ballot);
+                                          const struct watched_vote *ballot);
 
 /* NULL if a network partition was in the message's way until then: that needs no explanation. */
 const struct message_wait *unless_partitioned(const struct explain *explain,

@@ -17,7 +17,7 @@ uint32_t latency_missed(const struct run *run)
 {
     uint32_t found = UINT32_MAX;
     for (uint32_t i = 0; i < run->finding_count; i++) {
-        const struct finding *finding = &run->findings[i];
+        const struct expectation_result *finding = &run->findings[i];
         if (finding->held)
             continue;
         if (!finding->bound || !is_latency(finding->expectation->metric) || !finding->got.known)
@@ -91,7 +91,7 @@ void latency_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct raft_set *voters = &explain->cluster->members.voters;
-    const struct finding *finding = &explain->run->findings[at];
+    const struct expectation_result *finding = &explain->run->findings[at];
     uint64_t since_ns = 0;
     uint32_t leader = leader_in(explain, finding->expectation->window, &since_ns), best = leader;
     const struct client_plan *client = scenario->clients;

@@ -8,8 +8,8 @@ enum { COMMAND_COLUMN = 6, TEXT_COLUMN = 13 };
 struct text *lines_add(struct lines *lines, const char *label)
 {
     lines->items = make_room(lines->items, &lines->room, lines->count + 1, sizeof *lines->items);
-    struct line *line = &lines->items[lines->count++];
-    *line = (struct line){.command = false};
+    struct labelled_line *line = &lines->items[lines->count++];
+    *line = (struct labelled_line){.command = false};
     snprintf(line->label, sizeof line->label, "%s", label);
     return &line->text;
 }
@@ -25,7 +25,7 @@ void lines_close(struct lines *lines)
 void lines_print(const struct page *page, const struct lines *lines)
 {
     for (uint32_t i = 0; i < lines->count; i++) {
-        const struct line *line = &lines->items[i];
+        const struct labelled_line *line = &lines->items[i];
         char label[sizeof line->label + 2];
         snprintf(label, sizeof label, "  %s", line->label);
         text_add(line->command ? doc_command(page->doc, "", COMMAND_COLUMN)

@@ -6,7 +6,7 @@
 
 #include "sim/show/terminal/page.h"
 
-struct line {
+struct labelled_line {
     char label[16];
     struct text text;
     bool command; /* the text is a command, which is broken as a shell allows */
@@ -14,7 +14,7 @@ struct line {
 
 /* {0} is empty. */
 struct lines {
-    struct line *items;
+    struct labelled_line *items;
     uint32_t count;
     size_t room;
 };

@@ -601,14 +601,14 @@ static struct node_fault fault_of_messages(const struct loss *loss, const struct
         fault = fault_of_client(explain, stuck->client, exchange);
     if (stuck->broker == held->leader) {
         for (uint16_t set = stuck->behind; set; set &= (uint16_t)(set - 1))
-            fault = weightier(
+            fault = node_fault_heavier(
                 fault, fault_of(explain, fetches_of(loss, held, (uint32_t)__builtin_ctz(set))));
     } else if (stuck->stage == DELIVERY_UNSENT || stuck->stage == DELIVERY_REFUSED) {
         exchange = (struct exchange){
             0,           0, RAFT_MSG_BIT(METADATA_REPLY), RAFT_MSG_BIT(METADATA), stuck->from_ns,
             stuck->to_ns};
         while ((exchange.node = raft_set_next(&explain->page.scenario->brokers, exchange.node)))
-            fault = weightier(fault, fault_of_client(explain, stuck->client, exchange));
+            fault = node_fault_heavier(fault, fault_of_client(explain, stuck->client, exchange));
     }
     return fault;
 }

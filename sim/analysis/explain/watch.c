@@ -139,7 +139,7 @@ static void add_ballots(struct watch *watch, const struct cluster_state *cluster
             continue;
         watch->ballots = make_room(watch->ballots, &watch->ballot_room, watch->ballot_count + 1,
                                    sizeof *watch->ballots);
-        watch->ballots[watch->ballot_count++] = (struct ballot){
+        watch->ballots[watch->ballot_count++] = (struct watched_vote){
             .voter = id,
             .sent_ns = NONE_NS,
             .arrived_ns = NONE_NS,
@@ -205,7 +205,7 @@ static void watch_commit(struct watch *watch, const struct cluster_state *cluste
         watch->starts[*at].committed_ns = record->at_ns;
 }
 
-static struct ballot *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
+static struct watched_vote *ballot_in(const struct watch *watch, uint32_t at, uint32_t voter)
 {
     const struct campaign_start *start = &watch->starts[at];
     for (uint32_t i = 0; i < start->count; i++)
@@ -216,8 +216,8 @@ static struct ballot *ballot_in(const struct watch *watch, uint32_t at, uint32_t
 
 /* The ballot of a voter in the candidate's campaign of that term, else in its last one, as a
  * refusal may carry the voter's own term; NULL: none fits. */
-static struct ballot *find_ballot(const struct watch *watch, uint32_t candidate, uint32_t voter,
-                                  bool prevote, uint64_t term)
+static struct watched_vote *find_ballot(const struct watch *watch, uint32_t candidate,
+                                        uint32_t voter, bool prevote, uint64_t term)
 {
     const struct campaign *campaigns;
     const uint64_t *at = map_find(&watch->by_term, term << 1 | prevote, candidate);
@@ -235,7 +235,7 @@ static bool is_request(const struct record *record)
 }
 
 /* The ballot that a message about votes belongs to. */
-static struct ballot *ballot_of(const struct watch *watch, const struct record *record)
+static struct watched_vote *ballot_of(const struct watch *watch, const struct record *record)
 {
     bool prevote = record->message == RAFT_MSG_PREVOTE || record->message == RAFT_MSG_PREVOTE_REPLY;
     bool at_sender = record->kind != RECORD_DELIVERED;
@@ -248,7 +248,7 @@ static struct ballot *ballot_of(const struct watch *watch, const struct record *
 
 /* KRaft counts only the answers to a pre-vote's own requests, not those to earlier ones for the
  * same term. A voter answers at once, so its answer belongs to the last request that it got. */
-static struct ballot *kraft_prevote_ballot(struct watch *watch, const struct record *record)
+static struct watched_vote *kraft_prevote_ballot(struct watch *watch, const struct record *record)
 {
     const uint64_t *at = map_find(&watch->by_id, record->value, 0);
     if (record->kind == RECORD_REFUSED || (record->kind == RECORD_SENT && !is_request(record)))
@@ -267,9 +267,9 @@ static void watch_ballot(struct watch *watch, const struct cluster_state *cluste
                          const struct record *record)
 {
     bool prevote = record->message == RAFT_MSG_PREVOTE || record->message == RAFT_MSG_PREVOTE_REPLY;
-    struct ballot *ballot = prevote && scenario_is_kraft(cluster->scenario)
-                                ? kraft_prevote_ballot(watch, record)
-                                : ballot_of(watch, record);
+    struct watched_vote *ballot = prevote && scenario_is_kraft(cluster->scenario)
+                                      ? kraft_prevote_ballot(watch, record)
+                                      : ballot_of(watch, record);
     bool asks = is_request(record);
     if (!ballot)
         return;
@@ -295,7 +295,7 @@ static void watch_ballot(struct watch *watch, const struct cluster_state *cluste
 static void watch_vote(struct watch *watch, const struct record *record)
 {
     const uint64_t *at = map_find(&watch->by_term, record->term << 1, record->peer);
-    struct ballot *ballot = at ? ballot_in(watch, (uint32_t)*at, record->node) : NULL;
+    struct watched_vote *ballot = at ? ballot_in(watch, (uint32_t)*at, record->node) : NULL;
     if (ballot)
         *(record->kind == RECORD_WRITE ? &ballot->writing : &ballot->written) = true;
 }
@@ -303,7 +303,7 @@ static void watch_vote(struct watch *watch, const struct record *record)
 static void watch_refusal(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record)
 {
-    struct ballot *ballot =
+    struct watched_vote *ballot =
         record->prevote && scenario_is_kraft(cluster->scenario)
             ? kraft_prevote_ballot(watch, record)
             : find_ballot(watch, record->peer, record->node, record->prevote, record->term);

@@ -29,7 +29,7 @@ struct restart {
 };
 
 /* One voter's vote in one campaign. Times: NONE_NS, it did not happen. */
-struct ballot {
+struct watched_vote {
     uint32_t voter;
     uint8_t lost; /* 1 + enum loss_reason, of the request; 0: it was not */
     bool answer_lost;
@@ -156,7 +156,7 @@ struct watch {
     const struct run_options *more; /* others that observe it; only while it begins */
     struct watched_node *nodes;     /* [1 .. node_count] */
     struct campaign_start *starts;
-    struct ballot *ballots;
+    struct watched_vote *ballots;
     struct lost_leader *lost_leaders; /* as episodes */
     struct decision *decisions;
     struct seen *seen; /* a ring of SEEN_MAX */

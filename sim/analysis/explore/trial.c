@@ -190,7 +190,7 @@ static void add_harms(const struct run *run, uint32_t harms, const char *end, st
 
 static void add_missed(const struct run *run, struct text *text)
 {
-    const struct finding *finding = run->findings;
+    const struct expectation_result *finding = run->findings;
     while (finding->held || finding->unchecked)
         finding++;
     text_add(text, "the cluster did not recover after the storm: wanted %s, got %s",

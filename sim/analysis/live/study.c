@@ -56,11 +56,11 @@ static bool take_simulated(void *context, uint64_t job, const struct bytes *resu
 enum live_end live_study_run(struct live_study *study)
 {
     interrupt_watch();
-    batch_run_in_order(&(struct batch){.what = "simulated runs",
-                                       .count = max_u64(SIMULATED_RUNS_MIN, 4 * study->runs),
-                                       .context = study,
-                                       .work = simulate,
-                                       .take = take_simulated});
+    batch_run_in_order(&(struct job_batch){.what = "simulated runs",
+                                           .count = max_u64(SIMULATED_RUNS_MIN, 4 * study->runs),
+                                           .context = study,
+                                           .work = simulate,
+                                           .take = take_simulated});
     figure_samples_sort(&study->simulated[figure_named("calm_wait_ms")]);
     return live_study_run_real(study);
 }

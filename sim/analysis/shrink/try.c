@@ -31,7 +31,7 @@ static void *open_run(void *context)
 }
 
 /* "<= 1s" was missed by more: "> 1s" is met. */
-static void turn_round(const struct finding *finding, struct shrink_trial *outcome)
+static void turn_round(const struct expectation_result *finding, struct shrink_trial *outcome)
 {
     static const char *const turned[] = {[BOUND_LE] = ">",
                                          [BOUND_LT] = ">=",
@@ -55,7 +55,7 @@ static void turn_round(const struct finding *finding, struct shrink_trial *outco
 static void note_missed(const struct run *run, struct shrink_trial *outcome)
 {
     for (uint32_t i = 0; i < run->finding_count; i++) {
-        const struct finding *finding = &run->findings[i];
+        const struct expectation_result *finding = &run->findings[i];
         outcome->strict_missed |= !finding->held && expectation_is_strict(finding->expectation);
         if (finding->held || finding->unchecked || !finding->bound || *outcome->key)
             continue;

@@ -37,12 +37,12 @@ void suite_write_place(const struct scenario *scenario, const struct place *plac
 
 /* ---- an expectation ---- */
 
-static bool is_missed(const struct finding *finding)
+static bool is_missed(const struct expectation_result *finding)
 {
     return !finding->held && !finding->unchecked;
 }
 
-void suite_write_finding(const struct finding *finding, struct doc *doc)
+void suite_write_finding(const struct expectation_result *finding, struct doc *doc)
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
     struct text text = {0};
@@ -54,7 +54,7 @@ void suite_write_finding(const struct finding *finding, struct doc *doc)
 }
 
 /* A schedule of the swarm has no file to point to. */
-static void write_missed(const struct suite_case *one, const struct finding *finding,
+static void write_missed(const struct suite_case *one, const struct expectation_result *finding,
                          struct doc *doc)
 {
     if (!one->swarm) {
@@ -84,7 +84,7 @@ static void add_phase(struct text *text, const char *name, uint64_t from_ns, uin
 }
 
 /* Where the time went, when it is about a time without a leader. */
-static void write_slowest(const struct page *page, const struct finding *finding)
+static void write_slowest(const struct page *page, const struct expectation_result *finding)
 {
     struct metric_ref ref;
     const char *statistic;
@@ -108,7 +108,7 @@ static void write_slowest(const struct page *page, const struct finding *finding
 static void write_all_missed(const struct suite_case *one, const struct page *page)
 {
     const struct run *run = page->report->run;
-    const struct finding *first = NULL;
+    const struct expectation_result *first = NULL;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < run->finding_count && shown < MISSED_SHOWN; i++)
         if (is_missed(&run->findings[i])) {

@@ -52,7 +52,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
 /* Writes where the run parts from the accepted one, as far as its summary shows. */
 void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc);
 /* What an expectation wanted, and what it got, indented by 4. */
-void suite_write_finding(const struct finding *finding, struct doc *doc);
+void suite_write_finding(const struct expectation_result *finding, struct doc *doc);
 /* Adds "PROGRAM COMMAND FILE" and the changes made by --set. */
 void suite_command(const struct suite *suite, const struct suite_case *one, const char *command,
                    struct text *text);

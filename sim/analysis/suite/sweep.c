@@ -12,7 +12,7 @@ struct missed {
     const struct suite *suite;
     const struct suite_case *one;
     const struct sweep *sweep;
-    const struct finding *finding;
+    const struct expectation_result *finding;
     struct metric_ref ref;
     const char *statistic;
     struct text from;  /* table and rows: "episode WHERE number > 0" */
@@ -190,7 +190,7 @@ static void write_worst(const struct missed *missed)
 /* ---- one bound ---- */
 
 /* " [1643, 1711]": 95 % of a quantile that has enough samples. */
-static void add_interval(const struct missed *missed, struct finding *finding)
+static void add_interval(const struct missed *missed, struct expectation_result *finding)
 {
     static const char *const names[QUANTILES] = {"p50", "p90", "p99", "p999"};
     const struct summary *summary = sweep_find(missed->sweep, finding->expectation->metric);
@@ -207,7 +207,7 @@ static void add_interval(const struct missed *missed, struct finding *finding)
 
 static void write_missed(struct missed *missed)
 {
-    struct finding shown = *missed->finding;
+    struct expectation_result shown = *missed->finding;
     bool known = expectation_resolve(shown.expectation, &missed->ref, &missed->statistic);
     must(known);
     add_interval(missed, &shown);
@@ -228,8 +228,8 @@ static void write_missed(struct missed *missed)
 /* ---- all of them ---- */
 
 /* Returns the first bound that was missed, or NULL. A missed word is a failure of single runs. */
-static const struct expectation *write_all(const struct missed *common,
-                                           const struct finding *findings, uint32_t count)
+static const struct expectation *
+write_all(const struct missed *common, const struct expectation_result *findings, uint32_t count)
 {
     enum { SHOWN = 3 };
     const struct expectation *first = NULL;
@@ -290,7 +290,7 @@ static void add_unjudged(const struct suite *suite, struct suite_case *one,
 }
 
 static void add_doubt(const struct suite *suite, struct suite_case *one,
-                      const struct finding *finding)
+                      const struct expectation_result *finding)
 {
     const struct expectation *expectation = finding->expectation;
     struct doc doc = {.columns = COLUMNS_USUAL};
@@ -307,7 +307,8 @@ static void add_doubt(const struct suite *suite, struct suite_case *one,
 static bool judge(const struct suite *suite, struct suite_case *one)
 {
     const struct scenario *scenario = &one->scenario;
-    struct finding *findings = allocate(scenario->sweep_expect.count * 4 + 1, sizeof *findings);
+    struct expectation_result *findings =
+        allocate(scenario->sweep_expect.count * 4 + 1, sizeof *findings);
     uint64_t first = suite_seed_of(one, one->first_job + 1);
     struct seed_range range = {first, first + one->seeds - 1, 0, 1};
     struct sweep sweep;

@@ -422,7 +422,7 @@ static void print_csv(const struct sweep_report *report)
 int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)
 {
     size_t expectations = sweep->scenario->sweep_expect.count;
-    struct finding *findings = allocate(expectations * 4 + 1, sizeof *findings);
+    struct expectation_result *findings = allocate(expectations * 4 + 1, sizeof *findings);
     report.sweep = sweep;
     report.findings = findings;
     report.finding_count = sweep_findings(sweep, findings);

@@ -10,7 +10,7 @@
 
 struct sweep_report {
     const struct sweep *sweep;
-    const struct finding *findings;
+    const struct expectation_result *findings;
     uint32_t finding_count;
     const char *program, *file; /* as commands that are printed name them */
     const struct settings *settings;

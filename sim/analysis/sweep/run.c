@@ -136,8 +136,8 @@ bool sweep_run(struct sweep_plan *plan)
                                (!plan->totals || totals_read(plan->totals, plan->store)));
     ok = ok && find_seeds(&sweeping);
     if (ok) {
-        batch_run(&(struct batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
-                                  .take = take, .lost = lost, .tick = tick});
+        batch_run(&(struct job_batch){"runs", sweeping.count, plan->jobs, &sweeping, .work = work,
+                                      .take = take, .lost = lost, .tick = tick});
         ok = (!plan->store || store_save(plan->store)) && !sweeping.failed;
     }
     plan->made = sweeping.done;

@@ -54,14 +54,14 @@ const struct summary *sweep_find(const struct sweep *sweep, const char *name)
     return NULL;
 }
 
-static void doubt(struct finding *finding)
+static void doubt(struct expectation_result *finding)
 {
     finding->held = false;
     finding->unchecked = finding->in_doubt = true;
 }
 
 /* "safety": "holds" and "liveness": "holds", of all runs. */
-static void find_word(const struct sweep *sweep, struct finding *finding)
+static void find_word(const struct sweep *sweep, struct expectation_result *finding)
 {
     bool safety = strcmp(finding->expectation->metric, "safety") == 0;
     uint64_t runs = sweep->verdicts[safety ? VERDICT_SAFETY : VERDICT_LIVENESS];
@@ -91,7 +91,8 @@ static uint64_t runs_needed(const struct sweep *sweep, const struct answer *answ
     return (samples * sweep->runs + answer->samples - 1) / answer->samples;
 }
 
-static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct finding *findings)
+static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
+                            struct expectation_result *findings)
 {
     const struct expectation *expectation = &sweep->scenario->sweep_expect.items[number];
     const struct answer *answer = &sweep->answers[number];
@@ -109,12 +110,12 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
                      answer->unended || (total && total->unended > 0));
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         const struct bound *bound = &expectation->bounds[i];
-        struct finding *finding = &findings[i];
-        *finding = (struct finding){.expectation = expectation,
-                                    .bound = bound,
-                                    .got = answer->got,
-                                    .held = bound_holds(bound, answer->got),
-                                    .at_least = answer->at_least};
+        struct expectation_result *finding = &findings[i];
+        *finding = (struct expectation_result){.expectation = expectation,
+                                               .bound = bound,
+                                               .got = answer->got,
+                                               .held = bound_holds(bound, answer->got),
+                                               .at_least = answer->at_least};
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",
                  answer->at_least ? "at least " : "", got);
         if (finding->held && answer->at_least && (bound->op == BOUND_LE || bound->op == BOUND_LT) &&
@@ -134,7 +135,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number, struct f
     return expectation->bound_count;
 }
 
-uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings)
+uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < sweep->scenario->sweep_expect.count; i++) {
@@ -143,13 +144,14 @@ uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings)
             count += find_bounds(sweep, i, &findings[count]);
             continue;
         }
-        findings[count] = (struct finding){.expectation = expectation};
+        findings[count] = (struct expectation_result){.expectation = expectation};
         find_word(sweep, &findings[count++]);
     }
     return count;
 }
 
-int sweep_status(const struct sweep *sweep, const struct finding *findings, uint32_t count)
+int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
+                 uint32_t count)
 {
     bool missed = sweep->verdicts[VERDICT_EXPECTATION] > 0;
     bool undecided = sweep->verdicts[VERDICT_UNDECIDED] > 0;

@@ -141,9 +141,10 @@ void sweep_close(struct sweep *sweep);
 const struct summary *sweep_find(const struct sweep *sweep, const char *name);
 /* How sweep.expect came out: one for each bound; `findings` has room for 4 an expectation. One
  * that is `in_doubt` is neither held nor missed. */
-uint32_t sweep_findings(const struct sweep *sweep, struct finding *findings);
+uint32_t sweep_findings(const struct sweep *sweep, struct expectation_result *findings);
 /* The exit status: the gravest of all runs and of what was expected of them together. */
-int sweep_status(const struct sweep *sweep, const struct finding *findings, uint32_t count);
+int sweep_status(const struct sweep *sweep, const struct expectation_result *findings,
+                 uint32_t count);
 
 /* ---- harms.c ---- */
 

@@ -95,7 +95,7 @@ static double enough_ms(const struct candidate *candidates, uint32_t count, doub
     return enough;
 }
 
-uint32_t choose(struct candidate *candidates, uint32_t count, const struct demands *demands)
+uint32_t tune_choose(struct candidate *candidates, uint32_t count, const struct demands *demands)
 {
     uint32_t best = 0;
     judge(candidates, count, demands);

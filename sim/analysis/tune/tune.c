@@ -212,7 +212,7 @@ static bool ask_veto(const struct tune *tune, struct candidate *candidate,
 static uint32_t choose_harmless(struct tune *tune)
 {
     for (;;) {
-        uint32_t best = choose(tune->candidates, tune->count, &tune->demands);
+        uint32_t best = tune_choose(tune->candidates, tune->count, &tune->demands);
         struct candidate *candidate = &tune->candidates[best];
         if (candidate->present || candidate->tried || interrupt_signal())
             return best;

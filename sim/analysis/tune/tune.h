@@ -78,7 +78,7 @@ bool meets_demands(const struct candidate *candidate, const struct demands *dema
  * most margin, should the network be slower than the plan says; but the present one is kept if it
  * is among them. When none meets the demands, the one with the fewest needless elections,
  * or the present one if these are unknown. */
-uint32_t choose(struct candidate *candidates, uint32_t count, const struct demands *demands);
+uint32_t tune_choose(struct candidate *candidates, uint32_t count, const struct demands *demands);
 
 /* ---- what is tried (candidates.c) ---- */
 

@@ -223,7 +223,7 @@ static void print_verdict(const struct study *study)
     results_lines(&study->sweep.results, &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {
-        const struct finding *finding = &study->findings[i];
+        const struct expectation_result *finding = &study->findings[i];
         if (!finding->held)
             doc_print(&doc, "  %s  %s  wanted %s  got %s\n",
                       finding->in_doubt ? "not judged" : "failed", finding->expectation->text,

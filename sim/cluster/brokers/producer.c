@@ -29,7 +29,7 @@ static void producer_open(struct world *world, uint32_t number)
                                   .refresh = {.timer_ns = NS_MAX}};
     memset(producer->links, 0, links * sizeof *producer->links);
     for (uint32_t i = 0; i < topic->count; i++)
-        producer->backlogs[i] = (struct backlog){.timer_ns = NS_MAX};
+        producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
 
 /* Sizes matter only to TCP and to limits of bandwidth. Chronik's logs may hold empty records. */
@@ -73,7 +73,7 @@ static struct produced *record_of(const struct world *world, uint32_t record)
     return produced_at(world->state.brokers, record);
 }
 
-static struct backlog *backlog_of(const struct producer *producer, uint32_t partition)
+static struct record_queue *backlog_of(const struct producer *producer, uint32_t partition)
 {
     return &producer->backlogs[partition - producer->topic->first];
 }
@@ -187,7 +187,7 @@ void producers_reset(struct world *world, uint32_t broker)
 /* ---- the backlog of a partition ---- */
 
 /* The oldest record leaves the backlog. */
-static void finish(struct world *world, struct backlog *backlog, enum produce_outcome outcome,
+static void finish(struct world *world, struct record_queue *backlog, enum produce_outcome outcome,
                    uint32_t broker)
 {
     uint32_t record = backlog->oldest;
@@ -206,7 +206,8 @@ static void finish(struct world *world, struct backlog *backlog, enum produce_ou
 }
 
 /* One request takes all records that wait. */
-static void send_request(struct world *world, struct producer *producer, struct backlog *backlog)
+static void send_request(struct world *world, struct producer *producer,
+                         struct record_queue *backlog)
 {
     backlog->to = backlog->known.leader;
     do {
@@ -230,7 +231,7 @@ static void send_request(struct world *world, struct producer *producer, struct 
 
 /* When the next request may leave; NS_MAX: not before an answer comes. A new leader gets nothing
  * while the old one has requests, because records must not overtake each other. */
-static uint64_t ready_ns(const struct producer *producer, const struct backlog *backlog)
+static uint64_t ready_ns(const struct producer *producer, const struct record_queue *backlog)
 {
     uint32_t leader = backlog->known.leader;
     bool waits = backlog->request_count > 0 && (backlog->retries || backlog->to != leader ||
@@ -240,7 +241,7 @@ static uint64_t ready_ns(const struct producer *producer, const struct backlog *
     return max_u64(backlog->retry_ns, producer->links[leader].retry_ns);
 }
 
-static uint64_t timeout_ns(const struct producer *producer, const struct backlog *backlog)
+static uint64_t timeout_ns(const struct producer *producer, const struct record_queue *backlog)
 {
     return backlog->request_count
                ? link_deadline_ns(producer, backlog->to, backlog->requests[0].sent_ns)
@@ -248,7 +249,7 @@ static uint64_t timeout_ns(const struct producer *producer, const struct backlog
 }
 
 static uint64_t expiry_ns(const struct world *world, const struct producer *producer,
-                          const struct backlog *backlog)
+                          const struct record_queue *backlog)
 {
     return backlog->oldest
                ? record_of(world, backlog->oldest)->first_ns + producer->plan->give_up_ns
@@ -256,7 +257,7 @@ static uint64_t expiry_ns(const struct world *world, const struct producer *prod
 }
 
 /* Sends what may be sent, and sets the timer. Each change of a backlog ends with this. */
-static void drain(struct world *world, struct producer *producer, struct backlog *backlog)
+static void drain(struct world *world, struct producer *producer, struct record_queue *backlog)
 {
     uint64_t due_ns = ready_ns(producer, backlog);
     if (due_ns <= world->state.now_ns) {
@@ -276,7 +277,7 @@ static void drain(struct world *world, struct producer *producer, struct backlog
 }
 
 /* All requests in flight count as failed: the producer begins again with the oldest record. */
-static void rewind_backlog(struct producer *producer, struct backlog *backlog)
+static void rewind_backlog(struct producer *producer, struct record_queue *backlog)
 {
     producer->links[backlog->to].requests -= backlog->request_count;
     backlog->request_count = 0;
@@ -284,7 +285,8 @@ static void rewind_backlog(struct producer *producer, struct backlog *backlog)
     backlog->retries = true;
 }
 
-static void back_off(const struct world *world, struct producer *producer, struct backlog *backlog)
+static void back_off(const struct world *world, struct producer *producer,
+                     struct record_queue *backlog)
 {
     backlog->losses = 0;
     backlog->retry_ns =
@@ -292,7 +294,7 @@ static void back_off(const struct world *world, struct producer *producer, struc
 }
 
 /* News of an older epoch is ignored. A new leader is tried at once (KIP-951). */
-static bool learn(struct backlog *backlog, struct leader_news news)
+static bool learn(struct record_queue *backlog, struct leader_news news)
 {
     if (news.epoch < backlog->known.epoch ||
         (news.epoch == backlog->known.epoch && news.leader == backlog->known.leader))
@@ -306,7 +308,7 @@ static bool learn(struct backlog *backlog, struct leader_news news)
 void backlogs_disconnect(struct world *world, struct producer *producer, uint32_t broker)
 {
     for (uint32_t i = 0; producer->links[broker].requests > 0; i++) {
-        struct backlog *backlog = &producer->backlogs[i];
+        struct record_queue *backlog = &producer->backlogs[i];
         if (backlog->to != broker || backlog->request_count == 0)
             continue;
         rewind_backlog(producer, backlog);
@@ -320,7 +322,7 @@ bool backlogs_take_listed(struct world *world, struct producer *producer)
 {
     bool news = false, unread = producer->refresh.unread;
     producer->refresh.unread = false;
-    for (struct backlog *backlog = producer->backlogs, *end = backlog + producer->topic->count;
+    for (struct record_queue *backlog = producer->backlogs, *end = backlog + producer->topic->count;
          backlog < end; backlog++) {
         news |= unread && learn(backlog, backlog->listed);
         if (backlog->oldest || backlog->request_count > 0)
@@ -337,7 +339,7 @@ void producer_tick(struct world *world, uint32_t number)
     struct producer *producer = producer_of(world, number);
     uint32_t sequence = producer->sequence++;
     uint32_t partition = producer->topic->first + sequence % producer->topic->count;
-    struct backlog *backlog = backlog_of(producer, partition);
+    struct record_queue *backlog = backlog_of(producer, partition);
     if (brokers->stopped[partition])
         return;
     prefetch_partitions(world, partition);
@@ -360,7 +362,7 @@ void producer_tick(struct world *world, uint32_t number)
 static void on_due(struct world *world, const struct event *event)
 {
     struct producer *producer = producer_of(world, (uint32_t)event->number);
-    struct backlog *backlog = &producer->backlogs[event->number >> 32];
+    struct record_queue *backlog = &producer->backlogs[event->number >> 32];
     if (backlog->timer_ns != world->state.now_ns)
         return;
     while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
@@ -372,7 +374,7 @@ static void on_due(struct world *world, const struct event *event)
 }
 
 /* A broker stores records in order, so it holds the earlier ones too. */
-static void on_acked(struct world *world, struct producer *producer, struct backlog *backlog,
+static void on_acked(struct world *world, struct producer *producer, struct record_queue *backlog,
                      const struct event *event)
 {
     uint32_t record = (uint32_t)event->number;
@@ -389,7 +391,7 @@ static void on_acked(struct world *world, struct producer *producer, struct back
 }
 
 /* Only a broker that does not lead makes the producer doubt its metadata. */
-static void on_refused(struct world *world, struct producer *producer, struct backlog *backlog,
+static void on_refused(struct world *world, struct producer *producer, struct record_queue *backlog,
                        enum produce_answer answer)
 {
     rewind_backlog(producer, backlog);
@@ -403,7 +405,7 @@ static void on_refused(struct world *world, struct producer *producer, struct ba
 }
 
 /* A retransmission is no new request: the timeout of the old one runs on. */
-static void on_lost(struct world *world, struct producer *producer, struct backlog *backlog)
+static void on_lost(struct world *world, struct producer *producer, struct record_queue *backlog)
 {
     uint64_t sent_ns = backlog->requests[0].sent_ns;
     rewind_backlog(producer, backlog);
@@ -416,7 +418,7 @@ static void on_lost(struct world *world, struct producer *producer, struct backl
 
 /* Is the event about a request that is still in flight? With acks 0: about an open connection? */
 static bool is_current(const struct world *world, const struct producer *producer,
-                       const struct backlog *backlog, const struct event *event)
+                       const struct record_queue *backlog, const struct event *event)
 {
     uint32_t record = (uint32_t)event->number;
     const struct produced *produced = record_of(world, record);
@@ -432,7 +434,7 @@ static void on_answer(struct world *world, const struct event *event)
     uint32_t record = (uint32_t)event->number;
     const struct produced *produced = record_of(world, record);
     struct producer *producer = producer_of(world, produced->client);
-    struct backlog *backlog = backlog_of(producer, produced->partition);
+    struct record_queue *backlog = backlog_of(producer, produced->partition);
     enum produce_answer answer = event->input;
     if (answer != ANSWER_NOTHING && answer != ANSWER_LOST)
         world_emit(world, (struct record){.kind = RECORD_DELIVERED,

@@ -24,7 +24,7 @@ struct request {
 };
 
 /* A producer's open records for one partition, linked by produced.next. */
-struct backlog {
+struct record_queue {
     uint32_t oldest, unsent, newest;       /* records; 0: none */
     uint32_t sent;                         /* the record before `unsent`, if that is in flight */
     uint32_t to;                           /* the broker that has the requests */
@@ -68,9 +68,9 @@ struct producer {
     const struct metadata_topic *topic;
     uint32_t number; /* of the client, from 1 */
     uint64_t key, draws;
-    uint32_t sequence;         /* records so far */
-    struct backlog *backlogs;  /* [partition - topic->first] */
-    struct broker_link *links; /* [broker] */
+    uint32_t sequence;             /* records so far */
+    struct record_queue *backlogs; /* [partition - topic->first] */
+    struct broker_link *links;     /* [broker] */
     struct refresh refresh;
 };
 

@@ -75,7 +75,7 @@ void calls_open(struct world *world)
     calls->items.keeps_all = expectation_find(scenario, "linearizable") != NULL;
     prefixes_clear(&calls->prefixes);
     for (uint32_t i = 0; i < calls->caller_room; i++) {
-        struct caller *caller = &calls->callers[i];
+        struct client_calls *caller = &calls->callers[i];
         for (uint32_t kind = 0; kind < countof(caller->keys); kind++)
             caller->keys[kind] = rng_key(world->seed, RNG_CALL, i, kind);
         caller->counts[0] = caller->counts[1] = 0;
@@ -95,7 +95,7 @@ static void emit_call(struct world *world, enum record_kind kind, uint64_t id, s
 
 static void watch(struct world *world, uint32_t client)
 {
-    struct caller *caller = &world->state.calls->callers[client];
+    struct client_calls *caller = &world->state.calls->callers[client];
     if (caller->watching || caller->count == caller->first)
         return;
     caller->watching = true;
@@ -106,7 +106,7 @@ static void watch(struct world *world, uint32_t client)
 /* Memory of the queue is used again from the start once half of it has gone by. */
 static void expect_answer(struct world *world, uint64_t id, uint32_t client)
 {
-    struct caller *caller = &world->state.calls->callers[client];
+    struct client_calls *caller = &world->state.calls->callers[client];
     if (caller->first > 0 && caller->first >= caller->count / 2) {
         for (size_t i = caller->first; i < caller->count; i++)
             caller->open[i - caller->first] = caller->open[i];
@@ -217,7 +217,7 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
 /* What is too late counts as lost; its node, if it led, is believed to lead no more. */
 static void look_for_late(struct world *world, uint32_t client)
 {
-    struct caller *caller = &world->state.calls->callers[client];
+    struct client_calls *caller = &world->state.calls->callers[client];
     caller->watching = false;
     for (; caller->first < caller->count; caller->first++) {
         uint64_t id = caller->open[caller->first];
@@ -318,7 +318,7 @@ void call_turned_away(struct world *world, const struct node *node, uint64_t id)
 /* Open calls of one client, at most as many as have not expired. */
 static void close_connection(struct world *world, const struct node *node, uint32_t client)
 {
-    const struct caller *caller = &world->state.calls->callers[client];
+    const struct client_calls *caller = &world->state.calls->callers[client];
     for (size_t i = caller->first; i < caller->count; i++) {
         struct call *call = call_at(&world->state, caller->open[i]);
         if (call->outcome == CALL_OPEN && owes(node, call))

@@ -606,7 +606,7 @@ static uint64_t last_arrival_ns(const struct world *world, const struct route *r
 static void catch_up(struct world *world, struct route *route, uint32_t index, uint64_t rtt_ns)
 {
     const struct channel_rule *rule = rule_of(world, index);
-    const struct traffic *sent = route->traffic[index];
+    const struct calm_traffic *sent = route->traffic[index];
     struct awake *awake = route->awake;
     struct socket *socket = free_socket(world, awake, index);
     uint64_t now_ns = world->state.now_ns, way_ns = rtt_ns / 2;

@@ -11,7 +11,7 @@
 #include "sim/cluster/world/connection.h"
 
 /* What one end of a channel has sent while its route was calm. */
-struct traffic {
+struct calm_traffic {
     uint64_t count, last_ns;
     uint64_t gap_ns; /* from the other end's message before the last one, to that one */
 };
@@ -28,7 +28,7 @@ struct route {
     struct awake *awake;    /* NULL: calm or unused */
     struct awake *asleep;   /* while calm: what it had when it was last awake, or NULL */
     /* While calm: by channel and end. The last member, for it is cleared only when needed. */
-    struct traffic traffic[CHANNELS_MAX][2];
+    struct calm_traffic traffic[CHANNELS_MAX][2];
 };
 
 /* Rows of world->routes: nodes by their ids, then clients. */
@@ -45,8 +45,8 @@ static inline struct route *route_of_connection(const struct world *world, uint6
 static inline void route_carry(struct route *route, uint32_t channel, enum end_name from,
                                uint64_t now_ns)
 {
-    struct traffic *ends = route->traffic[channel];
-    ends[from] = (struct traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
+    struct calm_traffic *ends = route->traffic[channel];
+    ends[from] = (struct calm_traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
 }
 
 /* An unused or calm route becomes calm if it is healthy, else awake. */

@@ -14,7 +14,7 @@ enum { UNUSED_SHOWN = 20 };
 
 struct judge {
     struct lookup *lookup;
-    struct walk *walk;
+    struct outline_walk *walk;
     const struct mention *config_file; /* the flag beside which only that file counts, or NULL */
     struct map lines;                  /* by container, setting and form: where it is in force */
     struct error *error;
@@ -49,7 +49,8 @@ void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, co
 
 /* ---- whose, and whether the system reads it ---- */
 
-static enum kinship kinship_of_prefix(const struct walk *walk, const struct mention *mention)
+static enum kinship kinship_of_prefix(const struct outline_walk *walk,
+                                      const struct mention *mention)
 {
     const struct program *program = walk->program;
     size_t size = mention->prefix;
@@ -83,7 +84,7 @@ static struct reason whose(const struct judge *judge, const struct mention *ment
  * another's, and so is a key that lacks the prefix of its neighbours. */
 static void mark_neighbours(const struct judge *judge)
 {
-    const struct walk *walk = judge->walk;
+    const struct outline_walk *walk = judge->walk;
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         struct owner *owner = &walk->owners.items[mention->owner];
@@ -99,7 +100,7 @@ static void mark_neighbours(const struct judge *judge)
  * `prefixed`: only those count in which a setting has the system's name as its prefix. */
 static void assume_containers(const struct judge *judge, bool prefixed)
 {
-    struct walk *walk = judge->walk;
+    struct outline_walk *walk = judge->walk;
     struct owners *owners = &walk->owners;
     if (owners->items->has_our_program)
         return;
@@ -236,13 +237,13 @@ static bool take(struct judge *judge, const struct mention *mention)
         owners_mark(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
     lookup->found = make_room(lookup->found, &lookup->found_room, lookup->found_count + 1,
                               sizeof *lookup->found);
-    lookup->found[lookup->found_count++] =
-        (struct finding){.setting = mention->setting,
-                         .value = mention->value,
-                         .line = mention->line,
-                         .converted = is_field_of_resource(owners, mention),
-                         .topic = topic ? topic->name : NULL,
-                         .program = command && command->kinship == KIN_NONE ? command->name : NULL};
+    lookup->found[lookup->found_count++] = (struct found_setting){
+        .setting = mention->setting,
+        .value = mention->value,
+        .line = mention->line,
+        .converted = is_field_of_resource(owners, mention),
+        .topic = topic ? topic->name : NULL,
+        .program = command && command->kinship == KIN_NONE ? command->name : NULL};
     return true;
 }
 
@@ -281,7 +282,7 @@ static bool check_nodes(const struct judge *judge)
 {
     const struct lookup *lookup = judge->lookup;
     const struct owners *owners = &judge->walk->owners;
-    struct difference difference;
+    struct owner_difference difference;
     if (!owners_differ(owners, &difference))
         return true;
     return refuse(
@@ -295,7 +296,7 @@ static bool check_nodes(const struct judge *judge)
 }
 
 /* Settings of the system that raftsim does not simulate; each once, though every node has it. */
-static void leave_out_unknown(struct lookup *lookup, const struct walk *walk)
+static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *walk)
 {
     struct map listed = {0};
     for (size_t i = 0; i < walk->mention_count; i++) {
@@ -311,7 +312,7 @@ static void leave_out_unknown(struct lookup *lookup, const struct walk *walk)
 static bool judge_mentions(struct judge *judge)
 {
     struct lookup *lookup = judge->lookup;
-    const struct walk *walk = judge->walk;
+    const struct outline_walk *walk = judge->walk;
     mark_neighbours(judge);
     assume_containers(judge, true);
     assume_containers(judge, false);
@@ -363,11 +364,11 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
     struct parse parse = {.outline = &lookup->outline,
                           .source = excerpt_of_file(&lookup->outline, text),
                           .error = error};
-    struct walk walk = {.outline = &lookup->outline,
-                        .programs = lookup->programs,
-                        .program = lookup->program,
-                        .wanted = lookup->wanted,
-                        .wanted_count = lookup->wanted_count};
+    struct outline_walk walk = {.outline = &lookup->outline,
+                                .programs = lookup->programs,
+                                .program = lookup->program,
+                                .wanted = lookup->wanted,
+                                .wanted_count = lookup->wanted_count};
     lookup->defaults_line = find_defaults_mark(parse.source);
     enum syntax syntax = syntax_parse_file(&parse);
     bool ok = syntax != SYNTAX_UNKNOWN;

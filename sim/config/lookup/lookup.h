@@ -11,7 +11,7 @@
 #define DEFAULTS_MARK "raftsim: defaults"
 
 /* A value that is in force. The texts are loans until lookup_close. */
-struct finding {
+struct found_setting {
     size_t setting; /* index of the wanted one */
     const char *value;
     uint32_t line;
@@ -28,7 +28,7 @@ struct lookup {
     const struct wanted *wanted;
     size_t wanted_count; /* at most WANTED_MAX */
     /* Results: */
-    struct finding *found;
+    struct found_setting *found;
     size_t found_count, found_room;
     struct text unused; /* "snapshot-count (line 2), heartbeat-interval (line 7, of worker)" */
     size_t unused_count;

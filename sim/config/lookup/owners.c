@@ -141,7 +141,7 @@ void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint6
     }
 }
 
-bool owners_differ(const struct owners *owners, struct difference *difference)
+bool owners_differ(const struct owners *owners, struct owner_difference *difference)
 {
     struct map first = {0}, settings = {0}; /* by peers and role: the first node, and what it has */
     uint64_t unequal = 0;
@@ -160,8 +160,8 @@ bool owners_differ(const struct owners *owners, struct difference *difference)
         size_t bit = 0;
         while (unequal && !(unequal >> bit & 1))
             bit++;
-        *difference = has >> bit & 1 ? (struct difference){node, peer, bit}
-                                     : (struct difference){peer, node, bit};
+        *difference = has >> bit & 1 ? (struct owner_difference){node, peer, bit}
+                                     : (struct owner_difference){peer, node, bit};
     }
     map_close(&first);
     map_close(&settings);

@@ -61,11 +61,11 @@ struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum o
 /* Notes settings that are in force under `index`, and a role. */
 void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role);
 
-struct difference {
+struct owner_difference {
     const struct owner *with, *without;
     size_t setting; /* its bit */
 };
 /* Is there a setting that one node has and another node of the same role has not? */
-bool owners_differ(const struct owners *owners, struct difference *difference);
+bool owners_differ(const struct owners *owners, struct owner_difference *difference);
 
 #endif

@@ -30,23 +30,25 @@ struct context {
     bool own_file, has_sections;
 };
 
-static void visit(struct walk *walk, const struct entry *entry, const struct context *context);
-static void visit_text(struct walk *walk, struct excerpt text, const struct context *context);
+static void visit(struct outline_walk *walk, const struct entry *entry,
+                  const struct context *context);
+static void visit_text(struct outline_walk *walk, struct excerpt text,
+                       const struct context *context);
 
-static struct owner *owner_at(const struct walk *walk, const struct context *context)
+static struct owner *owner_at(const struct outline_walk *walk, const struct context *context)
 {
     return &walk->owners.items[context->owner];
 }
 
 /* Prose owns all that is within it. */
-static void add_owner(struct walk *walk, struct context *context, struct owner owner)
+static void add_owner(struct outline_walk *walk, struct context *context, struct owner owner)
 {
     owner.parent = context->owner;
     if (owner_at(walk, context)->kind != OWNER_PROSE)
         context->owner = owners_add(&walk->owners, owner);
 }
 
-static enum kinship kinship_of_name(const struct walk *walk, const char *name)
+static enum kinship kinship_of_name(const struct outline_walk *walk, const char *name)
 {
     return name ? kinship_of(walk->programs, walk->program, name, strlen(name)) : KIN_NEUTRAL;
 }
@@ -67,7 +69,7 @@ static struct context context_under(const struct context *outer, const char *key
 /* ---- names ---- */
 
 /* Sets `setting` and `prefix` by the longest name that the word ends in. */
-static bool identify(const struct walk *walk, const char *word, size_t size,
+static bool identify(const struct outline_walk *walk, const char *word, size_t size,
                      struct mention *mention)
 {
     const struct program *program = walk->program;
@@ -112,7 +114,8 @@ static bool seems_relevant(const struct mention *mention)
     return false;
 }
 
-static void add_mention(struct walk *walk, struct mention mention, const struct context *context)
+static void add_mention(struct outline_walk *walk, struct mention mention,
+                        const struct context *context)
 {
     mention.owner = context->owner;
     walk->mentions = make_room(walk->mentions, &walk->mention_room, walk->mention_count + 1,
@@ -121,7 +124,8 @@ static void add_mention(struct walk *walk, struct mention mention, const struct 
 }
 
 /* Text that was not understood may still name a setting. */
-static void search_text(struct walk *walk, struct excerpt text, const struct context *context)
+static void search_text(struct outline_walk *walk, struct excerpt text,
+                        const struct context *context)
 {
     for (size_t at = 0; at < text.size; at++) {
         size_t dashes = strspn(text.text + at, "-"), end = at + name_size(text.text + at);
@@ -134,16 +138,17 @@ static void search_text(struct walk *walk, struct excerpt text, const struct con
     }
 }
 
-static void search_key(struct walk *walk, const struct entry *member, const struct context *context)
+static void search_key(struct outline_walk *walk, const struct entry *member,
+                       const struct context *context)
 {
-    struct draft key = {0};
+    struct excerpt_builder key = {0};
     for (const char *at = member->key; *at; at++)
         draft_add(&key, *at, member->line);
     search_text(walk, draft_finish(&key, walk->outline, member->line), context);
 }
 
 /* Notes a name with its value (or NULL). False: it is no wanted one, so its value may hold some. */
-static bool note(struct walk *walk, struct mention mention, const struct excerpt *value,
+static bool note(struct outline_walk *walk, struct mention mention, const struct excerpt *value,
                  const struct context *context)
 {
     walk->any_content = true;
@@ -166,7 +171,7 @@ static bool note(struct walk *walk, struct mention mention, const struct excerpt
 }
 
 /* A value under a name that is no setting: --etcd-arg=VALUE, JAVA_OPTS=VALUE. */
-static void visit_value(struct walk *walk, const char *name, struct excerpt value,
+static void visit_value(struct outline_walk *walk, const char *name, struct excerpt value,
                         const struct context *outer)
 {
     struct context context = context_under(outer, name);
@@ -195,7 +200,8 @@ static const char *single_broker(const struct entry *words)
                : flag_value(words, "--broker");
 }
 
-static void add_command(struct walk *walk, const struct entry *words, struct context *context)
+static void add_command(struct outline_walk *walk, const struct entry *words,
+                        struct context *context)
 {
     const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
@@ -229,7 +235,7 @@ static void add_command(struct walk *walk, const struct entry *words, struct con
 }
 
 /* --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last word used. */
-static const struct entry *visit_flag(struct walk *walk, const struct entry *item,
+static const struct entry *visit_flag(struct outline_walk *walk, const struct entry *item,
                                       const struct context *context)
 {
     struct excerpt word = item->value;
@@ -268,7 +274,7 @@ static const struct entry *visit_flag(struct walk *walk, const struct entry *ite
 }
 
 /* A word without white space in its name. Returns the last word used. */
-static const struct entry *visit_word(struct walk *walk, const struct entry *item,
+static const struct entry *visit_word(struct outline_walk *walk, const struct entry *item,
                                       const char *before, const struct context *context)
 {
     struct excerpt word = item->value;
@@ -316,8 +322,8 @@ struct script {
 
 /* Is it unknown whether the words reach a program? Flags on the line after a command lack the
  * backslash that would give them to it, and an assignment in a branch may not be carried out. */
-static bool is_in_doubt(const struct walk *walk, const struct entry *command, struct script *script,
-                        const struct context *context)
+static bool is_in_doubt(const struct outline_walk *walk, const struct entry *command,
+                        struct script *script, const struct context *context)
 {
     const struct entry *first = command->first;
     if (is_one_of("then else do", word_of(first)))
@@ -332,7 +338,8 @@ static bool is_in_doubt(const struct walk *walk, const struct entry *command, st
     return stray || (script->branches && !runs);
 }
 
-static void visit_list(struct walk *walk, const struct entry *list, const struct context *outer)
+static void visit_list(struct outline_walk *walk, const struct entry *list,
+                       const struct context *outer)
 {
     struct context context = *outer;
     /* Aliases can make a list huge, so count its size before reading any of it. */
@@ -371,7 +378,7 @@ static void visit_list(struct walk *walk, const struct entry *list, const struct
 /* ---- maps ---- */
 
 /* "controller: {quorum: ..}" for a name with dots. Returns the member's key if it is none. */
-static const char *dotted_key(const struct walk *walk, const struct context *context)
+static const char *dotted_key(const struct outline_walk *walk, const struct context *context)
 {
     const char *key = context->key;
     for (size_t i = 0; i < walk->wanted_count; i++) {
@@ -399,7 +406,8 @@ static bool is_within(const char *section, const struct context *context)
     return false;
 }
 
-static bool is_misplaced(const struct walk *walk, const char *key, const struct context *map)
+static bool is_misplaced(const struct outline_walk *walk, const char *key,
+                         const struct context *map)
 {
     struct mention mention = {.form = FORM_KEY};
     const char *section = identify(walk, key, strlen(key), &mention)
@@ -411,7 +419,8 @@ static bool is_misplaced(const struct walk *walk, const char *key, const struct 
            !is_among(section, key, strcspn(key, "."));
 }
 
-static void visit_member(struct walk *walk, const struct entry *member, const struct context *map)
+static void visit_member(struct outline_walk *walk, const struct entry *member,
+                         const struct context *map)
 {
     struct context context = context_under(map, member->key);
     walk->work += member->key ? strlen(member->key) : 0;
@@ -431,7 +440,8 @@ static void visit_member(struct walk *walk, const struct entry *member, const st
     visit(walk, member, &context);
 }
 
-static void visit_map(struct walk *walk, const struct entry *map, const struct context *context)
+static void visit_map(struct outline_walk *walk, const struct entry *map,
+                      const struct context *context)
 {
     const struct entry *name = entry_member(map, "name"), *value = entry_member(map, "value");
     /* {name: .., value: ..}, as containers list their variables and Hadoop its properties. */
@@ -465,7 +475,7 @@ static const char *outer_key(const struct context *context)
     return context->outer ? context->outer->key : NULL;
 }
 
-static struct owner owner_of_object(const struct walk *walk, const struct entry *map)
+static struct owner owner_of_object(const struct outline_walk *walk, const struct entry *map)
 {
     const char *kind = entry_text(map, "kind"),
                *name = entry_text(entry_member(map, "metadata"), "name");
@@ -481,7 +491,7 @@ static struct owner owner_of_object(const struct walk *walk, const struct entry 
     return (struct owner){.kind = OWNER_OBJECT, .name = name, .kinship = kinship};
 }
 
-static struct owner owner_of_program(const struct walk *walk, const struct entry *map,
+static struct owner owner_of_program(const struct outline_walk *walk, const struct entry *map,
                                      const char *key)
 {
     const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
@@ -502,7 +512,7 @@ static bool ends_with(const char *text, const char *ending)
 }
 
 /* What a value is to the settings within it. */
-static struct owner owner_of(const struct walk *walk, const struct entry *entry,
+static struct owner owner_of(const struct outline_walk *walk, const struct entry *entry,
                              const struct context *context)
 {
     const char *key = context->key, *outer = outer_key(context);
@@ -542,7 +552,7 @@ static struct owner owner_of(const struct walk *walk, const struct entry *entry,
     return owner;
 }
 
-static void visit(struct walk *walk, const struct entry *entry, const struct context *outer)
+static void visit(struct outline_walk *walk, const struct entry *entry, const struct context *outer)
 {
     struct context context = *outer;
     walk->work += WORK_OF_ENTRY + entry->value.size;
@@ -576,7 +586,8 @@ static void visit(struct walk *walk, const struct entry *entry, const struct con
 
 /* YAML is also what deploys a system. It is the system's own file if it has one of its marks or a
  * setting in its spelling, or is flat and like neither variables nor the values of a chart. */
-static bool is_own_file(const struct walk *walk, const struct entry *document, enum syntax syntax)
+static bool is_own_file(const struct outline_walk *walk, const struct entry *document,
+                        enum syntax syntax)
 {
     const struct program *program = walk->program;
     if (!program || document->kind != ENTRY_MAP ||
@@ -596,8 +607,8 @@ static bool is_own_file(const struct walk *walk, const struct entry *document, e
     return flat || exact;
 }
 
-static void visit_documents(struct walk *walk, const struct entry *documents, enum syntax syntax,
-                            const struct context *outer)
+static void visit_documents(struct outline_walk *walk, const struct entry *documents,
+                            enum syntax syntax, const struct context *outer)
 {
     for (const struct entry *document = documents->first; document; document = document->next) {
         struct context context = {.owner = outer->owner,
@@ -623,7 +634,7 @@ static void visit_documents(struct walk *walk, const struct entry *documents, en
 }
 
 /* A text is a word, or a command or a file of its own. */
-static void visit_text(struct walk *walk, struct excerpt text, const struct context *outer)
+static void visit_text(struct outline_walk *walk, struct excerpt text, const struct context *outer)
 {
     struct context context = *outer;
     struct error ignored;
@@ -649,7 +660,7 @@ static void visit_text(struct walk *walk, struct excerpt text, const struct cont
         search_text(walk, text, outer);
 }
 
-bool walk_file(struct walk *walk, const struct entry *documents, enum syntax syntax)
+bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)
 {
     owners_add(&walk->owners, (struct owner){.kinship = KIN_NEUTRAL});
     visit_documents(walk, documents, syntax, &(struct context){0});

@@ -40,7 +40,7 @@ struct mention {
     bool misplaced;   /* there, but not in the section from which the system reads it */
 };
 
-struct walk {
+struct outline_walk {
     struct outline *outline;
     struct program_table programs;
     const struct program *program; /* NULL: a library */
@@ -56,6 +56,6 @@ struct walk {
 };
 
 /* False: aliases make the file too large or too deep. */
-bool walk_file(struct walk *walk, const struct entry *documents, enum syntax syntax);
+bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax);
 
 #endif

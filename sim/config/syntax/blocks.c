@@ -74,7 +74,7 @@ static bool sees_string(const struct scanner *scanner)
 static struct excerpt take_string(struct scanner *scanner)
 {
     struct excerpt source = scanner->parse->source;
-    struct draft string = {0};
+    struct excerpt_builder string = {0};
     size_t begin = scanner->at;
     bool escapes = peek(scanner) == '"';
     const char *three = escapes ? "\"\"\"" : "'''";

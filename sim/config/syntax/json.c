@@ -13,7 +13,7 @@ struct converter {
 
 static struct excerpt in_line(struct outline *outline, const char *text, uint32_t line)
 {
-    struct draft draft = {0};
+    struct excerpt_builder draft = {0};
     for (; *text; text++)
         draft_add(&draft, *text, line);
     return draft_finish(&draft, outline, line);

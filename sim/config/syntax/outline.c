@@ -72,7 +72,7 @@ const char *entry_text(const struct entry *map, const char *keys)
 
 /* ---- texts ---- */
 
-void draft_add(struct draft *draft, char character, uint32_t line)
+void draft_add(struct excerpt_builder *draft, char character, uint32_t line)
 {
     size_t at = draft->text.count;
     draft->lines = make_room(draft->lines, &draft->room, at + 1, sizeof *draft->lines);
@@ -80,13 +80,13 @@ void draft_add(struct draft *draft, char character, uint32_t line)
     text_bytes(&draft->text, &character, 1);
 }
 
-void draft_copy(struct draft *draft, struct excerpt from, size_t begin, size_t end)
+void draft_copy(struct excerpt_builder *draft, struct excerpt from, size_t begin, size_t end)
 {
     for (size_t i = begin; i < end; i++)
         draft_add(draft, from.text[i], from.lines[i]);
 }
 
-struct excerpt draft_finish(struct draft *draft, struct outline *outline, uint32_t line)
+struct excerpt draft_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line)
 {
     size_t size = draft->text.count;
     uint32_t *lines = outline_allocate(outline, 1, (size + 1) * (sizeof *lines + 1));
@@ -97,7 +97,7 @@ struct excerpt draft_finish(struct draft *draft, struct outline *outline, uint32
     lines[size] = size ? lines[size - 1] : line;
     text_close(&draft->text);
     free(draft->lines);
-    *draft = (struct draft){0};
+    *draft = (struct excerpt_builder){0};
     return (struct excerpt){text, lines, size};
 }
 
@@ -120,7 +120,7 @@ struct excerpt excerpt_from(struct excerpt excerpt, size_t begin)
 struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, size_t begin,
                                size_t end)
 {
-    struct draft draft = {0};
+    struct excerpt_builder draft = {0};
     while (begin < end && isspace((unsigned char)from.text[begin]))
         begin++;
     while (begin < end && isspace((unsigned char)from.text[end - 1]))

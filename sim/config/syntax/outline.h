@@ -17,7 +17,7 @@ struct excerpt {
 };
 
 /* An excerpt while it is written; {0} is empty. */
-struct draft {
+struct excerpt_builder {
     struct text text;
     uint32_t *lines;
     size_t room;
@@ -62,11 +62,11 @@ const struct entry *entry_member(const struct entry *map, const char *keys);
 /* Its text; NULL: there is no such member, or it is no text. */
 const char *entry_text(const struct entry *map, const char *keys);
 
-void draft_add(struct draft *draft, char character, uint32_t line);
+void draft_add(struct excerpt_builder *draft, char character, uint32_t line);
 /* Adds the characters [begin, end) of an excerpt. */
-void draft_copy(struct draft *draft, struct excerpt from, size_t begin, size_t end);
+void draft_copy(struct excerpt_builder *draft, struct excerpt from, size_t begin, size_t end);
 /* Gives the text to the outline and leaves the draft empty. `line` is that of an empty text. */
-struct excerpt draft_finish(struct draft *draft, struct outline *outline, uint32_t line);
+struct excerpt draft_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line);
 
 /* A whole file, which begins in line 1. */
 struct excerpt excerpt_of_file(struct outline *outline, const char *text);

@@ -39,7 +39,7 @@ static char unescape(const char *text, size_t *at)
 static struct excerpt take(const struct parse *parse, size_t *at, const char *ends)
 {
     struct excerpt source = parse->source;
-    struct draft draft = {0};
+    struct excerpt_builder draft = {0};
     while (!strchr(ends, source.text[ *at = skip_continuations(source.text, *at)])) {
         char character = source.text[(*at)++];
         if (character == '\\' && source.text[*at])

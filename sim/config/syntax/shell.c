@@ -9,7 +9,7 @@
 #define OPERATORS ";&|()<>"
 
 /* Copies $(..) or ${..} as it is, so that its blanks and operators stay within the word. */
-static size_t copy_expansion(struct draft *word, struct excerpt source, size_t at)
+static size_t copy_expansion(struct excerpt_builder *word, struct excerpt source, size_t at)
 {
     char open = source.text[at + 1], close = open == '(' ? ')' : '}';
     size_t end = at + 2;
@@ -24,7 +24,7 @@ static struct excerpt take_word(struct outline *outline, struct excerpt source, 
                                 const char *ends)
 {
     const char *text = source.text;
-    struct draft word = {0};
+    struct excerpt_builder word = {0};
     size_t i = *at;
     for (char quote = 0; text[i] && (quote || !strchr(ends, text[i]));) {
         if (quote ? text[i] == quote : text[i] == '"' || text[i] == '\'') {
@@ -55,7 +55,7 @@ void split_words(struct outline *outline, struct excerpt line, struct entry *lis
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter)
 {
     struct excerpt source = parse->source;
-    struct draft body = {0};
+    struct excerpt_builder body = {0};
     size_t size = strlen(delimiter);
     while (source.text[*at]) {
         size_t begin = *at + 1, first = begin + strspn(source.text + begin, " \t");

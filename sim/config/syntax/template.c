@@ -7,7 +7,7 @@
 
 struct stripper {
     const struct parse *parse;
-    struct draft text; /* what is left */
+    struct excerpt_builder text; /* what is left */
     bool *conditional;
     uint32_t depth;     /* of branches */
     uint32_t outermost; /* 1 while a branch is open that began before all text: "if enabled" */

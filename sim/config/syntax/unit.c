@@ -12,7 +12,7 @@
 static struct excerpt take_line(const struct parse *parse, size_t *at)
 {
     struct excerpt source = parse->source;
-    struct draft line = {0};
+    struct excerpt_builder line = {0};
     for (bool continued = true; continued && source.text[*at];) {
         size_t begin = *at + strspn(source.text + *at, " \t");
         size_t end = begin + strcspn(source.text + begin, "\n");

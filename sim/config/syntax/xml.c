@@ -6,7 +6,7 @@
 
 struct element {
     struct entry *entry;
-    struct draft text;
+    struct excerpt_builder text;
 };
 
 /* Moves *at past the next `mark`. */

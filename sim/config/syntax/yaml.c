@@ -91,7 +91,7 @@ static struct excerpt scalar_of(struct loader *loader)
 {
     const yaml_event_t *event = &loader->event;
     struct excerpt source = loader->parse->source;
-    struct draft draft = {0};
+    struct excerpt_builder draft = {0};
     size_t at = offset_of(loader, event->start_mark), end = offset_of(loader, event->end_mark);
     uint32_t line = source.lines[at];
     char digits[DIGITS_SIZE];

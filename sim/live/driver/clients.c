@@ -69,7 +69,7 @@ void clients_disconnect(struct live *live, uint32_t id)
         world->nodes[id].unpowered)
         return;
     for (uint32_t client = 1; client <= world->state.scenario->client_count; client++) {
-        const struct caller *caller = &world->state.calls->callers[client];
+        const struct client_calls *caller = &world->state.calls->callers[client];
         for (size_t i = caller->first; i < caller->count; i++)
             if (call_at(&world->state, caller->open[i])->to == id)
                 call_answered(world, caller->open[i], CALL_UNKNOWN);

@@ -35,7 +35,7 @@ static uint64_t draw_sync_ns(struct live *live, uint32_t id)
 void disks_take(struct live *live, const struct lab_event *event)
 {
     struct held_syncs *disk = &live->disks[event->host];
-    const struct process *process = &live->processes[event->host];
+    const struct node_process *process = &live->processes[event->host];
     uint64_t now_ns = live->world->state.now_ns;
     if (process->killed)
         return;

@@ -51,7 +51,7 @@ static void follow_between_nodes(struct live *live, struct lab_link *link, uint3
 {
     const struct world *world = live->world;
     const struct scenario *scenario = world->state.scenario;
-    struct process *dialer = &live->processes[from];
+    struct node_process *dialer = &live->processes[from];
     size_t at = (size_t)from * world->state.stride + to;
     const struct link_class *class = &scenario->classes[scenario->link_classes[at]];
     add_delay(link, &class->latency);

@@ -78,7 +78,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct live *live = state;
     uint32_t id = record->kind == RECORD_BROKER_FENCED ? record->peer : record->node;
-    struct process *process = &live->processes[id];
+    struct node_process *process = &live->processes[id];
     if (record->kind == RECORD_CAMPAIGN) { /* the last one before a victory asks for votes */
         process->campaigned_ns = cluster->now_ns;
     } else if (record->kind == RECORD_BECAME_LEADER) {

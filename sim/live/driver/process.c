@@ -63,11 +63,11 @@ static bool launch_node(struct live *live, const struct node *node)
 
 static void launch(struct live *live, uint32_t host)
 {
-    struct process *process = &live->processes[host];
+    struct node_process *process = &live->processes[host];
     uint32_t nodes = live->world->state.node_count;
     text_clear(&process->line);
-    *process =
-        (struct process){.phase = PROCESS_STARTS, .launched_ns = wall_ns(), .line = process->line};
+    *process = (struct node_process){
+        .phase = PROCESS_STARTS, .launched_ns = wall_ns(), .line = process->line};
     if (is_node(live, host) ? launch_node(live, &live->world->nodes[host])
                             : live->plan.server->system->start_client(
                                   &live->deployment, host - nodes, &live->facts.failure))
@@ -80,7 +80,7 @@ static void launch(struct live *live, uint32_t host)
  * cluster. So each first waits for the phase that the simulation draws. */
 static uint64_t launch_when_due(struct live *live, uint32_t host)
 {
-    struct process *process = &live->processes[host];
+    struct node_process *process = &live->processes[host];
     bool waits = !live->zero_ns && is_node(live, host) && !server_reports_steps(live->plan.server);
     if (!process->launch_ns)
         process->launch_ns =
@@ -93,7 +93,7 @@ static uint64_t launch_when_due(struct live *live, uint32_t host)
 
 static void signal_node(struct live *live, uint32_t id)
 {
-    struct process *process = &live->processes[id];
+    struct node_process *process = &live->processes[id];
     const struct node *node = &live->world->nodes[id];
     if (node->stops > 0 && !process->terminated) {
         process->terminated = true;
@@ -129,7 +129,7 @@ uint64_t processes_follow(struct live *live)
 
 static void take_line(struct live *live, uint32_t host)
 {
-    struct process *process = &live->processes[host];
+    struct node_process *process = &live->processes[host];
     const char *line = text_of(&process->line);
     snprintf(process->last_lines[process->line_count++ % LAST_LINES], LAST_LINE_SIZE, "%s", line);
     if (!is_node(live, host)) {
@@ -189,7 +189,7 @@ static void finish_stop(struct live *live, struct node *node)
  * that it reports. */
 static void note_exit(struct live *live, const struct lab_event *event)
 {
-    const struct process *process = &live->processes[event->host];
+    const struct node_process *process = &live->processes[event->host];
     struct text words = {0};
     text_add(&words, "%s", exit_words(event->status).text);
     if (process->line_count > 0) {
@@ -212,7 +212,7 @@ static void note_exit(struct live *live, const struct lab_event *event)
 static void process_exited(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
-    struct process *process = &live->processes[host];
+    struct node_process *process = &live->processes[host];
     if (process->line.count > 0)
         take_line(live, host);
     process->phase = PROCESS_NONE;
@@ -264,7 +264,7 @@ static void catch_up(struct live *live)
 void process_kill(void *self, uint32_t id)
 {
     struct live *live = self;
-    struct process *process = &live->processes[id];
+    struct node_process *process = &live->processes[id];
     if (process->phase == PROCESS_NONE || process->killed)
         return;
     links_follow(live); /* a machine without power sends no resets */

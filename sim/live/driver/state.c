@@ -7,7 +7,7 @@
 
 void live_fail(struct live *live, uint32_t host)
 {
-    const struct process *process = &live->processes[host];
+    const struct node_process *process = &live->processes[host];
     uint64_t first = process->line_count > LAST_LINES ? process->line_count - LAST_LINES : 0;
     for (uint64_t i = first; i < process->line_count && !live->facts.failed; i++) {
         text_escape(&live->facts.last_lines, process->last_lines[i % LAST_LINES]);
@@ -44,7 +44,7 @@ struct live_incident *live_add_incident(struct live *live, const struct live_inc
 
 void live_host_started(struct live *live, uint32_t id)
 {
-    struct process *process = &live->processes[id];
+    struct node_process *process = &live->processes[id];
     if (process->phase != PROCESS_STARTS)
         return;
     process->phase = PROCESS_RUNS;

@@ -11,7 +11,7 @@ enum process_phase { PROCESS_NONE, PROCESS_STARTS, PROCESS_RUNS, PROCESS_DIES };
 enum { LAST_LINES = 8, LAST_LINE_SIZE = 400 };
 
 /* The process of a node or client. */
-struct process {
+struct node_process {
     enum process_phase phase;
     bool killed, terminated, stopped; /* it got SIGKILL; SIGTERM; SIGSTOP */
     uint64_t launch_ns;               /* by wall_ns; 0: no launch is planned */
@@ -83,7 +83,7 @@ struct live {
     uint32_t host_count;
     uint64_t opened_ns, zero_ns; /* by wall_ns; zero_ns 0: the cluster still warms up */
     uint64_t outage_ns; /* since when no leader has worked; 0: one does, or none ever has */
-    struct process processes[LAB_HOSTS_MAX + 1];
+    struct node_process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
     struct held_syncs disks[LAB_HOSTS_MAX + 1];
     struct write *writes; /* [id - 1] */

@@ -39,7 +39,7 @@ struct lab {
     bool holds_syncs;
     int networks[LAB_HOSTS_MAX + 1];
     struct text folders[LAB_HOSTS_MAX + 1];
-    struct process processes[LAB_HOSTS_MAX + 1];
+    struct child_process processes[LAB_HOSTS_MAX + 1];
     char *root; /* of the folders */
     struct firewall *firewall;
     struct relay *relay; /* NULL without delays */
@@ -117,7 +117,7 @@ void lab_close(struct lab *lab)
     free(lab);
 }
 
-static struct process *process_of(struct lab *lab, uint32_t host)
+static struct child_process *process_of(struct lab *lab, uint32_t host)
 {
     must(host >= 1 && host <= lab->host_count);
     return &lab->processes[host];
@@ -131,7 +131,7 @@ const char *lab_folder(const struct lab *lab, uint32_t host)
 
 bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
 {
-    struct process *process = process_of(lab, host);
+    struct child_process *process = process_of(lab, host);
     if (!process->open)
         process_close(process); /* a killed process may still be writing */
     return folder_renew(lab_folder(lab, host), error);
@@ -165,7 +165,7 @@ void lab_signal(struct lab *lab, uint32_t host, int signal)
 
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
 {
-    const struct process *process = process_of(lab, host);
+    const struct child_process *process = process_of(lab, host);
     return process->open && send(process->socket, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 
@@ -176,7 +176,7 @@ bool lab_can_hold_syncs(struct error *error)
 
 void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
 {
-    const struct process *process = process_of(lab, host);
+    const struct child_process *process = process_of(lab, host);
     if (process->open)
         syncs_release(process->syncs, sync);
 }
@@ -186,7 +186,7 @@ void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
 static void list_sockets(const struct lab *lab, struct pollfd *sockets)
 {
     for (uint32_t host = 1; host <= lab->host_count; host++) {
-        const struct process *process = &lab->processes[host];
+        const struct child_process *process = &lab->processes[host];
         bool wanted = process->open && !process->has_next;
         sockets[host] = (struct pollfd){.fd = wanted ? process->socket : -1, .events = POLLIN};
         sockets[lab->host_count + host] =
@@ -203,7 +203,7 @@ static uint32_t read_events(struct lab *lab)
         continue;
     uint32_t first = 0;
     for (uint32_t host = 1; host <= lab->host_count; host++) {
-        struct process *process = &lab->processes[host];
+        struct child_process *process = &lab->processes[host];
         if (sockets[host].revents || sockets[lab->host_count + host].revents)
             process_read(process, &lab->offset_ns);
         if (process->has_next && (!first || process->next.at_ns < lab->processes[first].next.at_ns))

@@ -45,7 +45,7 @@ static void report(int number, int descriptor)
 }
 
 /* Waits for the first report. Returns its errno. */
-static int await_start(struct process *process)
+static int await_start(struct child_process *process)
 {
     int failure = ECHILD;
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof process->syncs)];
@@ -125,7 +125,7 @@ static void enlarge(int socket)
         setsockopt(socket, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
 }
 
-bool process_start(struct process *process, const struct lab_process *what,
+bool process_start(struct child_process *process, const struct lab_process *what,
                    struct process_place place, struct error *error)
 {
     must(!process->open);
@@ -149,12 +149,12 @@ bool process_start(struct process *process, const struct lab_process *what,
         keep(what, place);
     close(ends[1]);
     close(reports[1]);
-    *process = (struct process){.keeper = keeper,
-                                .open = true,
-                                .socket = ends[0],
-                                .report = reports[0],
-                                .syncs = -1,
-                                .buffer = allocate(WRITE_MAX, 1)};
+    *process = (struct child_process){.keeper = keeper,
+                                      .open = true,
+                                      .socket = ends[0],
+                                      .report = reports[0],
+                                      .syncs = -1,
+                                      .buffer = allocate(WRITE_MAX, 1)};
     int failure = await_start(process);
     if (!failure) {
         fcntl(process->report, F_SETFL, O_NONBLOCK);
@@ -167,7 +167,7 @@ bool process_start(struct process *process, const struct lab_process *what,
     return false;
 }
 
-void process_signal(struct process *process, int signal)
+void process_signal(struct child_process *process, int signal)
 {
     if (!process->open)
         return;
@@ -177,7 +177,7 @@ void process_signal(struct process *process, int signal)
         shutdown(process->socket, SHUT_RD);
 }
 
-static struct lab_event exit_event(const struct process *process)
+static struct lab_event exit_event(const struct child_process *process)
 {
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
     /* A keeper reports the status unless it was killed, and its process with it. */
@@ -187,7 +187,7 @@ static struct lab_event exit_event(const struct process *process)
     return event;
 }
 
-static void read_sync(struct process *process)
+static void read_sync(struct child_process *process)
 {
     uint64_t sync;
     process->has_next = process->syncs >= 0 && syncs_receive(process->syncs, &sync);
@@ -195,7 +195,7 @@ static void read_sync(struct process *process)
         process->next = (struct lab_event){.kind = LAB_SYNC, .at_ns = wall_ns(), .sync = sync};
 }
 
-void process_read(struct process *process, uint64_t *offset_ns)
+void process_read(struct child_process *process, uint64_t *offset_ns)
 {
     while (!process->has_next) {
         struct timespec stamp;
@@ -225,7 +225,7 @@ void process_read(struct process *process, uint64_t *offset_ns)
     }
 }
 
-static void close_descriptors(struct process *process)
+static void close_descriptors(struct child_process *process)
 {
     close(process->socket);
     close(process->report);
@@ -234,7 +234,7 @@ static void close_descriptors(struct process *process)
     process->open = false;
 }
 
-struct lab_event process_take(struct process *process)
+struct lab_event process_take(struct child_process *process)
 {
     struct lab_event event = process->next;
     if (event.size > LAB_MESSAGE_MAX) {
@@ -249,12 +249,12 @@ struct lab_event process_take(struct process *process)
     return event;
 }
 
-void process_close(struct process *process)
+void process_close(struct child_process *process)
 {
     isolate_end(process->keeper);
     if (process->open)
         close_descriptors(process);
     free(process->buffer);
-    *process = (struct process){0};
+    *process = (struct child_process){0};
 }
 #endif

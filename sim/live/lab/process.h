@@ -16,7 +16,7 @@ struct process_place {
 };
 
 /* {0} has not been started. */
-struct process {
+struct child_process {
     pid_t keeper;  /* not 0 until it is reaped */
     bool open;     /* from the start until the exit is taken */
     int socket;    /* its standard input, output and error */
@@ -27,14 +27,14 @@ struct process {
     char *buffer;
 };
 
-bool process_start(struct process *process, const struct lab_process *what,
+bool process_start(struct child_process *process, const struct lab_process *what,
                    struct process_place place, struct error *error);
-void process_signal(struct process *process, int signal);
+void process_signal(struct child_process *process, int signal);
 /* Reads the next event if there is one, without waiting. `offset_ns`: of stamp_to_wall. */
-void process_read(struct process *process, uint64_t *offset_ns);
+void process_read(struct child_process *process, uint64_t *offset_ns);
 /* Returns `next`; of a write that is larger than LAB_MESSAGE_MAX, the next piece. */
-struct lab_event process_take(struct process *process);
+struct lab_event process_take(struct child_process *process);
 /* Kills what still runs, and waits until its files and ports are free. */
-void process_close(struct process *process);
+void process_close(struct child_process *process);
 
 #endif

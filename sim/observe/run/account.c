@@ -75,7 +75,7 @@ static bool word_admits(const char *word, const struct expectation *expectation)
 /* A lower bound that a healthy cluster meets too, such as "leaders.count": ">= 1", asks for no
  * harm. Nor does a range ask for a state at the end: it says that the state ends. */
 static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *sign,
-                                     const struct finding *finding)
+                                     const struct expectation_result *finding)
 {
     const struct expectation *expectation = finding->expectation;
     bool is_share =
@@ -90,7 +90,8 @@ static bool asks_for_more_than_usual(enum harm_id id, const struct harm_sign *si
 }
 
 /* Does the finding, which holds, demand the harm? */
-static bool demands(const struct run *run, enum harm_id id, const struct finding *finding)
+static bool demands(const struct run *run, enum harm_id id,
+                    const struct expectation_result *finding)
 {
     const struct admissions *by = &harm_at(id)->admitted_by;
     const struct expectation *expectation = finding->expectation;
@@ -117,7 +118,8 @@ static bool demands(const struct run *run, enum harm_id id, const struct finding
 
 /* Has the finding, which holds, seen all of the harm and found it small enough? Two metrics of one
  * outage differ a little, so a bound that covers the harm needs to have seen only most of it. */
-static bool tolerates(const struct run *run, enum harm_id id, const struct finding *finding)
+static bool tolerates(const struct run *run, enum harm_id id,
+                      const struct expectation_result *finding)
 {
     const double rounding_ms = 1e-3;
     struct harm_sign whole = run->account.signs[id];
@@ -145,7 +147,7 @@ static uint32_t expected_of(const struct run *run, uint32_t harms)
     for (uint32_t left = harms; left; left &= left - 1) {
         enum harm_id id = harms_gravest(left);
         for (uint32_t i = 0; i < run->finding_count; i++) {
-            const struct finding *finding = &run->findings[i];
+            const struct expectation_result *finding = &run->findings[i];
             if (finding->held && (demands(run, id, finding) || tolerates(run, id, finding)))
                 expected |= 1U << id;
         }

@@ -25,7 +25,7 @@ enum verdict { VERDICTS(X) VERDICT_COUNT };
 #undef X
 
 /* How one expectation came out. */
-struct finding {
+struct expectation_result {
     const struct expectation *expectation;
     const struct bound *bound; /* NULL: safety or liveness */
     struct value got;
@@ -99,7 +99,7 @@ struct run {
     /* Undecided only because "liveness": "holds" could not be judged. A sweep passes such a run,
      * unless all its runs are so. */
     bool only_unjudged;
-    const struct finding *doubt; /* the first that is in doubt; NULL: none */
+    const struct expectation_result *doubt; /* the first that is in doubt; NULL: none */
     struct account account;
     bool may_run_on;
     struct run_options sequel_options;
@@ -110,7 +110,7 @@ struct run {
     uint64_t events, simulated_ns;
     uint64_t edge_ns; /* the next edge of a window */
     uint32_t finding_count, missed_count;
-    struct finding *findings;
+    struct expectation_result *findings;
     size_t finding_room;
     struct asked *asked; /* what the plan's expectations are about */
     size_t asked_room;

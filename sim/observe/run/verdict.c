@@ -64,16 +64,17 @@ static void judge_liveness(struct run *run)
 
 /* ---- expectations ---- */
 
-static struct finding *add_finding(struct run *run, const struct expectation *expectation)
+static struct expectation_result *add_finding(struct run *run,
+                                              const struct expectation *expectation)
 {
     run->findings = make_room(run->findings, &run->finding_room, (size_t)run->finding_count + 1,
                               sizeof *run->findings);
-    struct finding *finding = &run->findings[run->finding_count++];
-    *finding = (struct finding){.expectation = expectation};
+    struct expectation_result *finding = &run->findings[run->finding_count++];
+    *finding = (struct expectation_result){.expectation = expectation};
     return finding;
 }
 
-static void leave_unchecked(struct finding *finding)
+static void leave_unchecked(struct expectation_result *finding)
 {
     finding->unchecked = true;
     snprintf(finding->got_text, sizeof finding->got_text, "not checked");
@@ -82,7 +83,7 @@ static void leave_unchecked(struct finding *finding)
 static void judge_word(struct run *run, const struct expectation *expectation)
 {
     const struct judge *judge = &run->cluster->stream->judge;
-    struct finding *finding = add_finding(run, expectation);
+    struct expectation_result *finding = add_finding(run, expectation);
     if (expectation_is_strict(expectation))
         return; /* see judge_strictly */
     bool safety = strcmp(expectation->metric, "safety") == 0;
@@ -135,7 +136,7 @@ static void find_asked(struct run *run)
 }
 
 static void explain_missing(struct run *run, const struct asked *asked, bool unended,
-                            struct finding *finding)
+                            struct expectation_result *finding)
 {
     struct metric_ref total;
     struct samples episodes = {0};
@@ -177,7 +178,7 @@ struct samples run_samples(struct run *run, const struct expectation *expectatio
     return grew ? later : own;
 }
 
-static void say_got(struct run *run, const struct asked *asked, struct finding *finding)
+static void say_got(struct run *run, const struct asked *asked, struct expectation_result *finding)
 {
     char value[32];
     if (!finding->got.known) {
@@ -198,7 +199,7 @@ static void judge_bounds(struct run *run, const struct expectation *expectation)
     struct samples samples = run_samples(run, expectation, &asked->ref, &at_least);
     struct value value = sample_statistic(&samples, statistic);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
-        struct finding *finding = add_finding(run, expectation);
+        struct expectation_result *finding = add_finding(run, expectation);
         finding->bound = &expectation->bounds[i];
         if (!measure_is_seen(run->measures, &asked->ref)) {
             leave_unchecked(finding);
@@ -224,14 +225,14 @@ void verdict_judge_expectations(struct run *run)
 
 /* ---- what the account changes ---- */
 
-static void doubt(struct run *run, struct finding *finding)
+static void doubt(struct run *run, struct expectation_result *finding)
 {
     finding->held = false;
     finding->unchecked = finding->in_doubt = true;
     run->doubt = run->doubt ? run->doubt : finding;
 }
 
-static bool is_liveness(const struct finding *finding)
+static bool is_liveness(const struct expectation_result *finding)
 {
     return !finding->bound && strcmp(finding->expectation->metric, "liveness") == 0;
 }
@@ -253,7 +254,7 @@ bool run_was_cut_short(const struct run *run, const struct expectation *expectat
 
 /* An upper bound does not hold of a time that has not ended, nor does liveness of a run that ends
  * without a leader, unless the scenario expects that end. */
-static void review(struct run *run, struct finding *finding)
+static void review(struct run *run, struct expectation_result *finding)
 {
     const struct account *account = &run->account;
     bool end_is_expected = harms_have(account->expected, HARM_no_leader);
@@ -274,7 +275,7 @@ static void review(struct run *run, struct finding *finding)
 }
 
 /* The run has not missed what it might have met, had a limit of events not stopped it. */
-static void review_cut_off(struct run *run, struct finding *finding)
+static void review_cut_off(struct run *run, struct expectation_result *finding)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct expectation *expectation = finding->expectation;
@@ -291,7 +292,7 @@ static void review_cut_off(struct run *run, struct finding *finding)
     doubt(run, finding);
 }
 
-static void judge_strictly(const struct run *run, struct finding *finding)
+static void judge_strictly(const struct run *run, struct expectation_result *finding)
 {
     uint32_t harms = account_unexpected(&run->account);
     finding->held = !harms;
@@ -303,7 +304,7 @@ static void judge_strictly(const struct run *run, struct finding *finding)
 static bool is_expected(const struct run *run, const char *metric)
 {
     for (uint32_t i = 0; i < run->finding_count; i++) {
-        const struct finding *finding = &run->findings[i];
+        const struct expectation_result *finding = &run->findings[i];
         if (finding->held && finding->expectation->word &&
             strcmp(finding->expectation->metric, metric) == 0)
             return true;
@@ -434,7 +435,7 @@ void verdict_find(struct run *run)
     run->missed_count = 0;
     run->doubt = NULL;
     for (uint32_t i = 0; i < run->finding_count; i++) {
-        struct finding *finding = &run->findings[i];
+        struct expectation_result *finding = &run->findings[i];
         if (expectation_is_strict(finding->expectation))
             judge_strictly(run, finding);
         else if (run->account.open_at_end)

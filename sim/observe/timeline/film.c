@@ -81,7 +81,7 @@ static void find_causes_and_arrows(struct film *film)
 
 /* ---- what is left out ---- */
 
-static uint64_t length_of(const struct excerpt *excerpt)
+static uint64_t length_of(const struct film_excerpt *excerpt)
 {
     return excerpt->to_ns - excerpt->from_ns;
 }
@@ -90,7 +90,8 @@ static uint64_t length_of(const struct excerpt *excerpt)
 static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint64_t from_ns,
                         uint64_t to_ns)
 {
-    struct excerpt excerpt = {from_ns, to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
+    struct film_excerpt excerpt = {from_ns,
+                                   to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
     uint32_t at = excerpts->count;
     while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
         at--;
@@ -116,7 +117,7 @@ static struct excerpts find_excerpts(const struct film *film, uint32_t most)
         if (partitions[i].cause != PARTITION_LOST_START)
             add_excerpt(&excerpts, film, partitions[i].begin_ns, partitions[i].end_ns);
     for (uint32_t i = 0; i < excerpts.count; i++) {
-        struct excerpt *excerpt = &excerpts.items[i];
+        struct film_excerpt *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + length_of(excerpt) / 4;
         excerpt->from_ns = excerpt->from_ns > margin_ns ? excerpt->from_ns - margin_ns : 0;
         excerpt->to_ns += margin_ns;
@@ -177,7 +178,7 @@ static void note_move(struct film *film, const struct cluster_state *cluster,
     const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
     film->moves =
         make_room(film->moves, &film->move_room, film->move_count + 1, sizeof *film->moves);
-    film->moves[film->move_count++] = (struct move){
+    film->moves[film->move_count++] = (struct partition_move){
         .at_ns = record->at_ns,
         .partition = (uint32_t)record->index,
         .node = (uint16_t)(changed ? record->peer : record->node),

@@ -23,7 +23,7 @@ struct shot {
 
 /* What became of a partition: its leader and replicas in sync, as first applied, or a broker that
  * began or ceased to lead it. */
-struct move {
+struct partition_move {
     uint64_t at_ns;
     uint32_t partition;
     uint16_t node; /* 0: none */
@@ -31,14 +31,14 @@ struct move {
     uint8_t kind;  /* enum record_kind */
 };
 
-struct excerpt {
+struct film_excerpt {
     uint64_t from_ns, to_ns;
 };
 
 enum { EXCERPTS_MAX = 50 };
 
 struct excerpts {
-    struct excerpt items[EXCERPTS_MAX];
+    struct film_excerpt items[EXCERPTS_MAX];
     uint32_t count, most;
 };
 
@@ -51,7 +51,7 @@ struct film {
     uint64_t popped, event;
     uint64_t whole_from_ns;   /* before it, traffic is left out ... */
     struct excerpts excerpts; /* ... except in these */
-    struct move *moves;
+    struct partition_move *moves;
     size_t move_count, move_room;
     struct map sent; /* for film_causes, which keeps its memory for the next call */
 };

@@ -514,18 +514,18 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
 {
     must(diagram->count > 0);
     struct layout wide = layout_of(diagram, WIDTH), narrow = layout_of(diagram, NARROW_WIDTH);
-    return draw(&(struct drawing){.folder = folder,
-                                  .name = name,
-                                  .of = &wide,
-                                  .data = write_data,
-                                  .script = write_script,
-                                  .title = title_of,
-                                  .values = add_values,
-                                  .width = wide.width,
-                                  .height = wide.height,
-                                  .png_scale = PNG_SCALE,
-                                  .narrow = &narrow,
-                                  .narrow_width = narrow.width,
-                                  .narrow_height = narrow.height},
-                error);
+    return gnuplot_draw(&(struct drawing){.folder = folder,
+                                          .name = name,
+                                          .of = &wide,
+                                          .data = write_data,
+                                          .script = write_script,
+                                          .title = title_of,
+                                          .values = add_values,
+                                          .width = wide.width,
+                                          .height = wide.height,
+                                          .png_scale = PNG_SCALE,
+                                          .narrow = &narrow,
+                                          .narrow_width = narrow.width,
+                                          .narrow_height = narrow.height},
+                        error);
 }

@@ -206,7 +206,7 @@ static bool has_part(const struct drawing *drawing, const char *ending)
     return exists;
 }
 
-enum drawn draw(const struct drawing *drawing, struct error *error)
+enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
 {
     draw_forget(drawing->folder, drawing->name);
     if (!write_part(drawing, false, error) || !write_part(drawing, true, error))

@@ -36,7 +36,7 @@ enum drawn {
 };
 
 /* Writes the files and runs gnuplot. DRAWN_FAILED: `error` names the file and the reason. */
-enum drawn draw(const struct drawing *drawing, struct error *error);
+enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error);
 /* Draws for a command's --out: makes the folder and calls `of_folder`, whose files begin with the
  * name of the scenario and the suffix. What went wrong is said on stderr after "raftsim COMMAND".
  * False: it could not be drawn; without gnuplot data and script are enough. */

@@ -77,7 +77,7 @@ cJSON *tree_of_samples(const struct samples *samples)
     return object;
 }
 
-cJSON *tree_of_finding(const struct finding *finding)
+cJSON *tree_of_finding(const struct expectation_result *finding)
 {
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "metric", finding->expectation->text);

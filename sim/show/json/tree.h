@@ -25,7 +25,7 @@ void tree_add_hash(cJSON *object, const char *name, uint64_t hash);
 /* {count, min, max, mean, p50, p90, p99, p999}. The caller owns it. */
 cJSON *tree_of_samples(const struct samples *samples);
 /* {metric, want, got, held}. The caller owns it. */
-cJSON *tree_of_finding(const struct finding *finding);
+cJSON *tree_of_finding(const struct expectation_result *finding);
 /* An item of a list "harms", which has the gravest first in every schema: name, title, expected. */
 cJSON *tree_of_harm(enum harm_id id, bool expected);
 /* "light", "harms" and, if the run went on after its duration, "ran_on_ms". */

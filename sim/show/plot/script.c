@@ -478,16 +478,16 @@ enum drawn plot_draw(const struct report *report, const char *folder, const char
     struct sheet sheet = {.plot = &plot};
     plot_open(&plot, report);
     arrange(&sheet);
-    enum drawn drawn = draw(&(struct drawing){.folder = folder,
-                                              .name = name,
-                                              .of = &sheet,
-                                              .data = write_data,
-                                              .script = write_script,
-                                              .title = title_of,
-                                              .width = WIDTH,
-                                              .height = sheet.end,
-                                              .png_scale = 1},
-                            error);
+    enum drawn drawn = gnuplot_draw(&(struct drawing){.folder = folder,
+                                                      .name = name,
+                                                      .of = &sheet,
+                                                      .data = write_data,
+                                                      .script = write_script,
+                                                      .title = title_of,
+                                                      .width = WIDTH,
+                                                      .height = sheet.end,
+                                                      .png_scale = 1},
+                                    error);
     text_close(&sheet.foot);
     plot_close(&plot);
     return drawn;

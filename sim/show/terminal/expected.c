@@ -2,7 +2,7 @@
 
 #include "sim/show/terminal/page.h"
 
-struct text *finding_cells(const struct finding *finding, struct doc *doc)
+struct text *finding_cells(const struct expectation_result *finding, struct doc *doc)
 {
     doc_row(doc, finding->held ? "passed" : finding->unchecked ? "?" : "FAILED");
     doc_paint(doc, finding->held ? PAINT_GOOD : finding->unchecked ? PAINT_WARN : PAINT_BAD);
@@ -11,7 +11,7 @@ struct text *finding_cells(const struct finding *finding, struct doc *doc)
     return doc_cell(doc, finding->got_text);
 }
 
-static void finding_row(const struct page *page, const struct finding *finding)
+static void finding_row(const struct page *page, const struct expectation_result *finding)
 {
     struct text *got = finding_cells(finding, page->doc);
     bool safety = !finding->bound && strcmp(finding->expectation->text, "safety") == 0;

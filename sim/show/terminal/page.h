@@ -67,7 +67,7 @@ const char *verdict_joint(const struct run *run);
 void verdict_text(const struct run *run, struct text *text);
 
 /* A row of four cells: passed or failed, what, wanted, got. Returns the last. */
-struct text *finding_cells(const struct finding *finding, struct doc *doc);
+struct text *finding_cells(const struct expectation_result *finding, struct doc *doc);
 
 void page_title(const struct page *page);
 /* The verdict, and the three results. */

@@ -101,7 +101,7 @@ static void add_checks(const struct run *run, struct text *text)
 {
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
     bool broken = run->cluster->stream->judge.broken;
-    const struct finding *strict = NULL;
+    const struct expectation_result *strict = NULL;
     uint32_t passed = 0;
     text_add(text, "%s", text->count ? "; " : "");
     if (!broken && run->cluster->stream->accepted_count)

@@ -35,9 +35,10 @@ static uint64_t member_at(const struct logs *logs, const char *host)
     return 0;
 }
 
-static struct link link_in(const struct end *end, const struct logs *logs, const struct fact *fact)
+static struct broken_link link_in(const struct end *end, const struct logs *logs,
+                                  const struct fact *fact)
 {
-    struct link link = {.node = fact->node, .peer = own_id(end, logs, fact->peer)};
+    struct broken_link link = {.node = fact->node, .peer = own_id(end, logs, fact->peer)};
     if (link.peer || !fact->host_at || fact->host_at >= strlen(fact->text))
         return link;
     const char *host = fact->text + fact->host_at;
@@ -48,7 +49,7 @@ static struct link link_in(const struct end *end, const struct logs *logs, const
 }
 
 /* NULL: there are too many. */
-static struct link *find_link(struct end *end, struct map *places, struct link link)
+static struct broken_link *find_link(struct end *end, struct map *places, struct broken_link link)
 {
     uint64_t target = link.peer ? link.peer : name_hash(link.host);
     const uint64_t *place = map_find(places, link.node, target);
@@ -63,7 +64,8 @@ static struct link *find_link(struct end *end, struct map *places, struct link l
 }
 
 /* May the line tell of an attempt from before the last contact? */
-static bool is_old_news(const struct link *link, const struct logs *logs, const struct fact *fact)
+static bool is_old_news(const struct broken_link *link, const struct logs *logs,
+                        const struct fact *fact)
 {
     const struct fact *contact = link->contact;
     if (link->first || !contact)
@@ -91,12 +93,13 @@ static bool outranks(const struct fact *later, const struct fact *earlier)
            later->low_ns > earlier->low_ns + wait_s * NS_PER_S;
 }
 
-static void note_failure(struct link *link, const struct logs *logs, const struct fact *fact)
+static void note_failure(struct broken_link *link, const struct logs *logs, const struct fact *fact)
 {
     if (is_old_news(link, logs, fact))
         return;
     bool replaces = !link->first || outranks(fact, link->shown);
-    if (link->first && replaces && is_answer(fact->reason) != is_answer(link->shown->reason))
+    if (link->first && replaces &&
+        reason_is_refusal(fact->reason) != reason_is_refusal(link->shown->reason))
         link->first = NULL; /* another trouble begins */
     link->count = link->first ? link->count + 1 : 1;
     if (replaces)
@@ -105,7 +108,7 @@ static void note_failure(struct link *link, const struct logs *logs, const struc
     link->last_ns = fact->low_ns;
 }
 
-static void note_contact(struct link *link, const struct fact *fact)
+static void note_contact(struct broken_link *link, const struct fact *fact)
 {
     if (!link)
         return;
@@ -134,7 +137,7 @@ static void take_link(struct end *end, struct map *places, const struct logs *lo
             end->links[i].first = NULL;
     if (!((failures | contacts) >> fact->kind & 1))
         return;
-    struct link named = link_in(end, logs, fact), *link;
+    struct broken_link named = link_in(end, logs, fact), *link;
     if (named.peer == named.node || !(named.peer || *named.host) ||
         !(link = find_link(end, places, named)))
         return;
@@ -143,9 +146,9 @@ static void take_link(struct end *end, struct map *places, const struct logs *lo
         if (!(requests >> fact->kind & 1))
             note_contact(link, fact);
         if (named.peer)
-            note_contact(
-                find_link(end, places, (struct link){.node = named.peer, .peer = named.node}),
-                fact);
+            note_contact(find_link(end, places,
+                                   (struct broken_link){.node = named.peer, .peer = named.node}),
+                         fact);
     } else if (fact->reason != REASON_OTHER) {
         note_failure(link, logs, fact);
     }
@@ -153,7 +156,7 @@ static void take_link(struct end *end, struct map *places, const struct logs *lo
 
 static void keep_links(struct end *end, const struct incident *incident,
                        bool (*keeps)(const struct end *, const struct incident *,
-                                     const struct link *))
+                                     const struct broken_link *))
 {
     size_t kept = 0;
     for (size_t i = 0; i < end->link_count; i++)
@@ -163,7 +166,7 @@ static void keep_links(struct end *end, const struct incident *incident,
 }
 
 /* A failure that was logged often and then no more is over, although no line says so. */
-static uint64_t stands_ns(const struct link *link)
+static uint64_t stands_ns(const struct broken_link *link)
 {
     enum { SERIES = 3, GAPS = 5, LEAST_S = 15 };
     if (link->count < SERIES)
@@ -175,7 +178,7 @@ static uint64_t stands_ns(const struct link *link)
 }
 
 static bool is_broken(const struct end *end, const struct incident *incident,
-                      const struct link *link)
+                      const struct broken_link *link)
 {
     const struct member *peer = logs_member(incident->logs, link->peer);
     const struct search removal = {
@@ -188,7 +191,7 @@ static bool is_broken(const struct end *end, const struct incident *incident,
 /* Followers may not talk to each other, so their old failures are never taken back. Neither are
  * those of a member that has ended. */
 static bool still_matters(const struct end *end, const struct incident *incident,
-                          const struct link *link)
+                          const struct broken_link *link)
 {
     const struct standing *from = standing_of(end, incident->logs, link->node);
     if (!from || from->stance == STANCE_DOWN)
@@ -203,11 +206,11 @@ static bool still_matters(const struct end *end, const struct incident *incident
 static void sort_links(struct end *end, const struct logs *logs)
 {
     for (size_t i = 1; i < end->link_count; i++) {
-        const struct link link = end->links[i];
+        const struct broken_link link = end->links[i];
         const struct standing *node = standing_of(end, logs, link.node);
         size_t at = i;
         for (; at > 0; at--) {
-            const struct link *before = &end->links[at - 1];
+            const struct broken_link *before = &end->links[at - 1];
             int order = strcmp(link.peer ? member_name(logs, link.peer).text : link.host,
                                before->peer ? member_name(logs, before->peer).text : before->host);
             if (before->node == link.node ? order >= 0
@@ -404,7 +407,8 @@ static void clear_earlier_doubts(struct end *end, const struct logs *logs, const
 }
 
 /* Did any member get a message from the link's peer after the link's last failure? */
-static bool was_heard_later(const struct end *end, const struct logs *logs, const struct link *link)
+static bool was_heard_later(const struct end *end, const struct logs *logs,
+                            const struct broken_link *link)
 {
     const struct search messages = {.kinds = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
                                              KIND(GRANT) | KIND(REFUSAL) | KIND(FOLLOWS),
@@ -415,7 +419,7 @@ static bool was_heard_later(const struct end *end, const struct logs *logs, cons
 }
 
 /* A process logs for a while before it opens its port. */
-static bool is_starting(const struct logs *logs, const struct link *link)
+static bool is_starting(const struct logs *logs, const struct broken_link *link)
 {
     const uint64_t failed_ns = link->first->low_ns, opens_ns = 2 * NS_PER_S;
     const struct search starts = {.kinds = KIND(START) | KIND(BOOT),
@@ -433,7 +437,7 @@ static void find_ended(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     for (size_t i = 0; i < end->link_count; i++) {
-        const struct link *link = &end->links[i];
+        const struct broken_link *link = &end->links[i];
         struct standing *peer = standing_of(end, logs, link->peer);
         if (!peer || peer->stance == STANCE_DOWN || !end->leader ||
             reason_tells(link->shown->reason) == TELLS_MISTAKE ||
@@ -465,10 +469,11 @@ static void find_settled(struct end *end, const struct incident *incident)
 }
 
 /* Others hear from it, if only a refusal. */
-static bool answers(const struct link *link)
+static bool answers(const struct broken_link *link)
 {
     enum reason reason = link->shown->reason;
-    return is_answer(reason) || (reason_tells(reason) == TELLS_MISTAKE && reason != REASON_NAME);
+    return reason_is_refusal(reason) ||
+           (reason_tells(reason) == TELLS_MISTAKE && reason != REASON_NAME);
 }
 
 /* A member without a log is missing for as long as others go on failing to reach it. */
@@ -476,7 +481,7 @@ static void find_presence(const struct end *end, const struct logs *logs, struct
 {
     const uint64_t own_ns = last_line_ns(end, logs, standing->id);
     bool runs = false, fails = false;
-    for (const struct link *link = end->links; link < end->links + end->link_count; link++) {
+    for (const struct broken_link *link = end->links; link < end->links + end->link_count; link++) {
         if (link->peer != standing->id)
             continue;
         if (answers(link) || own_ns > link->first->high_ns + NS_PER_S ||

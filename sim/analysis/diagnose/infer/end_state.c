@@ -20,7 +20,7 @@ int reason_tells(enum reason reason)
     }
 }
 
-bool is_answer(enum reason reason)
+bool reason_is_refusal(enum reason reason)
 {
     return reason == REASON_CLUSTER || reason == REASON_STRANGER || reason == REASON_FORBIDDEN ||
            reason == REASON_ERROR;

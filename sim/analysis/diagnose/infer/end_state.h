@@ -54,7 +54,7 @@ struct standing {
 };
 
 /* `node` fails to reach `peer`, and no later line shows that the two exchanged a message. */
-struct link {
+struct broken_link {
     uint64_t node, peer;        /* peer 0: only `host` is known */
     char host[NAME_SIZE];       /* as logged, without a port */
     const struct fact *first;   /* of this series of failures; NULL: the link works */
@@ -83,7 +83,7 @@ struct end {
      * no log proves that a member is gone for good. */
     bool majority_is_lost;
     struct standing *standings; /* in the order of the logs' members */
-    struct link *links;         /* the broken ones, by node and peer */
+    struct broken_link *links;  /* the broken ones, by node and peer */
     size_t link_count, link_room;
 };
 
@@ -98,6 +98,6 @@ uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t i
 enum { TELLS_MISTAKE = 4 }; /* a mistake of configuration, which does not pass by itself */
 int reason_tells(enum reason reason);
 /* Did the peer get the request, and refuse it? */
-bool is_answer(enum reason reason);
+bool reason_is_refusal(enum reason reason);
 
 #endif

@@ -18,10 +18,10 @@ enum subject {
 
 struct advice {
     enum subject subject;
-    struct variant staging;   /* the changes that make the subject of the shown scenario */
-    struct scenario scenario; /* with them */
+    struct trial_variant staging; /* the changes that make the subject of the shown scenario */
+    struct scenario scenario;     /* with them */
     struct trials trials;
-    struct variant before;
+    struct trial_variant before;
     const char *buggy; /* the user's code that is at fault, so no cure was tried; or NULL */
     bool at_floor;     /* no more was lost than in an ordinary failover */
     /* The faults and conditions without any one of which the harm does not happen. */
@@ -46,8 +46,8 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
 /* ---- for this folder ---- */
 
 /* Compares the trials that both have run (judge.c). */
-struct judgement judge(const struct trials *trials, const struct variant *before,
-                       const struct cure *cure);
+struct judgement cure_judge(const struct trials *trials, const struct trial_variant *before,
+                            const struct cure *cure);
 /* Is `a` to be advised before `b`? */
 bool ranks_before(const struct cure *a, const struct cure *b);
 /* Fills `necessary` with faults. `run` is trial 0 (necessary.c). */

@@ -70,7 +70,7 @@ struct judgement {
 
 struct cure {
     const struct cure_kind *kind, *second; /* `second`: of a pair; else NULL */
-    struct variant variant;
+    struct trial_variant variant;
     char does[2 * CURE_TEXT], condition[CURE_TEXT];
     char own[CURE_TEXT]; /* the change in the words of the preset's system; "": there are none */
     enum effort effort;
@@ -148,7 +148,7 @@ void cures_of_steps(struct cures *cures);
 void cures_of_faults(struct cures *cures);
 
 /* Makes the election timeouts by / of as long, or as near as the system allows (timers.c). */
-void scale_timeouts(struct variant *variant, const struct scenario *scenario, uint64_t by,
+void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);
 /* Adds brokers that do not vote; false: they would escape a fault only by name (members.c). */
 bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count);

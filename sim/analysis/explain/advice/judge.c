@@ -90,11 +90,11 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
-struct judgement judge(const struct trials *trials, const struct variant *before,
-                       const struct cure *cure)
+struct judgement cure_judge(const struct trials *trials, const struct trial_variant *before,
+                            const struct cure *cure)
 {
     const struct aim *aim = &trials->aim;
-    const struct variant *after = &cure->variant;
+    const struct trial_variant *after = &cure->variant;
     struct judgement judgement = {.left = HARM_COUNT, .added = HARM_COUNT};
     struct sums sums = {0};
     uint32_t count = before->tried < after->tried ? before->tried : after->tried;

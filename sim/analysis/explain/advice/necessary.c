@@ -7,13 +7,13 @@
 enum { NODES_MAX = 8 };
 
 /* Is the harm gone without the part? Closes the variant. */
-static bool was_necessary(struct advice *advice, struct variant variant, uint64_t budget)
+static bool was_necessary(struct advice *advice, struct trial_variant variant, uint64_t budget)
 {
     struct cure cure = {.variant = variant, .traits = MENDS | MOVES_LEADER};
-    struct variant *const variants[] = {&cure.variant};
+    struct trial_variant *const variants[] = {&cure.variant};
     trials_screen(&advice->trials, variants, 1, &advice->before, budget);
     advice->partly_known |= !cure.variant.tried || !cure.variant.scores->decided;
-    struct judgement judgement = judge(&advice->trials, &advice->before, &cure);
+    struct judgement judgement = cure_judge(&advice->trials, &advice->before, &cure);
     /* A more serious harm hides a lesser one, but does not end it. */
     bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.aim.harm &&
                 cure.variant.scores[0].amount < advice->before.scores[0].amount;
@@ -81,7 +81,7 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
         if (seen[deed->item] || stages)
             continue;
         seen[deed->item] = any_fault = true;
-        if (was_necessary(advice, (struct variant){.without = deed->item + 1}, budget))
+        if (was_necessary(advice, (struct trial_variant){.without = deed->item + 1}, budget))
             add_fault(explain, advice, deed, budget);
     }
     free(seen);
@@ -91,7 +91,7 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
 
     if (any_fault)
         trials_run(&advice->trials, &calm.variant, advice->before.tried);
-    enum level level = judge(&advice->trials, &advice->before, &calm).level;
+    enum level level = cure_judge(&advice->trials, &advice->before, &calm).level;
     advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
     advice->needs_no_fault =
         !any_fault || (level == LEVEL_SAME && calm.variant.scores[0].amount > 0);

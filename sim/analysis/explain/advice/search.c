@@ -28,7 +28,7 @@ struct search {
 /* ---- which run the advice is about ---- */
 
 /* Runs the shown scenario with these changes. If `is_better` then, it becomes the subject. */
-static bool try_subject(struct search *search, struct variant staging,
+static bool try_subject(struct search *search, struct trial_variant staging,
                         bool (*is_better)(const struct run *run, const struct aim *shown))
 {
     struct advice *advice = search->advice;
@@ -67,7 +67,7 @@ static bool loses_leaders(const struct run *run, const struct aim *shown)
 
 /* The scenario's own cluster, disks, network and clients, for as long as a fortieth of the budget
  * lasts. It is not worth running unless a disk, a processor or the network could be mended. */
-static bool set_calm(const struct search *search, struct variant *calm)
+static bool set_calm(const struct search *search, struct trial_variant *calm)
 {
     static const char *const keys[] = {"timeline", "chaos", "until", "expect", "windows"};
     enum { SHARE = 40 };
@@ -97,7 +97,7 @@ static bool shows_the_same(const struct run *run, const struct aim *shown)
 }
 
 /* A long run ends some time after its timeline and its first few losses. */
-static bool set_shorter(const struct search *search, struct variant *shorter)
+static bool set_shorter(const struct search *search, struct trial_variant *shorter)
 {
     enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
     const struct run *shown = search->explain->run;
@@ -120,7 +120,7 @@ static bool choose_subject(struct search *search)
 {
     const struct run *shown = search->explain->run;
     const struct aim aim = aim_of(shown);
-    struct variant probe = {0}, calm = {0}, shorter = {0};
+    struct trial_variant probe = {0}, calm = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
     if (aim.gauge != GAUGE_NOTHING && set_shorter(search, &shorter) &&
         try_subject(search, shorter, shows_the_same))
@@ -132,7 +132,7 @@ static bool choose_subject(struct search *search)
     else if (score_of(shown, &aim).ordinary && set_calm(search, &calm) &&
              try_subject(search, calm, loses_leaders))
         *subject = SUBJECT_CALM;
-    return *subject != SUBJECT_SHOWN || try_subject(search, (struct variant){0}, NULL);
+    return *subject != SUBJECT_SHOWN || try_subject(search, (struct trial_variant){0}, NULL);
 }
 
 /* Fewer trials for a long run. A broken rule gets twice as many, with the faults moved in time. */
@@ -207,7 +207,7 @@ static bool is_withheld(struct advice *advice, const struct cure *cure)
 static void screen(struct search *search, struct cures *cures, uint64_t share)
 {
     struct advice *advice = search->advice;
-    struct variant **variants = allocate(cures->count, sizeof(struct variant *));
+    struct trial_variant **variants = allocate(cures->count, sizeof(struct trial_variant *));
     size_t count = 0;
     for (size_t i = 0; i < cures->count; i++)
         if (!is_withheld(advice, &cures->items[i]))
@@ -220,9 +220,9 @@ static void screen(struct search *search, struct cures *cures, uint64_t share)
         const struct score *after = cure->variant.scores, *before = advice->before.scores;
         if (!after || (after->hash == before->hash && after->amount == before->amount))
             continue;
-        cure->judgement = judge(&advice->trials, &advice->before, cure);
+        cure->judgement = cure_judge(&advice->trials, &advice->before, cure);
         *cure_add(&advice->cures, cure->kind) = *cure;
-        cure->variant = (struct variant){0};
+        cure->variant = (struct trial_variant){0};
     }
     free((void *)variants);
     cures_close(cures);
@@ -378,7 +378,7 @@ static void confirm(struct search *search)
             break;
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &cure->variant, trials->count);
-        cure->judgement = judge(trials, &advice->before, cure);
+        cure->judgement = cure_judge(trials, &advice->before, cure);
         cure->helps = helps(advice, cure) && !is_worse(advice, cure);
         confirmed++;
         advised += cure->helps;

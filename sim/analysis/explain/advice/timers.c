@@ -12,7 +12,7 @@
 #define TOO_LONG "a leader crash takes longer to detect (check with `raftsim tune`)"
 
 /* Sets the timers of `wanted` that differ from `present`, as options of the cluster. */
-static void set_timers(struct variant *variant, const struct raft_options *present,
+static void set_timers(struct trial_variant *variant, const struct raft_options *present,
                        const struct raft_options *wanted)
 {
     struct option_text was[TIMER_OPTIONS_MAX], is[TIMER_OPTIONS_MAX];
@@ -29,7 +29,7 @@ static void set_timers(struct variant *variant, const struct raft_options *prese
 }
 
 /* Heartbeats must come well within the least timeout. */
-void scale_timeouts(struct variant *variant, const struct scenario *scenario, uint64_t by,
+void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of)
 {
     const struct raft_options *present = &usual_node(scenario)->options;

@@ -69,7 +69,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
     cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
     cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
     for (uint32_t i = 0; i < start->count; i++) {
-        const struct ballot *ballot = &explain->watch->ballots[start->first + i];
+        const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "voter", name_of(explain, ballot->voter));
         cJSON_AddStringToObject(item, "answer", answer_name(answer_of(campaign, ballot)));
@@ -109,7 +109,7 @@ static void add_episodes(const struct explain *explain, cJSON *tree)
         cJSON_AddItemToArray(episodes, tree_of_episode(explain, i));
 }
 
-static void add_sets(cJSON *tree, const char *name, const struct variant *variant)
+static void add_sets(cJSON *tree, const char *name, const struct trial_variant *variant)
 {
     cJSON *sets = cJSON_AddArrayToObject(tree, name);
     for (size_t i = 0; i < variant->count; i++)

@@ -22,7 +22,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
     struct trials trials = {shown->scenario, .aim.harm = HARM_COUNT, .seed = shown->seed,
                             .event_limit = shown->events * EVENTS_TIMES + EVENTS_MORE};
     const struct score before = score_of(shown, &trials.aim);
-    struct variant fifo = {0};
+    struct trial_variant fifo = {0};
     if (shown->scenario->tcp || !overtakes(shown->scenario) || is_broken(&before))
         return;
     variant_set(&fifo, "network.order=fifo");
@@ -32,7 +32,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
                  "In this scenario, messages can overtake a delayed message. Over TCP they would "
                  "queue behind it, and the cluster would lose its leader %s times instead of %s.",
                  short_count(fifo.scores->losses).text, short_count(before.losses).text);
-        variant_line(explain, &(struct variant){0}, &fifo, lines);
+        variant_line(explain, &(struct trial_variant){0}, &fifo, lines);
     }
     variant_close(&fifo);
 }

@@ -11,7 +11,7 @@
 
 /* ---- variants ---- */
 
-void variant_set(struct variant *variant, const char *format, ...)
+void variant_set(struct trial_variant *variant, const char *format, ...)
 {
     struct text text = {0};
     va_list arguments;
@@ -22,13 +22,13 @@ void variant_set(struct variant *variant, const char *format, ...)
     variant->sets[variant->count++] = text.data;
 }
 
-void variant_add(struct variant *variant, const struct variant *more)
+void variant_add(struct trial_variant *variant, const struct trial_variant *more)
 {
     for (size_t i = 0; i < more->count; i++)
         variant_set(variant, "%s", more->sets[i]);
 }
 
-bool variant_equals(const struct variant *a, const struct variant *b)
+bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
 {
     for (size_t i = 0; a->count == b->count && i < a->count; i++)
         if (strcmp(a->sets[i], b->sets[i]) != 0)
@@ -36,7 +36,7 @@ bool variant_equals(const struct variant *a, const struct variant *b)
     return a->count == b->count;
 }
 
-bool variant_scenario(const struct variant *variant, const struct scenario *scenario,
+bool variant_scenario(const struct trial_variant *variant, const struct scenario *scenario,
                       struct scenario *changed)
 {
     const struct settings settings = {(uint32_t)variant->count, (const char *const *)variant->sets};
@@ -44,17 +44,17 @@ bool variant_scenario(const struct variant *variant, const struct scenario *scen
     return variant_read(changed, scenario->file, scenario->text, &settings, &error);
 }
 
-void variant_close(struct variant *variant)
+void variant_close(struct trial_variant *variant)
 {
     for (size_t i = 0; i < variant->count; i++)
         free(variant->sets[i]);
     free((void *)variant->sets);
     free(variant->scores);
-    *variant = (struct variant){0};
+    *variant = (struct trial_variant){0};
 }
 
-void variant_line(const struct explain *explain, const struct variant *first,
-                  const struct variant *second, struct lines *lines)
+void variant_line(const struct explain *explain, const struct trial_variant *first,
+                  const struct trial_variant *second, struct lines *lines)
 {
     struct text *text = lines_add(lines, "");
     lines->items[lines->count - 1].command = true;
@@ -82,7 +82,7 @@ bool is_staging(const struct item *item)
 
 /* ---- the scenario of a trial ---- */
 
-bool probe_set(const struct scenario *scenario, struct variant *variant)
+bool probe_set(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
     uint32_t topics = scenario->layout.topic_count, next = scenario->client_count;
@@ -103,7 +103,7 @@ bool probe_set(const struct scenario *scenario, struct variant *variant)
 
 /* A leader whose disk hangs may go on committing, and only a client that waits for it shows that.
  */
-bool listening_set(const struct scenario *scenario, struct variant *variant)
+bool listening_set(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
         duration_write(round_up(max_u64(longest_timeout_ns(scenario), NS_PER_S), 1));
@@ -116,7 +116,7 @@ bool listening_set(const struct scenario *scenario, struct variant *variant)
 }
 
 /* A library may take no commands, or not campaign on request: then the trial goes without. */
-static void add_to(struct scenario *scenario, struct variant *more)
+static void add_to(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
     if (more->count && variant_scenario(more, scenario, &changed)) {
@@ -199,7 +199,7 @@ static uint64_t prepare(const struct trials *trials, uint32_t number, struct sce
     static const uint64_t shares[] = {4, 16, 0, 1};
     uint64_t share = shares[number % countof(shares)];
     bool moved = trials->moved_ns && share;
-    struct variant more = {0};
+    struct trial_variant more = {0};
     if (number == 0)
         return trials->seed;
     if (!trials->moved_ns) {
@@ -258,7 +258,7 @@ static void measure_by_yardstick(const struct trials *trials, struct run *run, s
 }
 
 static struct score run_trial(const struct trials *trials, struct run *run,
-                              const struct variant *variant, uint32_t number)
+                              const struct trial_variant *variant, uint32_t number)
 {
     struct scenario scenario = {0};
     struct score score = {0};
@@ -286,8 +286,8 @@ static struct score run_trial(const struct trials *trials, struct run *run,
 /* With `same` a job is a variant; without, a trial of the only variant. */
 struct round {
     struct trials *trials;
-    struct variant *const *variants;
-    const struct variant *same;
+    struct trial_variant *const *variants;
+    const struct trial_variant *same;
     uint32_t first;
     uint64_t budget;
 };
@@ -295,7 +295,7 @@ struct round {
 static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct round *round = context;
-    const struct variant *variant = round->variants[round->same ? job : 0];
+    const struct trial_variant *variant = round->variants[round->same ? job : 0];
     uint32_t first = round->same ? 0 : round->first + (uint32_t)job;
     for (uint32_t number = first; number < (round->same ? round->same->tried : first + 1);
          number++) {
@@ -311,7 +311,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
 static bool take(void *context, uint64_t job, const struct bytes *result)
 {
     const struct round *round = context;
-    struct variant *variant = round->variants[round->same ? job : 0];
+    struct trial_variant *variant = round->variants[round->same ? job : 0];
     size_t count = result->size / sizeof *variant->scores;
     variant->scores = make_room(variant->scores, &variant->score_room, variant->tried + count,
                                 sizeof *variant->scores);
@@ -321,20 +321,20 @@ static bool take(void *context, uint64_t job, const struct bytes *result)
     return round->trials->spent < round->budget;
 }
 
-void trials_run(struct trials *trials, struct variant *variant, uint32_t count)
+void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
 {
     struct round round = {trials, &variant, .first = variant->tried, .budget = UINT64_MAX};
 
     if (count > variant->tried)
-        batch_run_in_order(&(struct batch){"runs", count - variant->tried, trials->jobs, &round,
-                                           .work = work, .take = take});
+        batch_run_in_order(&(struct job_batch){"runs", count - variant->tried, trials->jobs, &round,
+                                               .work = work, .take = take});
 }
 
-void trials_screen(struct trials *trials, struct variant *const *variants, size_t variant_count,
-                   const struct variant *same, uint64_t budget)
+void trials_screen(struct trials *trials, struct trial_variant *const *variants,
+                   size_t variant_count, const struct trial_variant *same, uint64_t budget)
 {
     struct round round = {trials, variants, same, .budget = budget};
     if (variant_count && trials->spent < budget)
-        batch_run_in_order(&(struct batch){"changes", variant_count, trials->jobs, &round,
-                                           .work = work, .take = take});
+        batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
+                                               .work = work, .take = take});
 }

@@ -62,7 +62,7 @@ bool amount_is_time(const struct aim *aim);
 #define WITHOUT_ANY_FAULT UINT32_MAX
 
 /* {0} is the scenario as it is. */
-struct variant {
+struct trial_variant {
     char **sets; /* PATH=VALUE */
     size_t count, room;
     uint32_t without;     /* 1 + an item that is left out, or WITHOUT_ANY_FAULT; 0: none */
@@ -71,18 +71,18 @@ struct variant {
     uint32_t tried;
 };
 
-void variant_set(struct variant *variant, const char *format, ...)
+void variant_set(struct trial_variant *variant, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Appends the changes of `more`. */
-void variant_add(struct variant *variant, const struct variant *more);
-bool variant_equals(const struct variant *a, const struct variant *b);
+void variant_add(struct trial_variant *variant, const struct trial_variant *more);
+bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
 /* The caller closes `changed`, also if the changes were refused. */
-bool variant_scenario(const struct variant *variant, const struct scenario *scenario,
+bool variant_scenario(const struct trial_variant *variant, const struct scenario *scenario,
                       struct scenario *changed);
-void variant_close(struct variant *variant);
+void variant_close(struct trial_variant *variant);
 /* Adds the command that repeats the run that is explained, with both variants' changes. */
-void variant_line(const struct explain *explain, const struct variant *first,
-                  const struct variant *second, struct lines *lines);
+void variant_line(const struct explain *explain, const struct trial_variant *first,
+                  const struct trial_variant *second, struct lines *lines);
 
 /* How many items the timeline has: where one more goes. */
 uint32_t timeline_count(const struct scenario *scenario);
@@ -107,19 +107,19 @@ struct trials {
 };
 
 /* Adds a client for each kind of write that the scenario has none of. False: there is no need. */
-bool probe_set(const struct scenario *scenario, struct variant *variant);
+bool probe_set(const struct scenario *scenario, struct trial_variant *variant);
 /* Makes the clients that write wait for answers, if none does yet. False: there is no need. */
-bool listening_set(const struct scenario *scenario, struct variant *variant);
+bool listening_set(const struct scenario *scenario, struct trial_variant *variant);
 static inline bool trial_has_any_leader(uint32_t number)
 {
     return number > 0 && number % 4 == 0;
 }
 /* Runs the variant in its first `count` trials, as far as it has not yet. */
-void trials_run(struct trials *trials, struct variant *variant, uint32_t count);
+void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
 /* The same for several, in their order, until `spent` passes the budget. A variant gets no further
  * trial if trial 0 is the very run that `same` scores. */
-void trials_screen(struct trials *trials, struct variant *const *variants, size_t variant_count,
-                   const struct variant *same, uint64_t budget);
+void trials_screen(struct trials *trials, struct trial_variant *const *variants,
+                   size_t variant_count, const struct trial_variant *same, uint64_t budget);
 
 /* Compares links that reorder messages with links that keep their order (order.c). */
 void order_lines(const struct explain *explain, struct lines *lines);

@@ -234,7 +234,7 @@ static bool *choose(const struct facts *facts)
 }
 
 /* [from, leader, in sync ..], each up to the next. */
-static cJSON *tree_of_change(const struct facts *facts, const struct move *move)
+static cJSON *tree_of_change(const struct facts *facts, const struct partition_move *move)
 {
     const struct metadata_layout *layout = &facts->report->run->scenario->layout;
     cJSON *item = cJSON_CreateArray();
@@ -256,7 +256,7 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
     cJSON_AddStringToObject(row, "name", partition_name(run->scenario, partition).text);
     cJSON *changes = cJSON_AddArrayToObject(row, "changes");
     for (size_t i = 0; i < facts->film->move_count; i++) {
-        const struct move *move = &facts->film->moves[i];
+        const struct partition_move *move = &facts->film->moves[i];
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
             cJSON_AddItemToArray(changes, tree_of_change(facts, move));
     }
@@ -317,7 +317,7 @@ cJSON *tree_of_leads(const struct film *film, uint32_t node)
     /* A leader takes a partition over again in each new epoch, without leaving it in between. */
     bool *leads = allocate(film->run->scenario->layout.partition_count + 1, sizeof *leads);
     for (size_t i = 0; i < film->move_count; i++) {
-        const struct move *move = &film->moves[i];
+        const struct partition_move *move = &film->moves[i];
         if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
             continue;
         if (move->at_ns != since_ns && count != told) { /* all of one instant are one change */
