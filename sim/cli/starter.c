@@ -15,12 +15,12 @@ static void add_names(struct text *text, char letter, uint64_t first, uint64_t s
                  letter, id);
 }
 
-/* The brokers, then the voters. */
+/* Kafka's brokers, then its controllers. */
 static void add_nodes(struct text *text, const struct starter *given, uint64_t first, uint64_t step)
 {
     text_add(text, "[");
     add_names(text, 'b', first, step, given->brokers);
-    add_names(text, given->brokers ? 'c' : 'n', first, step, given->nodes);
+    add_names(text, 'c', first, step, given->nodes);
     text_add(text, "]");
 }
 
@@ -42,12 +42,15 @@ static void add_zones(struct text *text, const struct starter *given)
     const struct zones *zones = &given->zones;
     if (!zones->count)
         return;
-    text_add(text, "    \"zones\": {");
+    /* A list of names suits any number of nodes. Brokers and controllers are spread separately. */
+    text_add(text, "    \"zones\": %s", given->brokers ? "{" : "[");
     for (uint64_t zone = 0; zone < zones->count; zone++) {
-        text_add(text, "%s\"%s\": ", zone ? ", " : "", zones->names[zone]);
-        add_nodes(text, given, zone + 1, zones->count);
+        text_add(text, "%s\"%s\"%s", zone ? ", " : "", zones->names[zone],
+                 given->brokers ? ": " : "");
+        if (given->brokers)
+            add_nodes(text, given, zone + 1, zones->count);
     }
-    text_add(text, "},\n");
+    text_add(text, "%s,\n", given->brokers ? "}" : "]");
 }
 
 /* Latency has a tail, as on any real network: one message in a hundred takes about 1.6 times the
@@ -91,7 +94,8 @@ static void add_link(struct text *links, const struct zones *zones, uint64_t fro
     text_add(links, "}");
 }
 
-/* Within a zone messages take a tenth of what they take between the nearest zones. */
+/* Within a zone messages take a tenth of what they take between the nearest zones. A listed zone
+ * with one node gets a link too, because a larger cluster would use it. */
 static void add_links(struct text *text, const struct starter *given)
 {
     const struct zones *zones = &given->zones;
@@ -101,7 +105,7 @@ static void add_links(struct text *text, const struct starter *given)
             if (zones->rtt_ns[zone][other])
                 add_link(&links, zones, zone, other, zones->rtt_ns[zone][other]);
     for (uint64_t zone = 0; zone < zones->count; zone++)
-        if (zone + zones->count < given->nodes || zone < given->brokers) /* it has two nodes */
+        if (!given->brokers || zone + zones->count < given->nodes || zone < given->brokers)
             add_link(&links, zones, zone, zone, zones->shortest_ns / 20 * 2);
     if (links.count)
         text_add(text, ",\n              \"links\": [%s]", text_of(&links));

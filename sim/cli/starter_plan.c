@@ -56,6 +56,19 @@ static uint64_t whole_seconds(uint64_t ns)
 
 /* ---- parts of every plan ---- */
 
+uint64_t starter_zone_voters(const struct starter *given)
+{
+    return given->zones.count ? (given->nodes + given->zones.count - 1) / given->zones.count : 0;
+}
+
+/* The leader's zone fails, so that each run has a failover. But Kafka has leaders in every zone,
+ * and a zone that the quorum depends on must not be spared by chance. */
+static const char *failing_zone(const struct starter *given)
+{
+    bool fixed = given->brokers || 2 * starter_zone_voters(given) >= given->nodes;
+    return fixed ? given->zones.names[0] : "leader";
+}
+
 /* An upper bound on a metric; NULL ends a list of them. */
 struct limit {
     const char *metric;
@@ -116,7 +129,7 @@ static void add_fault(struct text *text, const struct starter *given, const char
                  duration_write(SLOW_SYNC_NS).text);
     else if (given->fault == STARTER_ZONE) /* a machine without power resets no connection */
         text_add(text, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true",
-                 given->zones.names[0]);
+                 failing_zone(given));
     else
         text_add(text, "\"do\": \"crash\", \"node\": \"%s\"", node);
     text_add(text, ", \"for\": \"%s\"}", duration_write(for_ns).text);
@@ -151,9 +164,10 @@ static void describe(struct text *text, const struct starter *given)
         text_add(text, "each sync of the %s takes %s for a while",
                  given->brokers ? "active controller" : "leader",
                  short_duration(SLOW_SYNC_NS).text);
+    else if (given->fault == STARTER_ZONE && failing_zone(given) == given->zones.names[0])
+        text_add(text, "zone %s loses power", given->zones.names[0]);
     else if (given->fault == STARTER_ZONE)
-        text_add(text, "zone %s loses power%s", given->zones.names[0],
-                 given->brokers ? "" : " while it holds the leader");
+        text_add(text, "the leader's zone loses power");
     else if (given->fault == STARTER_ROLLING_RESTART)
         text_add(text, "each node in turn is stopped and started again");
     else
@@ -200,18 +214,11 @@ static uint64_t add_lasting_fault(struct text *text, const struct starter *given
 {
     const struct node_options *options = &given->setup.options;
     bool zone = given->fault == STARTER_ZONE;
-    uint64_t silent = zone ? (given->nodes + given->zones.count - 1) / given->zones.count : 1;
+    uint64_t silent = zone ? starter_zone_voters(given) : 1;
     uint64_t failover_ns = 5 * at->slowest_ns;
     uint64_t wait_ns = failover_ns + silent * client_timeout_ns(&options->host, &options->raft);
     uint64_t for_ns = whole_seconds(wait_ns + at->slowest_ns) + NS_PER_S;
-    if (zone)
-        text_add(
-            text,
-            "    {\"id\": \"move the leader into the zone\", \"when\": {" SERVING "},\n"
-            "     \"after\": \"%s\", \"do\": \"transfer\", \"to\": \"n1\", \"optional\": true},\n",
-            duration_write(at->slowest_ns).text);
-    add_begin(text, zone ? SERVING ", \"node\": \"n1\"" : SERVING, 2 * at->slowest_ns,
-              at->phase_ns);
+    add_begin(text, SERVING, 2 * at->slowest_ns, at->phase_ns);
     add_fault(text, given, "leader", for_ns);
     /* TCP doubles its wait, so a connection can stay silent for as long again. */
     text_add(text, "\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n", duration_write(for_ns).text);

@@ -40,6 +40,8 @@ struct starter_plan {
     struct text keys; /* of the scenario, from the clients to "sweep", without a last newline */
 };
 
+/* The number of voters in the first zone, which is the largest; 0 without zones. */
+uint64_t starter_zone_voters(const struct starter *given);
 struct starter_plan starter_plan_of(const struct starter *given);
 
 #endif

@@ -43,7 +43,7 @@ static bool add_zone(struct zones *zones, const char *name, struct error *error)
     if (find_zone(zones, name, size) < zones->count)
         return refuse(error, "--zones: two zones are called '%s'", name);
     if (zones->count == ZONES_MAX)
-        return refuse(error, "--zones: expected at most %d", ZONES_MAX);
+        return refuse(error, "--zones: expected at most %d zones", ZONES_MAX);
     memcpy(zones->names[zones->count++], name, size + 1);
     return true;
 }
@@ -58,6 +58,12 @@ bool zones_read(struct zones *zones, const char *list, struct error *error)
             zones->names[zones->count][0] = (char)('a' + zones->count);
         return true;
     }
+    if (*list && strspn(list, "0123456789.") == strlen(list))
+        return refuse(
+            error,
+            "--zones: expected a whole number or names, got %.20s. For Kafka in two sites "
+            "with a tie-breaker in a third, try `raftsim sweep kraft-stretch-cluster`",
+            list);
     struct text name = {0};
     bool ok = true;
     while (ok && next_item(&list, &name))

@@ -14,6 +14,7 @@ struct cJSON;
 enum target_kind {
     TARGET_NODES, /* named nodes and zones */
     TARGET_LEADER,
+    TARGET_LEADER_ZONE,
     TARGET_FOLLOWER,
     TARGET_FOLLOWERS,
     TARGET_CANDIDATE,

@@ -17,6 +17,7 @@ static const struct target_word words[] = {
     {"majority", "a random quorum of voters", TARGET_MAJORITY},
     {"all", "every node", TARGET_ALL},
     {"others", "all nodes that the action's other targets do not include", TARGET_OTHERS},
+    {"zone:leader", "the leader and all other nodes in its zone", TARGET_LEADER_ZONE},
 };
 
 static const char zone_prefix[] = "zone:";
@@ -157,6 +158,8 @@ static struct target *named_target(struct targets *targets)
 static bool add_word(struct reader *reader, const cJSON *value, const struct target_word *word,
                      struct targets *targets)
 {
+    if (word->kind == TARGET_LEADER_ZONE && !reader->scenario->zone_count)
+        return refuse_value(reader, value, "%s needs cluster.zones", json_shown(value).text);
     for (uint32_t i = 0; i < targets->count; i++)
         if (targets->items[i].kind == word->kind)
             return refuse_value(reader, value, "%s is already in this list",

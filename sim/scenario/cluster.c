@@ -27,7 +27,8 @@ const struct field cluster_fields[] = {
           "number of nodes, named n1, n2 and so on, or a list of names"),
      .required = true},
     {PART("zones", read_zones, "zones",
-          "the nodes in each zone, as {name: nodes}; refer to a zone as zone:NAME")},
+          "a list of zone names, to spread the nodes over them in turn, or the nodes in each zone, "
+          "as {name: nodes}; refer to a zone as zone:NAME")},
     {PART("voters", read_voters, "members",
           "the voting nodes, as a list or a number N for the first N nodes; default: all nodes "
           "without another role")},

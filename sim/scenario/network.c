@@ -239,6 +239,14 @@ static bool apply_rule(struct making *making)
     return any;
 }
 
+/* A zone's size may change with cluster.nodes, so it may have an inner link with just one node. */
+static bool is_inside_zone(const cJSON *link)
+{
+    const char *from = cJSON_GetStringValue(json_member(link, "from"));
+    const char *to = cJSON_GetStringValue(json_member(link, "to"));
+    return from && to && strchr(from, ':') && strcmp(from, to) == 0;
+}
+
 static bool make_link(struct reader *reader, const cJSON *value, struct making *making)
 {
     struct rule rule = {.both = false};
@@ -248,7 +256,7 @@ static bool make_link(struct reader *reader, const cJSON *value, struct making *
     making->first = count;
     making->made = make_room(making->made, &making->made_room, count, sizeof *making->made);
     memset(making->made, 0, count * sizeof *making->made);
-    if (ok && !apply_rule(making))
+    if (ok && !apply_rule(making) && !is_inside_zone(value))
         ok = refuse_value(
             reader, value,
             "a link needs two different nodes, but \"from\" and \"to\" are the same node");

@@ -110,12 +110,44 @@ static bool read_zone(struct reader *reader, const cJSON *value, struct zone *zo
     return true;
 }
 
+/* Places the nodes in turn, so that the list suits a cluster of any size. */
+static bool read_zone_names(struct reader *reader, const cJSON *list)
+{
+    struct scenario *scenario = reader->scenario;
+    uint32_t count;
+    if (!bind_list(reader, list, RAFT_NODES_MAX, &count))
+        return false;
+    if (count > scenario->node_count)
+        return refuse_value(reader, list, "%u zones need at least %u nodes, but the cluster has %u",
+                            count, count, scenario->node_count);
+    scenario->zones = allocate(count, sizeof *scenario->zones);
+    for (const cJSON *name = list->child; name; name = name->next) {
+        if (!cJSON_IsString(name))
+            return refuse_no_name(reader, name, "the name of a zone");
+        if (!check_name(reader, name, name->valuestring))
+            return false;
+        for (uint32_t i = 0; i < scenario->zone_count; i++)
+            if (strcmp(scenario->zones[i].name, name->valuestring) == 0)
+                return refuse_value(reader, name, "duplicate zone name %s",
+                                    text_shown(name->valuestring).text);
+        struct zone *zone = &scenario->zones[scenario->zone_count++];
+        zone->name = copy_text(name->valuestring);
+        for (uint32_t id = scenario->zone_count; id <= scenario->node_count; id += count) {
+            raft_set_add(&zone->nodes, id);
+            scenario->nodes[id].zone = scenario->zone_count;
+        }
+    }
+    return true;
+}
+
 bool read_zones(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
+    if (cJSON_IsArray(value))
+        return read_zone_names(reader, value);
     if (!cJSON_IsObject(value))
-        return refuse_got(reader, value, "an object {name: nodes}");
+        return refuse_got(reader, value, "a list of names, or an object {name: nodes}");
     scenario->zones = allocate((size_t)cJSON_GetArraySize(value), sizeof *scenario->zones);
     for (const cJSON *zone = value->child; zone; zone = zone->next) {
         uint32_t number = scenario->zone_count + 1;

@@ -75,7 +75,10 @@ static const struct {
     DEFINE("members", {"anyOf": [{"type": "integer", "minimum": 0, "maximum": 1000},
                                  {"type": "array", "maxItems": 0},
                                  {"$ref": "#/$defs/nodes"}]})
-    DEFINE("zones", {"type": "object", "additionalProperties": {"$ref": "#/$defs/nodes"}})
+    DEFINE("zones", {"anyOf": [{"type": "object",
+                                "additionalProperties": {"$ref": "#/$defs/nodes"}},
+                               {"type": "array", "minItems": 1, "maxItems": 1000,
+                                "uniqueItems": true, "items": {"$ref": "#/$defs/text"}}]})
     DEFINE("overrides", {"type": "object", "additionalProperties": {"$ref": "#/$defs/override"}})
     DEFINE("start", {"anyOf": [{"$ref": "#/$defs/duration"}, {"const": "never"},
                                {"$ref": "#/$defs/start_state"}]})

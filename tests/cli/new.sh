@@ -33,7 +33,7 @@ expect "  and fail, since no quorum is left" 1 "$program" run "$folder/two.json"
 
 regions=(--nodes 3 --zones "us,eu,ap")
 starter "${regions[@]}" --rtt 30ms,70ms,100ms
-holds "zones have the names that were given" has '.cluster.zones == {"us": ["n1"], "eu": ["n2"], "ap": ["n3"]}'
+holds "zones have the names that were given" has '.cluster.zones == ["us", "eu", "ap"]'
 holds "round trips go to the pairs in order, half of each one way" has '
     [.network.links[] | select(.both) | [.from, .to, .latency.lognormal[0]]] ==
     [["zone:us", "zone:eu", "15ms"], ["zone:us", "zone:ap", "35ms"], ["zone:eu", "zone:ap", "50ms"]]'
@@ -47,7 +47,20 @@ refused "round trips of pairs without zones" "need --zones" new --rtt 30ms,70ms,
 refused "two zones of one name" "two zones are called 'us'" new --zones us,us
 refused "a zone without a name" "expected a number, or names" new --zones us,,eu
 refused "a zone whose name is a target" "settings: \"leader\" cannot be used as a name" new --zones leader,eu
-refused "more zones than nodes" "4 zones need as many --nodes, got 3" new --nodes 3 --zones 4
+refused "more zones than nodes" "4 zones need at least as many --nodes, got 3" new --nodes 3 --zones 4
+refused "two and a half zones" "raftsim sweep kraft-stretch-cluster" new --zones 2.5
+starter --zones 3 --fault zone
+golden() { "$program" run "$folder/new.json" --set cluster.nodes=7 --format golden "$@"; }
+holds "listed zones take the nodes in turn" test "$(golden)" = \
+    "$(golden --set 'cluster.zones={"a": ["n1", "n4", "n7"], "b": ["n2", "n5"], "c": ["n3", "n6"]}')"
+"$program" run "$folder/new.json" --set cluster.nodes=6 --format trace >"$folder/trace"
+holds "the leader and its neighbour lose power" jq -es '
+    ([.[] | select(.record == "became_leader")][0].node[1:] | tonumber % 3) as $zone |
+    [.[] | select(.record == "crashed") | .node[1:] | tonumber % 3] == [$zone, $zone]' "$folder/trace"
+refused "the leader's zone without zones" "needs cluster.zones" run scenarios/leader-crash.json --set 'timeline[0].node=zone:leader'
+"$program" new --nodes 3 --zones 2 --fault zone >"$folder/two.json" 2>/dev/null
+"$program" explain "$folder/two.json" --runs 2 >"$folder/out"
+tells "advice can move a node out of a listed zone" "Move a voter to a third site"
 refused "an unknown fault" "expected crash, partition, loss" new --fault fire
 
 # ---- the schema for editors ----
@@ -74,7 +87,7 @@ done
 "$program" new --rtt 30m >"$folder/slow.json" 2>"$folder/out"
 holds "a round trip of minutes is taken for a mistyped unit" \
     says "; for milliseconds, write a time as in 30ms." \
-    "On such a network connections time out, and each run takes seconds."
+    "On such a slow network, connections time out and each run takes seconds."
 "$program" new --nodes 3 --rtt 1h >"$folder/slow.json" 2>/dev/null
 expect "a run ends although each dial is under way for half an hour" 1 "$program" run "$folder/slow.json"
 "$program" new --nodes 3 --rtt 2s >"$folder/slow.json" 2>"$folder/out"

@@ -163,10 +163,27 @@ static void clamp(cJSON *object, const char *name, uint32_t most)
     cJSON_ReplaceItemInObjectCaseSensitive(object, name, cJSON_CreateRaw(text));
 }
 
+/* A list of zone names would place the remaining nodes anew, so name the nodes of each zone. */
+static void pin_zones(const struct naming *naming, cJSON *cluster)
+{
+    const cJSON *names = json_member(cluster, "zones");
+    if (!cJSON_IsArray(names))
+        return;
+    cJSON *zones = cJSON_CreateObject();
+    uint32_t first = 0, step = (uint32_t)cJSON_GetArraySize(names);
+    for (const cJSON *name = names->child; name; name = name->next) {
+        cJSON *nodes = cJSON_AddArrayToObject(zones, name->valuestring);
+        for (uint32_t i = first++; i < naming->count; i += step)
+            cJSON_AddItemToArray(nodes, cJSON_CreateString(naming->names[i].old));
+    }
+    cJSON_ReplaceItemInObjectCaseSensitive(cluster, "zones", zones);
+}
+
 static void prune_cluster(const struct naming *naming, cJSON *cluster)
 {
     static const char *const parts[] = {"zones", "voters", "learners", "overrides"};
     cJSON *nodes = json_member(cluster, "nodes");
+    pin_zones(naming, cluster);
     if (naming->listed)
         prune(naming, nodes);
     clamp(cluster, "nodes", naming->kept);

@@ -93,7 +93,8 @@ static bool take_own(struct new_flags *given, const char *preset, int *argc, cha
     for (int i = 1; i < *argc; i++) {
         size_t position = find_setting(preset, argv[i]);
         if (strcmp(argv[i], "--set") == 0) /* getopt would take it for --settings */
-            return refuse(error, "unknown flag --set: edit the scenario, or give it to `run`");
+            return refuse(error,
+                          "unknown flag --set: edit the scenario, or pass --set to `raftsim run`");
         if (position == system_setting_count()) {
             argv[left++] = argv[i];
             continue;
@@ -102,7 +103,7 @@ static bool take_own(struct new_flags *given, const char *preset, int *argc, cha
         bool bare = system_setting_is_switch(position) && (i + 1 == *argc || *argv[i + 1] == '-');
         const char *value = equals ? equals + 1 : bare ? "true" : i + 1 < *argc ? argv[++i] : "";
         if (!system_value_parse(position, value, &given->values[position]))
-            return refuse(error, "%.60s: expected the value of %s, got '%.60s'", name,
+            return refuse(error, "%.60s: expected a valid value for %s, got '%.60s'", name,
                           system_setting_at(preset, position), value);
         given->has_values = true;
     }
@@ -152,7 +153,8 @@ static bool check(const struct starter *given, struct error *error)
     if (given->nodes > NODES_MAX)
         return refuse(error, "--nodes: expected at most %d, got %" PRIu64, NODES_MAX, given->nodes);
     if (given->zones.count > given->nodes)
-        return refuse(error, "--zones: %" PRIu64 " zones need as many --nodes, got %" PRIu64,
+        return refuse(error,
+                      "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
                       given->zones.count, given->nodes);
     if (given->fault == STARTER_PARTITION && given->nodes + given->brokers == 1)
         return refuse(error, "--fault: a partition needs at least 2 --nodes");
@@ -202,7 +204,7 @@ static bool take_times(struct new_flags *given, struct error *error)
 /* What the user should know before the first run. */
 static void print_notes(const struct starter *given)
 {
-    uint64_t zones = given->zones.count, lost = zones ? (given->nodes + zones - 1) / zones : 0;
+    uint64_t lost = starter_zone_voters(given);
     if (given->fault == STARTER_ZONE && 2 * lost >= given->nodes)
         fprintf(stderr,
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
@@ -219,7 +221,7 @@ static void print_notes(const struct starter *given)
     if (given->zones.longest_ns >= 60 * NS_PER_S)
         fprintf(stderr,
                 "raftsim new: --rtt is %s; for milliseconds, write a time as in 30ms.\n"
-                "On such a network connections time out, and each run takes seconds.\n",
+                "On such a slow network, connections time out and each run takes seconds.\n",
                 short_duration(given->zones.longest_ns).text);
     else if (given->zones.longest_ns >= timeout_ns / 2)
         fprintf(stderr,
@@ -227,11 +229,11 @@ static void print_notes(const struct starter *given)
                 "This cluster may never elect a leader; `raftsim tune` recommends a timeout.\n",
                 short_duration(given->zones.longest_ns).text, short_duration(timeout_ns).text);
     if (given->changes.count && !given->changes.over_ns)
-        fprintf(stderr,
-                "raftsim new: the metrics show %s of leader, but not over what period.\n"
-                "Save the whole page with `curl -si`, or write the member's uptime as \"over\" in "
-                "\"measured\".\n",
-                short_counted(given->changes.count, "change").text);
+        fprintf(
+            stderr,
+            "raftsim new: the metrics show %s, but not over what period.\n"
+            "Save the whole page with `curl -si`, or set measured.over to the member's uptime.\n",
+            short_counted(given->changes.count, "leader change").text);
 }
 
 /* False: a scenario cannot have these values or names. */
@@ -257,15 +259,16 @@ static const struct usage usage = {
     .command = "new",
     .operands = "",
     .help =
-        "Prints a starter scenario: a cluster, one fault, and what is expected of it. If you omit "
-        "--fault and the metrics show leader changes, you get a long run without faults. You "
+        "Prints a starter scenario: a cluster, one fault, and checks on the result. If you omit "
+        "--fault and the --metrics file shows leader changes, you get a long run without faults. "
+        "You "
         "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
         "\"$schema\" points editors to the schema on this machine; raftsim ignores it.",
     .examples = "faults:  crash            the leader crashes (for Kafka, a broker)\n"
-                "         partition        the same node is cut off from all others\n"
+                "         partition        the leader (for Kafka, a broker) is cut off\n"
                 "         loss             all links lose 5 % of their packets\n"
                 "         slow-disk        each sync of the leader or controller takes 200 ms\n"
-                "         zone             the first zone, which hosts a leader, loses power\n"
+                "         zone             the leader's zone (for Kafka, the first) loses power\n"
                 "         rolling-restart  each node in turn gets SIGTERM and starts again\n"
                 "\n"
                 "example: raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json\n"

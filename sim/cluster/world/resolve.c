@@ -76,6 +76,17 @@ static struct raft_set draw_share(const struct world *world, const struct deed *
     return minority ? few : voters;
 }
 
+static void add_leader(const struct world *world, bool with_zone, struct raft_set *more)
+{
+    const struct scenario *scenario = world->state.scenario;
+    uint32_t leader = cluster_leader(&world->state);
+    if (!leader)
+        return;
+    raft_set_add(more, leader);
+    if (with_zone && scenario->nodes[leader].zone)
+        set_join(more, &scenario->zones[scenario->nodes[leader].zone - 1].nodes);
+}
+
 /* Adds what a target means to `more`, which is empty. What is in `named` is not drawn again. */
 static bool find_target(struct world *world, const struct deed *deed, const struct target *target,
                         const struct raft_set *named, struct raft_set *more)
@@ -85,8 +96,8 @@ static bool find_target(struct world *world, const struct deed *deed, const stru
         *more = target->nodes;
         break;
     case TARGET_LEADER:
-        if (cluster_leader(&world->state))
-            raft_set_add(more, cluster_leader(&world->state));
+    case TARGET_LEADER_ZONE:
+        add_leader(world, target->kind == TARGET_LEADER_ZONE, more);
         break;
     case TARGET_FOLLOWER:
     case TARGET_CANDIDATE:

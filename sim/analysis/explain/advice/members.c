@@ -86,6 +86,15 @@ static void place(const struct scenario *scenario, struct raft_set *zones, uint3
         raft_set_add(&zones[best], id);
 }
 
+/* Would a list of the zones' names place the nodes like this? */
+static bool are_in_turn(const struct raft_set *zones, uint32_t zone_count, uint32_t node_count)
+{
+    for (uint32_t id = 1; id <= node_count; id++)
+        if (!raft_set_has(&zones[(id - 1) % zone_count], id))
+            return false;
+    return true;
+}
+
 /* Places the new nodes, and the `moved` ones anew. */
 static void set_zones(const struct cures *cures, struct cure *cure, const struct shape *shape,
                       const struct raft_set *moved)
@@ -100,10 +109,15 @@ static void set_zones(const struct cures *cures, struct cure *cure, const struct
     for (uint32_t id = 1; id <= shape->count; id++)
         if (raft_set_has(moved, id) || id > scenario->node_count)
             place(scenario, zones, id, shape);
+    bool listed = cJSON_IsArray(json_member(json_member(cures->tree, "cluster"), "zones"));
+    bool replaces = listed && !are_in_turn(zones, scenario->zone_count, shape->count);
+    if (replaces)
+        cure_set(cure, "cluster.zones={}");
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
         struct text key = {0};
         text_add(&key, "zones%s", path_key(scenario->zones[zone].name).text);
-        if (memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
+        if (listed ? replaces
+                   : memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
             set_list(cures, cure, text_of(&key), &zones[zone]);
         text_close(&key);
     }
