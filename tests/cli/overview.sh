@@ -41,6 +41,11 @@ holds "a name stays text on the page" test "$(grep -c '=<b>' "$folder/page/index
 holds "the page names no other host" test "$(grep -c 'https\?://' "$folder/page/index.html")" = 0
 holds "Markdown has the same rows" grep -q '^| slower | worse than baseline | worse | ' "$folder/summary.md"
 
+holds "the page mentions its links" grep -q "underlined verdict" "$folder/page/index.html"
+expect "too few runs" 6 "$program" test scenarios/leader-crash.json --runs 3 --format json --out "$folder/few"
+tells "  are not called a failure" "1 of 1 scenarios is undecided because it needs more runs." "total_ms.p99 needs 368 runs"
+holds "  and a page without links mentions none" test "$(grep -c "underlined verdict" "$folder/few/index.html")" = 0
+
 expect "the CSV" 2 "$program" test "$folder/suite" --format csv
 holds "  has a row for each scenario" test "$(wc -l <"$folder/out")" = 6
 holds "  and no formula" said "^'=<b>,passed,green,"

@@ -62,7 +62,8 @@ struct suite_failure {
     uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
     bool own;                         /* the scenario's own seed fails so */
-    bool loses; /* committed data was lost, and `key` is the rule that shows it */
+    struct short_text needs; /* "needs 368 runs", if that is why it is undecided; else empty */
+    bool loses;              /* committed data was lost, and `key` is the rule that shows it */
 };
 
 /* One harm of a case: as its sweep has it, or else as its own seed has it. */

@@ -1,6 +1,7 @@
 #include "sim/analysis/suite/overview.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/analysis/explain/page/picture/run.h"
 #include "sim/analysis/suite/words.h"
@@ -22,6 +23,24 @@ static enum light light_of_kind(enum suite_kind kind)
     return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
 }
 
+/* Is the scenario undecided only because its sweep has too few runs? */
+static bool needs_runs(const struct suite_case *one)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (!*one->failures[i].needs.text)
+            return false;
+    return one->failure_count > 0;
+}
+
+/* A check with two bounds has a failure for each. */
+static void add_needs(const struct suite_case *one, struct text *text)
+{
+    for (uint32_t i = 0; i < one->failure_count; i++)
+        if (i == 0 || strcmp(one->failures[i].key, one->failures[i - 1].key) != 0)
+            text_add(text, "%s %s %s", i ? " and" : ", but", one->failures[i].key,
+                     one->failures[i].needs.text);
+}
+
 static void add_row(struct overview *overview, const struct suite_case *one)
 {
     const struct results *results = one->over ? &one->results : &(struct results){.runs = 0};
@@ -34,7 +53,9 @@ static void add_row(struct overview *overview, const struct suite_case *one)
         text_add(&row->details, "%s", one->refusal);
     else if (one->over)
         suite_seeds(one, &row->details);
-    if (*suite_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
+    if (needs_runs(one))
+        add_needs(one, &row->details);
+    else if (*suite_key(one) && one->kind != SUITE_HARM && one->kind != SUITE_WORSE)
         text_add(&row->details, ": %s", suite_key(one));
     if (one->change_words.count)
         text_add(table_detail(row), "%s", text_of(&one->change_words));
@@ -72,17 +93,38 @@ static enum light light_of_suite(const struct suite *suite)
                     suite_count(suite, SUITE_PASSED) < suite->count);
 }
 
+/* Undecided scenarios fail the test, but that does not mean that anything is wrong with them. */
+static void add_counts(const struct suite *suite, struct text *text)
+{
+    uint32_t undecided = suite_count(suite, SUITE_UNDECIDED), short_of_runs = 0;
+    uint32_t failed = suite_failed(suite) - undecided;
+    for (uint32_t i = 0; i < suite->count; i++)
+        short_of_runs += needs_runs(&suite->cases[i]);
+    if (failed || !undecided)
+        text_add(text, "%u of %u scenarios %s", failed ? failed : suite_passed(suite), suite->count,
+                 failed ? "failed" : "passed");
+    if (!undecided)
+        return;
+    if (failed)
+        text_add(text, ", and %u", undecided);
+    else
+        text_add(text, "%u of %u scenarios", undecided, suite->count);
+    text_add(text, " %s undecided", undecided == 1 ? "is" : "are");
+    if (short_of_runs == undecided)
+        text_add(text, " because %s more runs", undecided == 1 ? "it needs" : "they need");
+}
+
 void overview_title(const struct suite *suite, struct text *text)
 {
     uint32_t failed = suite_failed(suite);
     uint32_t amber = suite_count(suite, SUITE_AMBER);
     uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
     uint32_t vetoed = suite_count(suite, SUITE_VETOED);
-    text_add(text, "%s%u of %u scenarios %s",
+    text_add(text, "%s",
              suite_count(suite, SUITE_SAFETY)    ? "SAFETY BROKEN; "
              : suite_count(suite, SUITE_LIBRARY) ? "LIBRARY FAILED; "
-                                                 : "",
-             failed ? failed : suite_passed(suite), suite->count, failed ? "failed" : "passed");
+                                                 : "");
+    add_counts(suite, text);
     if (amber)
         text_add(text, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
                  amber == 1 ? "has" : "have");
@@ -198,7 +240,7 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
 static void add_failures(const struct overview *overview, struct doc *doc)
 {
     if (overview->noted)
-        web_section(doc, "details", "What went wrong");
+        web_section(doc, "details", "Details");
     for (size_t i = 0; i < overview->noted; i++) {
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
         struct text words = {0};
@@ -230,7 +272,10 @@ bool overview_write(struct overview *overview, const char *folder, struct error 
     web_verdict(&doc, light_of_suite(suite), text_of(&title), text_of(&limits));
     for (uint32_t i = 0; i < suite->count; i++)
         notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
-    if (overview->noted)
+    bool has_links = false;
+    for (size_t i = 0; i < overview->noted; i++)
+        has_links |= overview->table.rows[i].link.count > 0;
+    if (has_links)
         doc_print(
             &doc,
             "<p>Click an underlined verdict to see a picture of the scenario's worst run.</p>\n");
