@@ -1,24 +1,25 @@
-# GitLab CI: include it in, or copy it to, the .gitlab-ci.yml of the repository that has your
-# scenarios. Failures stand in the log and in the merge request's list of tests. The artifact
+# A job for GitLab CI. Copy it into the .gitlab-ci.yml of the repository that has your scenarios.
+# Failures appear in the log and in the merge request's test report. The artifact
 # junit/raftsim-page/index.html has all results and a picture of each failure.
 raftsim:
   image: debian:12
   timeout: 30m
   variables:
-    RAFTSIM_URL: https://example.org/raftsim.git # where your copy of raftsim is
-    RAFTSIM_REF: main                            # better: a tag, so that a red run is your change
+    RAFTSIM_URL: https://example.org/raftsim.git # your copy of raftsim
+    RAFTSIM_REF: main                            # pin a tag, so that only your changes can fail the job
     JUNIT: junit/raftsim.xml
-    RAFTSIM_CACHE: .raftsim-cache                # the program is built again only when it has changed
+    RAFTSIM_CACHE: .raftsim-cache                # raftsim is rebuilt only if its source has changed
   cache:
     key: raftsim
     paths: [.raftsim-cache/]
     when: always
   before_script:
     - apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-    - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" raftsim
-    - raftsim/scripts/setup
+    - RAFTSIM_SOURCE=$(mktemp -d) # outside your project, so that no folder is in the way
+    - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" "$RAFTSIM_SOURCE"
+    - $RAFTSIM_SOURCE/scripts/setup
   script:
-    - raftsim/scripts/ci/raftsim-check --strict scenarios/
+    - $RAFTSIM_SOURCE/scripts/ci/raftsim-check --strict scenarios/
   artifacts:
     when: always
     paths: [junit/]
