@@ -14,7 +14,8 @@ static void nodes_without_zone(const struct scenario *scenario, struct text *tex
     if (count)
         text_add(text, " %s not in any zone, so zone faults and zone links do not apply to %s. %s",
                  count > 1 ? "are" : "is", count > 1 ? "them" : "it",
-                 "List every node in cluster.zones.");
+                 "In cluster.zones, list every node, or list only the zone names to spread the "
+                 "nodes evenly.");
 }
 
 static void topics_of_another_system(const struct scenario *scenario, struct text *text)
@@ -86,6 +87,32 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
                  text_of(&text));
         doc_paint(doc, PAINT_WARN);
     }
+}
+
+void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
+                     uint32_t count, struct doc *doc)
+{
+    struct text text = {0};
+    for (const struct note *note = notes; note->write != rules_accepted; note++) {
+        struct text *paragraph = NULL;
+        uint32_t others = 0;
+        for (uint32_t i = 0; i < count; i++) {
+            text_clear(&text);
+            note->write(scenarios[i], &text);
+            if (!text.count)
+                continue;
+            if (paragraph) {
+                text_add(paragraph, "%s %s", others++ ? "," : " This also affects", names[i].text);
+                continue;
+            }
+            paragraph = doc_paragraph(doc, "", 4);
+            text_add(paragraph, "Note on %s: %s", names[i].text, text_of(&text));
+            doc_paint(doc, PAINT_WARN);
+        }
+        if (others)
+            text_add(paragraph, ".");
+    }
+    text_close(&text);
 }
 
 static void add_note(cJSON *list, const char *name, const char *text)

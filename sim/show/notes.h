@@ -12,6 +12,9 @@
 bool scenario_has_notes(const struct scenario *scenario);
 /* A paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
+/* The notes of several scenarios, each kind once. `names` has a name for each scenario. */
+void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
+                     uint32_t count, struct doc *doc);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
 

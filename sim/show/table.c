@@ -112,15 +112,20 @@ void table_close(struct results_table *table)
         text_close(&row->command);
         text_close(&row->link);
     }
+    for (size_t i = 0; i < TABLE_KEYS_MAX; i++)
+        text_close(&table->titles[i]);
     free(table->rows);
     *table = (struct results_table){.count = 0};
 }
 
 /* ---- figures ---- */
 
+/* A share near 0 or 1, such as availability, needs more of them. */
 static int decimals_of(double number, bool is_time)
 {
-    return number < 1 && !is_time ? 4 : number < 10 ? 2 : number < 100 ? 1 : 0;
+    if (!is_time && (number < .1 || (number > .9 && number < 1)))
+        return 4;
+    return number < 1 && !is_time ? 3 : number < 10 ? 2 : number < 100 ? 1 : 0;
 }
 
 struct short_text figure_text(struct table_figure figure, bool is_time)
@@ -144,7 +149,8 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
                   : strstr(text.text, " min") ? 60e3
                   : strstr(text.text, " s")   ? 1e3
                                               : 1;
-    int decimals = decimals_of(figure.value / unit, is_time);
+    bool is_tiny = !is_time && figure.value < .1 && isfinite(figure.bounds.high);
+    int decimals = decimals_of(is_tiny ? figure.bounds.high : figure.value / unit, is_time);
     double scale = 1;
     for (int i = 0; i < decimals; i++)
         scale *= 10;
@@ -152,7 +158,7 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
     struct text words = {0};
     text_add(&words, doc->format == DOC_MARKDOWN ? "(" : "");
     if (isinf(figure.bounds.high))
-        text_add(&words, "%s+", low.text);
+        text_add(&words, ">=%s", low.text);
     else
         text_add(&words, "%s-%s", low.text,
                  short_number(ceil(figure.bounds.high * scale / unit) / scale, decimals).text);
@@ -170,11 +176,17 @@ struct layout {
     size_t key_width, verdict_width; /* of the terminal */
 };
 
+const char *table_key_title(const struct results_table *table, uint32_t key)
+{
+    return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];
+}
+
 static void add_keys(const struct results_table *table, const struct table_row *row,
                      struct text *text)
 {
     for (uint32_t i = 0; i < table->key_count; i++)
-        text_add(text, "%s%s", i ? " / " : "", row ? text_of(&row->keys[i]) : table->keys[i]);
+        text_add(text, "%s%s", i ? " / " : "",
+                 row ? text_of(&row->keys[i]) : table_key_title(table, i));
 }
 
 static struct layout layout_of(const struct results_table *table, size_t first, size_t end,
@@ -214,7 +226,7 @@ static void begin_table(const struct results_table *table, const struct layout *
     int at = (int)min_u64(layout->key_width + GAP,
                           doc->columns > rest + GAP ? doc->columns - rest : GAP);
     for (uint32_t i = 0; i < (is_text ? 1 : table->key_count); i++)
-        *next++ = (struct doc_column){.title = is_text ? "" : table->keys[i]};
+        *next++ = (struct doc_column){.title = is_text ? "" : table_key_title(table, i)};
     *next++ = (struct doc_column){"verdict", .at = at, .breaks = true};
     at += (int)layout->verdict_width + 1;
     if (layout->change)
@@ -273,19 +285,67 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
     doc_print(doc, "%s", doc->format == DOC_HTML ? "</div>\n" : "");
 }
 
+/* What the visible figures have that needs explaining. */
+struct marks {
+    bool has[QUANTITIES][TABLE_FIGURES];
+    bool interval, lower_bound, lacks_tail;
+    size_t of_partitions; /* rows */
+};
+
+static struct marks marks_of(const struct results_table *table, const struct doc *doc)
+{
+    struct layout layout = layout_of(table, 0, table->count, doc);
+    struct marks marks = {.interval = false};
+    for (size_t at = 0; at < table->count; at++) {
+        const struct table_row *row = &table->rows[at];
+        marks.of_partitions += row->of_partitions;
+        for (size_t i = 0; i < countof(shown); i++) {
+            const struct table_figure *both = row->figures[shown[i].quantity];
+            struct table_figure one = both[shown[i].figure];
+            bool has_interval = one.known && one.bounds.known && !doc_is_narrow(doc);
+            if (!layout.figures[i])
+                continue;
+            marks.has[shown[i].quantity][shown[i].figure] = true;
+            marks.interval |= has_interval;
+            marks.lower_bound |= one.at_least || (has_interval && isinf(one.bounds.high));
+            marks.lacks_tail |= !one.known && both[FIGURE_TYPICAL].known;
+        }
+    }
+    return marks;
+}
+
+static struct text *next_sentence(struct text *text)
+{
+    text_add(text, "%s", text->count ? " " : "");
+    return text;
+}
+
 void table_legend(const struct results_table *table, struct doc *doc)
 {
-    size_t of_partitions = 0;
-    for (size_t i = 0; i < table->count; i++)
-        of_partitions += table->rows[i].of_partitions;
-    text_add(doc_paragraph(doc, "\n", 0),
-             "Times are medians, except the p99 failover time%s. Churn is %s per run%s. Wait is "
-             "the longest client wait in a run.",
-             doc_is_narrow(doc) ? "" : "; ranges are 95 % intervals",
-             of_partitions == table->count ? "partition leader changes" : "terms",
-             of_partitions && of_partitions < table->count
-                 ? " (with topics, partition leader changes)"
-                 : "");
+    struct marks marks = marks_of(table, doc);
+    struct text *text = doc_paragraph(doc, "\n", 0);
+    if (marks.has[QUANTITY_FAILOVER][FIGURE_TAIL])
+        text_add(text, "Times are medians, except for the failover p99.");
+    else if (marks.has[QUANTITY_FAILOVER][FIGURE_TYPICAL] ||
+             marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] ||
+             marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
+        text_add(text, "Times are medians.");
+    if (marks.lacks_tail)
+        text_add(next_sentence(text), "A row with fewer than %d failovers has no p99.",
+                 RESULT_P99_SAMPLES);
+    if (marks.interval)
+        text_add(next_sentence(text), "Ranges are 95 %% confidence intervals.");
+    if (marks.lower_bound)
+        text_add(next_sentence(text),
+                 "\">=\" marks a lower bound, because some runs ended before they recovered.");
+    if (marks.has[QUANTITY_CHURN][FIGURE_TYPICAL])
+        text_add(next_sentence(text), "Churn is %s per run%s.",
+                 marks.of_partitions == table->count ? "partition leader changes" : "terms",
+                 marks.of_partitions && marks.of_partitions < table->count
+                     ? " (with topics, partition leader changes)"
+                     : "");
+    if (marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
+        text_add(next_sentence(text), "Wait is the longest client wait in a run.");
 }
 
 /* ---- CSV ---- */

@@ -54,7 +54,8 @@ struct table_row {
 };
 
 struct results_table {
-    const char *keys[TABLE_KEYS_MAX]; /* "scenario", or the names of the parameters */
+    const char *keys[TABLE_KEYS_MAX];   /* "scenario", or the names of the parameters */
+    struct text titles[TABLE_KEYS_MAX]; /* if not empty, replaces the key's name for people */
     uint32_t key_count;
     const char *change_title; /* "baseline" */
     struct table_row *rows;
@@ -67,9 +68,11 @@ struct table_row *table_add(struct results_table *table, const struct results *r
                             const struct result_cause *failover);
 /* Opens the next part of a row's details. */
 struct text *table_detail(struct table_row *row);
+/* For people: "election-timeout (ms)". */
+const char *table_key_title(const struct results_table *table, uint32_t key);
 /* Rows `first` up to `end`. In HTML they can be sorted, and filtered if there are many. */
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc);
-/* Says what the figures are. */
+/* Explains the columns and marks that the table has. */
 void table_legend(const struct results_table *table, struct doc *doc);
 void table_csv(const struct results_table *table, FILE *out);
 void table_close(struct results_table *table);

@@ -20,7 +20,9 @@ values() # of --matrix
 
 study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
 tells "  its headline has the trend, and the best and worst value" "Failover rises with election-timeout: p50 goes from" \
-    "Best: 1000. Worst: 3000. No harm was found."
+    "Best: 1000 ms. Worst: 3000 ms. No harm was found."
+tells "  its table has the unit, and the PDF is named" "election-timeout (ms)" "such as crash.pdf."
+holds "  the chart names its bands" grep -q "bands are 95 % confidence" "$folder/timeout/crash.svg"
 holds "  the axis has the unit of the setting" grep -q "election-timeout (s)" "$folder/timeout/crash.svg"
 for ending in svg png pdf; do
     holds "  the chart is there as $ending" grep -q "href=.\./crash.$ending" "$folder/timeout/index.html"
@@ -28,32 +30,55 @@ done
 holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
 
 study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
-tells "  values may come in any order" "Failover falls with cluster.nodes" "Best: 7. Worst: 3."
+tells "  values may come in any order" "Failover falls with cluster.nodes" "Best: 7 nodes or 5 nodes. Worst: 3 nodes."
 study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
 holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
 study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
 tells "  names have no direction" "Failover depends on cluster.raft.preset" "Best: etcd-3.6."
 study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
-tells "  a row whose checks fail is not the best" "Best passing value: 9000." "checks fail in 1 of 2 rows; one failing check is partition"
+tells "  a row whose checks fail is not the best" "Best passing value: 9000 ms." "checks fail in 1 of 2 rows; one failing check is partition"
 
 report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
 expect "values that are far apart" 0 report --runs 5 --matrix disk.fsync=1ms..64ms:x2
 holds "  get a logarithmic axis" grep -q "disk.fsync (ms, log scale)" "$folder/any/crash.svg"
 tells "  and few runs show no trend" "shows no clear change with disk.fsync" "could be chance"
 holds "  nor a best value" lacks "Best"
+holds "  and the legend leaves out the absent p99" lacks "p99"
 expect "a harm" 0 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
 tells "  is named with its first value" "Harm first appears at all"
-holds "  and marked in the chart" grep -q "all (harm)" "$folder/any/crash.svg"
+holds "  and marked in the chart" grep -q "all (harm in 30 runs)" "$folder/any/crash.svg"
 expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
     --set 'until={"recovered": "20s"}' --strict
 expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
-tells "  is not the best" "Best: 1000." "vetoed"
+tells "  is not the best" "Best: 1000 ms." "vetoed"
 
 expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
-tells "  is a change, in the order of the values" "Failover falls with cluster.nodes: p50 goes from >=" "Best: 3. Worst: 2."
+tells "  is a change, in the order of the values" "Failover falls with cluster.nodes: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."
 holds "  and its cold start is not shown as convergence" says_like " 2 harm - "
+tells "  and the legend explains its mark" '">=" marks a lower bound'
 expect "values in falling order" 6 report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
 tells "  have their first harm at the lowest" "Harm first appears at 700ms"
+
+# ---- the headline claims only what is significant, and large enough to matter ----
+
+expect "harm in a few runs" 0 report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
+tells "  is named" "Some runs have a harm, for example at all"
+holds "  but ranks no row" lacks "Worst"
+expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
+    --set 'until={"recovered": "20s"}'
+tells "  is no trend" "Failover shows no clear change"
+expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
+holds "  ranks no row" lacks "Worst"
+expect "a named metric that does not change" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric leader_changes
+holds "  keeps the headline" said "^leader_changes shows no clear change"
+expect "rows that are all better than A" 0 "$program" compare "$crash" --runs 30 --both election-timeout=8000 --matrix disk.fsync=1ms,200ms \
+    --both disk.fsync=500ms
+holds "  have no worst" lacks "Worst"
+expect "rows that cannot be told apart" 0 report --runs 30 --matrix disk.fsync=1ms,2ms,300ms
+tells "  share the title" "Best: 1ms or 2ms. Worst: 300ms."
+expect "nodes outside the zones" 0 report --runs 1 --matrix cluster.nodes=3,5,7 --set 'cluster.zones={"a": ["n1", "n2", "n3"]}'
+tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "This also affects 7 nodes."
+
 expect "a single value" 0 report --runs 10 --matrix cluster.nodes=3
 holds "  has no trend" said "^Failover: p50 is "
 expect "expected violations" 0 "$program" compare scenarios/read-local.json --runs 20 --matrix network.loss=0,1%
@@ -83,7 +108,7 @@ expect "compare's CSV" 0 "$program" compare "$crash" --runs 2 --matrix cluster.n
 holds "  has a column for each parameter" says_like "^side,.*,cluster.nodes,network.loss. A,.* 2,[^ ]* [^ ]*,5,1%"
 expect "a gate over a study fails" 1 "$program" compare "$crash" --runs 30 --strict --matrix election-timeout=1000,2000 \
     --summary "$folder/summary.md"
-tells "  and says at which value" "The gate fails at 2000 (side B). B IS WORSE"
+tells "  and says at which value" "The gate fails at 2000 ms (side B). B IS WORSE"
 holds "  Markdown has the table" grep -q '^| 2000 | ok | worse | 2\.[0-9]* s (2\.' "$folder/summary.md"
 expect "several files" 0 "$program" compare scenarios/leader-crash.json --with scenarios/leader-crash-no-pre-vote.json \
     --with "$crash" --runs 20 --format json

@@ -9,6 +9,7 @@ struct parameter {
     char *settings[SIDES_MAX]; /* "PATH=VALUE" */
     uint32_t count;
     bool of_files; /* the values are scenarios, and set no key */
+    bool in_ms;    /* all values are plain numbers that mean milliseconds */
 };
 
 /* Reads "PATH=V1,V2". A value may be a range: FROM..TO, FROM..TO:STEP or FROM..TO:xFACTOR. The

@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "sim/analysis/compare/report.h"
+#include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
+#include "sim/scenario/system_settings.h"
 
 /* Several files are a parameter too. Without others, A is its first value. */
 static bool plan_files(struct compare_report *report, const struct sides_request *request)
@@ -89,6 +91,26 @@ static bool read_side(struct compare_report *report, const struct sides_request 
     return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error);
 }
 
+/* Such as etcd's election-timeout, whose plain numbers are milliseconds. */
+static bool is_time_setting(const char *preset, const char *path)
+{
+    struct system_value second;
+    for (size_t at = 0; preset && at < system_setting_count(); at++)
+        if (system_setting_is(preset, at, path, strlen(path)))
+            return system_value_parse(at, "1s", &second) && second.number == 1000;
+    return false;
+}
+
+static bool is_in_ms(const struct parameter *axis, const char *preset)
+{
+    for (uint32_t i = 0; i < axis->count; i++) {
+        const char *value = parameter_value(axis, i);
+        if (amount_read(value, strlen(value)).unit != AMOUNT_PLAIN)
+            return false;
+    }
+    return is_time_setting(preset, axis->path) || ends_with(axis->path, ".ms");
+}
+
 bool sides_read(struct compare_report *report, const struct sides_request *request,
                 struct error *error)
 {
@@ -96,6 +118,8 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
     for (uint32_t side = 0; side < report->side_count; side++)
         if (!read_side(report, request, side, error))
             return false;
+    for (uint32_t i = 0; i < report->axis_count; i++)
+        report->axes[i].in_ms = is_in_ms(&report->axes[i], report->variants[0].scenario.preset);
     for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.until_failover !=
             report->variants[0].scenario.until_failover)
@@ -143,6 +167,15 @@ struct short_text side_id(const struct compare_report *report, uint32_t side)
     return id;
 }
 
+/* A bare number reads badly in a sentence. */
+static const char *unit_of(const struct parameter *axis, const char *value)
+{
+    if (strcmp(axis->path, "cluster.nodes") == 0 &&
+        amount_read(value, strlen(value)).unit == AMOUNT_PLAIN)
+        return strcmp(value, "1") == 0 ? " node" : " nodes";
+    return axis->in_ms ? " ms" : "";
+}
+
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
     enum { NAME_COLUMNS = 36 };
@@ -151,6 +184,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
         text_add(&values, "%s", i ? " / " : "");
         text_escape(&values, report->variants[side].values[i]);
+        text_add(&values, "%s", unit_of(&report->axes[i], report->variants[side].values[i]));
     }
     struct text cut = {0};
     for (size_t width = NAME_COLUMNS; values.count && width >= 3; width--) {

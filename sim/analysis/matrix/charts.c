@@ -8,7 +8,7 @@
 #include "sim/show/gnuplot/web.h"
 
 enum { LINES_MAX = COLOURS - 1, NAME_COLUMNS = 38, NO_AXIS = AXES_MAX };
-#define HARM_KEY "harm or failure"
+#define HARM_KEY "a run has a harm or fails"
 
 struct canvas {
     const struct matrix *matrix;
@@ -32,6 +32,12 @@ static bool is_marked(const struct canvas *canvas, uint32_t row)
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
 }
 
+static struct text *next_note(struct canvas *canvas)
+{
+    text_add(&canvas->diagram.note, "%s", canvas->diagram.note.count ? "; " : "");
+    return &canvas->diagram.note;
+}
+
 /* Draws the open diagram, and adds it to the page. An empty one leaves no files. */
 static void finish(struct canvas *canvas, const char *suffix, const char *caption)
 {
@@ -43,7 +49,7 @@ static void finish(struct canvas *canvas, const char *suffix, const char *captio
         text_file_name(&file, suffix);
     if (!matrix_is_complete(canvas->matrix))
         text_add(&diagram->title, " (INCOMPLETE)");
-    text_add(&diagram->note, "%s%s%s, seeds %" PRIu64 "..%" PRIu64, diagram->note.count ? "; " : "",
+    text_add(next_note(canvas), "%s%s, seeds %" PRIu64 "..%" PRIu64,
              compare_is_unsafe(runs) ? "SAFETY BROKEN; " : "",
              canvas->report->variants[0].scenario.name, runs->first, runs->last);
     if (!diagram->count) {
@@ -98,17 +104,26 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
 {
     const struct table_row *row = canvas->matrix->table.rows;
     struct extent extent = NO_EXTENT;
-    bool open = false;
+    bool open = false, bounded = false, tails[2] = {false, false}; /* missing, known */
     for (size_t i = 0; i < canvas->matrix->table.count; i++)
         for (const struct table_figure *one = &course->figures[i][first];
              one <= &course->figures[i][last]; one++) {
             open |= one->at_least;
+            bounded |= one->known && one->bounds.known;
+            if (one == &course->figures[i][FIGURE_TAIL] && one[-1].known)
+                tails[one->known] = true;
             widen(&extent, one->known ? one->value : (double)NAN);
             widen(&extent, one->known && one->bounds.known ? one->bounds.low : (double)NAN);
             widen(&extent, one->known && one->bounds.known ? one->bounds.high : (double)NAN);
         }
+    if (bounded)
+        text_add(next_note(canvas), "%s are 95 %% confidence intervals",
+                 canvas->along == NO_AXIS ? "bars" : "bands");
     if (open)
-        text_add(&canvas->diagram.note, "triangles are lower bounds");
+        text_add(next_note(canvas), "triangles are lower bounds");
+    if (tails[0] && tails[1])
+        text_add(next_note(canvas), "p99 is missing where there are fewer than %d samples",
+                 RESULT_P99_SAMPLES);
     text_add(&canvas->labels[1], "%s",
              course->is_time || course->named ? course->title
              : row->of_partitions             ? "partition leader changes per run"
@@ -311,12 +326,16 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
     }
     struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
     for (uint32_t row = 0; row < rows; row++) {
-        const char *verdict = text_of(&canvas->matrix->table.rows[row].verdict);
-        struct text name = {0};
-        text_shortened(&name, row_name(canvas, row).text,
-                       NAME_COLUMNS - 4 - (is_marked(canvas, row) ? 15 : 0));
-        if (is_marked(canvas, row))
-            text_add(&name, " (%s)", verdict);
+        const struct table_row *own = &canvas->matrix->table.rows[row];
+        struct text name = {0}, mark = {0};
+        if (own->light == LIGHT_AMBER)
+            text_add(&mark, " (harm in %s)",
+                     short_counted(canvas->matrix->outcomes[row].harmed, "run").text);
+        else if (is_marked(canvas, row))
+            text_add(&mark, " (%s)", text_of(&own->verdict));
+        text_shortened(&name, row_name(canvas, row).text, NAME_COLUMNS - 4 - mark.count);
+        text_add(&name, "%s", text_of(&mark));
+        text_close(&mark);
         series_words(names, (double[]){diagram->x.from, rows - row - .24}, text_of(&name));
         text_close(&name);
     }
@@ -324,9 +343,8 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
 
 static void draw_course(struct canvas *canvas, const struct course *course)
 {
-    static const char *const captions[] = {
-        "Bands are 95 % intervals, shown where there are enough runs.",
-        "Bars are 95 % intervals, shown where there are enough runs."};
+    static const char *const captions[] = {"A point has no band if there were too few runs.",
+                                           "A point has no bar if there were too few runs."};
     bool is_main = course == canvas->matrix->courses;
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
@@ -384,8 +402,7 @@ enum { CHARACTER_PIXELS = 9, ROW_LABEL_MAX = 12 };
 static size_t set_lanes(struct axis *axis, const struct parameter *parameter, size_t columns)
 {
     size_t widest = 0;
-    *axis = (struct axis){
-        .label = parameter->path, .lanes = true, .from = -.5, .to = parameter->count - .5};
+    *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
     for (uint32_t i = 0; i < parameter->count; i++) {
         struct text name = {0};
         text_shortened(&name, parameter_value(parameter, i), columns);
@@ -425,7 +442,7 @@ static void add_cells(struct canvas *canvas, const struct course *course, uint32
                          shade_of(axis_share(&values, figure.value))};
         int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
         struct text words = {0};
-        text_add(&words, "%s%s", figure.at_least ? ">" : "",
+        text_add(&words, "%s%s", figure.at_least ? ">=" : "",
                  figure.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
         if (figure.known)
             series_row(&diagram->series[0], cell, countof(cell));
@@ -456,6 +473,8 @@ static void draw_map(struct canvas *canvas, const struct course *course)
     size_t width = narrow.left + narrow.width - max_u64(diagram->left, narrow.left);
     set_lanes(&diagram->x, &axes[across],
               max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
+    diagram->x.label = table_key_title(&canvas->matrix->table, across);
+    diagram->y.label = table_key_title(&canvas->matrix->table, !across);
     set_title(canvas, course->title, course->names[FIGURE_TYPICAL]);
     add_cells(canvas, course, across);
     finish(canvas, "map", "Darker cells have higher values.");

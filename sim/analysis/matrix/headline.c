@@ -1,12 +1,17 @@
-/* What a parameter study shows, in a few sentences. Two figures differ only if their 95 % intervals
- * do not overlap. */
+/* What a parameter study shows, in a few sentences. It claims a trend or ranks rows only by
+ * differences that are significant and large enough to matter. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
 #include "sim/analysis/matrix/matrix.h"
+#include "sim/base/statistics.h"
 
 enum { RISES = 1, FALLS = 2 };
+
+/* As in `compare`: the smallest change that counts, and the tail of the sign test of harms. */
+#define LEAST_SHARE .01
+#define HARM_TAIL 1e-3
 
 /* One statistic of one course. */
 struct lead {
@@ -19,11 +24,43 @@ static struct table_figure figure_in(struct lead lead, uint32_t row)
     return lead.course->figures[row][lead.figure];
 }
 
-/* A time that had not ended is at least what it was by then. */
-static bool is_above(struct table_figure one, struct table_figure other)
+/* The 95 % intervals do not overlap. A time that had not ended is at least what it was by then. */
+static bool is_apart(struct table_figure one, struct table_figure other)
 {
     return one.known && other.known && (one.at_least || one.bounds.known) && other.bounds.known &&
            (one.at_least ? one.value : one.bounds.low) > other.bounds.high;
+}
+
+static bool look_alike(struct lead lead, uint32_t first, uint32_t second)
+{
+    return strcmp(figure_text(figure_in(lead, first), lead.course->is_time).text,
+                  figure_text(figure_in(lead, second), lead.course->is_time).text) == 0;
+}
+
+/* A named metric may be a share near 1, such as availability, in which less than 1 % matters. */
+static bool is_above(struct lead lead, uint32_t row, uint32_t other)
+{
+    struct table_figure high = figure_in(lead, row), low = figure_in(lead, other);
+    bool is_share = lead.course->named && !lead.course->is_time;
+    return is_apart(high, low) && !look_alike(lead, row, other) &&
+           (is_share || high.value > low.value * (1 + LEAST_SHARE));
+}
+
+static const struct change_verdict *change_of(const struct matrix *matrix, uint32_t side)
+{
+    return matrix->report->judged && side > 0 ? &matrix->report->variants[side].change : NULL;
+}
+
+/* In `compare`, there is no trend unless some verdict says that a row differs from A. */
+static bool verdicts_allow_trend(const struct matrix *matrix)
+{
+    for (uint32_t side = 1; matrix->report->judged && side < matrix->report->side_count; side++) {
+        const struct change_verdict *change = change_of(matrix, side);
+        if ((change->of_criteria != WORTH_SAME && change->of_criteria != WORTH_UNSURE) ||
+            change->worth == WORTH_WORSE || change->worth == WORTH_BETTER)
+            return true;
+    }
+    return !matrix->report->judged;
 }
 
 /* In the order of the values, whatever the order in which they were given. */
@@ -55,19 +92,22 @@ static int trend_of(const struct matrix *matrix, struct lead lead, uint32_t axis
     for (uint32_t first = 0; first < matrix->table.count; first++)
         for (uint32_t second = 0; second < matrix->table.count; second++)
             if (follows(matrix, first, second, axis))
-                trend |= (is_above(figure_in(lead, second), figure_in(lead, first)) ? RISES : 0) |
-                         (is_above(figure_in(lead, first), figure_in(lead, second)) ? FALLS : 0);
-    return trend;
+                trend |= (is_above(lead, second, first) ? RISES : 0) |
+                         (is_above(lead, first, second) ? FALLS : 0);
+    return verdicts_allow_trend(matrix) ? trend : 0;
 }
 
 /* The first statistic that changes with any parameter. The others do not stand in for the main one
- * if there are too few runs to tell about that. False: none does; `lead` is the first. */
+ * if there are too few runs to tell about that, or for metrics that the user named. False: none
+ * does; `lead` is the first. */
 static bool find_lead(const struct matrix *matrix, struct lead *lead)
 {
     bool can_tell = false;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         can_tell |= matrix->courses[0].figures[row][FIGURE_TYPICAL].bounds.known;
-    for (uint32_t i = 0; can_tell && i < matrix->course_count; i++)
+    for (uint32_t i = 0; can_tell && i < matrix->course_count &&
+                         matrix->courses[i].named == matrix->courses[0].named;
+         i++)
         for (int figure = 0; figure < TABLE_FIGURES; figure++)
             for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
                 *lead = (struct lead){&matrix->courses[i], figure};
@@ -80,7 +120,63 @@ static bool find_lead(const struct matrix *matrix, struct lead *lead)
 
 /* ---- the best and the worst ---- */
 
-/* Failures weigh most, then runs with harm; `by_veto`: then a timeout that is not advised. */
+/* Higher is worse: the verdict of the run, then whether it has a harm. */
+static uint32_t badness_of(const struct run_facts *facts)
+{
+    return 2 * (VERDICT_PASS - facts->verdict) + (facts->account.harms != 0);
+}
+
+/* Does the row fail, or have a harm, on significantly more seeds than the other? */
+static bool is_more_harmed(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    const struct runs *runs = matrix->report->runs;
+    const struct side *sides = runs->sides + matrix->report->first_row;
+    uint64_t worse = 0, better = 0;
+    for (uint64_t at = 0; at <= runs->last - runs->first; at++) {
+        if (!runs_has(runs, runs->first + at))
+            continue;
+        worse += badness_of(&sides[row].facts[at]) > badness_of(&sides[other].facts[at]);
+        better += badness_of(&sides[row].facts[at]) < badness_of(&sides[other].facts[at]);
+    }
+    return worse > better && coin_leans(better, worse, HARM_TAIL);
+}
+
+/* By the row's verdict against A: 1 for worse, -1 for better, else 0. */
+static int standing_of(const struct matrix *matrix, uint32_t row)
+{
+    const struct change_verdict *change = change_of(matrix, matrix->report->first_row + row);
+    if (!change)
+        return 0;
+    return (change->worth == WORTH_WORSE) - (change->worth == WORTH_BETTER && !change->veto.count);
+}
+
+/* By all but the figures: above 0 if the row is surely the worse one, below 0 if the other is. */
+static int compare_outcomes(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    int unsafe = (matrix->outcomes[row].verdict <= VERDICT_SAFETY) -
+                 (matrix->outcomes[other].verdict <= VERDICT_SAFETY);
+    int standing = standing_of(matrix, row) - standing_of(matrix, other);
+    if (unsafe || standing)
+        return unsafe ? unsafe : standing;
+    return is_more_harmed(matrix, row, other) - is_more_harmed(matrix, other, row);
+}
+
+/* Is the difference more than chance? A timeout that is not advised is worse than one that is. */
+static bool is_surely_worse(const struct matrix *matrix, struct lead lead, uint32_t row,
+                            uint32_t other)
+{
+    int outcome = compare_outcomes(matrix, row, other);
+    bool rises = lead.course->worse == WORSE_HIGHER;
+    if (outcome)
+        return outcome > 0;
+    if (matrix->outcomes[row].vetoed && !matrix->outcomes[other].vetoed)
+        return true;
+    return lead.course->worse != WORSE_NEITHER && verdicts_allow_trend(matrix) &&
+           is_above(lead, rises ? row : other, rises ? other : row);
+}
+
+/* Orders the candidates. A row that fails is never preferred to one that passes, even if that could
+ * be chance. `by_veto`: nor is a timeout that is not advised. */
 static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32_t rows[2],
                      bool by_veto)
 {
@@ -88,12 +184,11 @@ static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32
     const struct row_outcome *other = &matrix->outcomes[rows[1]];
     struct table_figure first = figure_in(lead, rows[0]);
     struct table_figure second = figure_in(lead, rows[1]);
-    if (one->verdict != other->verdict)
+    if (by_veto && one->verdict != other->verdict)
         return one->verdict < other->verdict;
-    if (one->verdict != VERDICT_PASS && one->failure.runs != other->failure.runs)
-        return one->failure.runs > other->failure.runs;
-    if (one->harmed != other->harmed)
-        return one->harmed > other->harmed;
+    int outcome = compare_outcomes(matrix, rows[0], rows[1]);
+    if (outcome)
+        return outcome > 0;
     if (by_veto && one->vetoed != other->vetoed)
         return one->vetoed;
     if (first.known != second.known || first.at_least != second.at_least)
@@ -105,7 +200,7 @@ static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32
 bool matrix_extremes(const struct matrix *matrix, uint32_t *best, uint32_t *worst)
 {
     struct lead lead;
-    bool changes = find_lead(matrix, &lead) && lead.course->worse != WORSE_NEITHER;
+    find_lead(matrix, &lead);
     *best = *worst = 0;
     for (uint32_t row = 1; row < matrix->table.count; row++) {
         *best = is_worse(matrix, lead, (uint32_t[]){*best, row}, true) ? row : *best;
@@ -113,8 +208,7 @@ bool matrix_extremes(const struct matrix *matrix, uint32_t *best, uint32_t *wors
     }
     for (uint32_t row = 0; *best == *worst && row < matrix->table.count; row++)
         *worst = matrix->outcomes[row].vetoed ? row : *worst;
-    return *best != *worst &&
-           (changes || matrix->table.rows[*best].light != matrix->table.rows[*worst].light);
+    return *best != *worst && is_surely_worse(matrix, lead, *worst, *best);
 }
 
 uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm)
@@ -167,20 +261,35 @@ static void add_figure(const struct matrix *matrix, struct lead lead, uint32_t r
              row_name(matrix, row).text);
 }
 
-/* "p50 goes from 1.23 s at 0% to 3.32 s at 30%" */
-static void add_span(const struct matrix *matrix, struct lead lead, struct text *text)
+/* "p50 goes from 1.23 s at 0% to 3.32 s at 30%." */
+static void add_span(const struct matrix *matrix, struct lead lead, bool changes, struct text *text)
 {
     uint32_t ends[2] = {UINT32_MAX, UINT32_MAX}; /* the rows with the least and the most */
-    for (uint32_t row = 0; row < matrix->table.count; row++)
+    uint32_t known = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        known += figure_in(lead, row).known;
         for (int most = 0; most < 2 && figure_in(lead, row).known; most++)
             if (ends[most] == UINT32_MAX ||
                 (figure_in(lead, row).value > figure_in(lead, ends[most]).value) == most)
                 ends[most] = row;
+    }
+    if (look_alike(lead, ends[0], ends[1])) {
+        text_add(text, "%s is %s in every row%s.", lead.course->names[lead.figure],
+                 figure_text(figure_in(lead, ends[0]), lead.course->is_time).text,
+                 known < matrix->table.count ? " that has a value" : "");
+        return;
+    }
     bool falls = precedes(matrix, ends[1], ends[0]);
+    bool apart = is_apart(figure_in(lead, ends[1]), figure_in(lead, ends[0]));
+    bool tolerated = matrix->report->judged ? compare_verdict(matrix->report) == WORTH_SAME : true;
     text_add(text, "%s goes from ", lead.course->names[lead.figure]);
     add_figure(matrix, lead, ends[falls], text);
     text_add(text, " to ");
     add_figure(matrix, lead, ends[!falls], text);
+    text_add(text, "%s.",
+             changes              ? ""
+             : apart && tolerated ? ", which is too small a change to count"
+                                  : ", which could be chance");
 }
 
 static void add_trend(const struct matrix *matrix, struct text *text)
@@ -208,42 +317,85 @@ static void add_trend(const struct matrix *matrix, struct text *text)
         text_escape(text, matrix->report->axes[axis].path);
     }
     text_add(text, ": ");
-    add_span(matrix, lead, text);
-    text_add(text, "%s.", changes ? "" : ", which could be chance");
+    add_span(matrix, lead, changes, text);
+}
+
+/* Could the row be the best one instead of `best`? */
+static bool rivals_best(const struct matrix *matrix, struct lead lead, uint32_t row, uint32_t best)
+{
+    return matrix->outcomes[row].verdict == matrix->outcomes[best].verdict &&
+           !is_surely_worse(matrix, lead, row, best);
+}
+
+/* Names the best or worst row, and those that the runs cannot tell from it: " Best: 5 or 7". False:
+ * they are too many to say anything, or the verdict against A says the opposite. */
+static bool add_extreme(const struct matrix *matrix, const uint32_t extremes[2], bool of_worst,
+                        const char *label, struct text *text)
+{
+    enum { NAMED_MAX = 3 };
+    uint32_t own = extremes[of_worst], rows[SIDES_MAX], count = 0;
+    int opposite = of_worst ? -1 : 1;
+    struct lead lead;
+    find_lead(matrix, &lead);
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        bool ties = of_worst ? !is_surely_worse(matrix, lead, own, row)
+                             : rivals_best(matrix, lead, row, own);
+        if (row == own || (ties && row != extremes[!of_worst]))
+            rows[count++] = row;
+    }
+    if (count > NAMED_MAX || standing_of(matrix, own) == opposite)
+        return false;
+    text_add(text, " %s: ", label);
+    for (uint32_t i = 0; i < count; i++)
+        text_add(text, "%s%s",
+                 !i              ? ""
+                 : i + 1 < count ? ", "
+                                 : " or ",
+                 row_name(matrix, rows[i]).text);
+    return true;
 }
 
 static void add_extremes(const struct matrix *matrix, struct text *text)
 {
-    uint32_t best = 0;
-    uint32_t worst = 0;
-    if (!matrix_extremes(matrix, &best, &worst))
+    uint32_t extremes[2] = {0, 0};
+    if (!matrix_extremes(matrix, &extremes[0], &extremes[1]))
         return;
-    const struct row_outcome *outcome = &matrix->outcomes[best];
-    text_add(text, " Best%s: %s%s. Worst: %s.",
-             outcome->verdict == VERDICT_PASS && matrix_verdict(matrix) != VERDICT_PASS
-                 ? " passing value"
-                 : "",
-             row_name(matrix, best).text,
-             outcome->verdict != VERDICT_PASS ? ", but it fails too"
-             : outcome->harms                 ? ", although harm occurs there too"
-             : outcome->vetoed                ? ", but that timeout is not advised"
-                                              : "",
-             row_name(matrix, worst).text);
+    const struct row_outcome *outcome = &matrix->outcomes[extremes[0]];
+    bool others_fail = outcome->verdict == VERDICT_PASS && matrix_verdict(matrix) != VERDICT_PASS;
+    if (add_extreme(matrix, extremes, false, others_fail ? "Best passing value" : "Best", text))
+        text_add(text, "%s.",
+                 outcome->verdict != VERDICT_PASS ? ", but it fails too"
+                 : outcome->harms                 ? ", although harm occurs there too"
+                 : outcome->vetoed                ? ", but that timeout is not advised"
+                                                  : "");
+    if (add_extreme(matrix, extremes, true, "Worst", text))
+        text_add(text, ".");
+}
+
+/* "First" implies that harm depends on the parameter, which a few runs cannot show. */
+static const char *harm_opening(const struct matrix *matrix)
+{
+    uint32_t count = (uint32_t)matrix->table.count, spared = count, harmed = 0;
+    bool depends = false;
+    for (uint32_t row = 0; row < count; row++) {
+        harmed += matrix->outcomes[row].harms != 0;
+        spared = matrix->outcomes[row].harms ? spared : row;
+    }
+    if (harmed == count)
+        return "Harm occurs in every row, for example";
+    for (uint32_t row = 0; row < count; row++)
+        depends |= is_more_harmed(matrix, row, spared);
+    return depends ? "Harm first appears" : "Some runs have a harm, for example";
 }
 
 static void add_harm(const struct matrix *matrix, struct text *text)
 {
     enum harm_id harm = HARM_COUNT;
     uint32_t first = matrix_first_harm(matrix, &harm);
-    size_t count = matrix->table.count;
-    size_t harmed = 0;
-    for (size_t row = 0; row < count; row++)
-        harmed += matrix->outcomes[row].harms != 0;
-    if (first == count)
+    if (first == matrix->table.count)
         text_add(text, " No harm was found.");
     else
-        text_add(text, " %s at %s: %s in %s of %s.",
-                 harmed == count ? "Harm occurs in every row, for example" : "Harm first appears",
+        text_add(text, " %s at %s: %s in %s of %s.", harm_opening(matrix),
                  row_name(matrix, first).text, harm_at(harm)->title,
                  short_count(matrix->outcomes[first].with_harm[harm].runs).text,
                  short_counted(matrix->report->runs->done, "run").text);

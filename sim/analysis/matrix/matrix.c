@@ -5,7 +5,6 @@
 
 #include "sim/analysis/batch/shorter.h"
 #include "sim/base/paths.h"
-#include "sim/scenario/system_settings.h"
 
 /* ---- how the runs ended ---- */
 
@@ -217,21 +216,10 @@ static void add_named(struct matrix *matrix, uint32_t printed)
 
 /* ---- scales ---- */
 
-/* Such as etcd's election-timeout, whose plain numbers are milliseconds. */
-static bool is_time_setting(const char *preset, const char *path)
-{
-    struct system_value second;
-    for (size_t at = 0; preset && at < system_setting_count(); at++)
-        if (system_setting_is(preset, at, path, strlen(path)))
-            return system_value_parse(at, "1s", &second) && second.number == 1000;
-    return false;
-}
-
-static struct scale scale_of(const struct parameter *axis, const struct scenario *scenario)
+static struct scale scale_of(const struct parameter *axis)
 {
     struct scale scale = {.numeric = !axis->of_files,
-                          .is_time = is_time_setting(scenario->preset, axis->path) ||
-                                     ends_with(axis->path, ".ms"),
+                          .is_time = axis->in_ms,
                           .is_percent = ends_with(axis->path, "loss")};
     struct amount amounts[SIDES_MAX];
     for (uint32_t i = 0; i < axis->count; i++) {
@@ -260,7 +248,9 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
     matrix->table.change_title = base ? "advice" : "against A";
     for (uint32_t i = 0; i < report->axis_count; i++) {
         matrix->table.keys[i] = report->axes[i].path;
-        matrix->scales[i] = scale_of(&report->axes[i], &report->variants[0].scenario);
+        if (report->axes[i].in_ms)
+            text_add(&matrix->table.titles[i], "%s (ms)", report->axes[i].path);
+        matrix->scales[i] = scale_of(&report->axes[i]);
     }
     for (uint32_t side = report->first_row; side < report->side_count; side++)
         add_row(matrix, side, cause, base);

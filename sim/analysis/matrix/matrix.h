@@ -58,7 +58,7 @@ enum light matrix_light(const struct matrix *matrix);
 
 /* ---- headline.c ---- */
 
-/* The rows with the best and the worst outcome. False: the runs show no difference. */
+/* The rows with the best and the worst outcome. False: they do not differ significantly. */
 bool matrix_extremes(const struct matrix *matrix, uint32_t *best, uint32_t *worst);
 /* In the order of the values, the first row with a harm that not all rows have, or else the first
  * with any; the number of rows if there is none. */

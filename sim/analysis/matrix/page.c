@@ -24,11 +24,16 @@ static void print_reference(const struct compare_report *report, struct doc *doc
     uint32_t worse = 0;
     for (uint32_t side = 1; side < report->side_count; side++)
         worse += report->variants[side].change.worth == WORTH_WORSE;
-    text_add(doc_paragraph(doc, "", 0),
-             "A is %s, with a median %s of %s. The result is worse than A in %u of %u rows.",
+    struct text *text = doc_paragraph(doc, "", 0);
+    text_add(text, "Rows are compared with A, %s, which has a median %s of %s. ",
              report->first_row ? "the original scenario" : "the first row",
              kind == RESULT_FAILOVER ? "failover" : "convergence",
-             results_figure(results, kind).text, worse, report->side_count - 1);
+             results_figure(results, kind).text);
+    if (worse)
+        text_add(text, "%u of %s %s worse than A.", worse,
+                 short_counted(report->side_count - 1, "row").text, worse == 1 ? "is" : "are");
+    else
+        text_add(text, "No row was shown to be worse than A.");
 }
 
 /* A gate must also say why it fails. */
@@ -53,15 +58,19 @@ static void print_gate(const struct compare_report *report, struct doc *doc)
 
 static void print_named(const struct matrix *matrix, const struct course *course, struct doc *doc)
 {
-    const struct doc_column columns[] = {{course->title, .heading = true},
-                                         {course->names[0], .at = 44, .right = true},
-                                         {course->names[1], .at = 60, .right = true},
-                                         {0}};
+    int figures = 1;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        figures = course->figures[row][FIGURE_TAIL].known ? TABLE_FIGURES : figures;
+    const struct doc_column columns[] = {
+        {course->title, .heading = true},
+        {course->names[0], .at = 44, .right = true},
+        {figures > 1 ? course->names[1] : NULL, .at = 60, .right = true},
+        {0}};
     doc_print(doc, "\n");
     doc_table(doc, columns);
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         doc_row(doc, side_name(matrix->report, side_of(matrix, row)).text);
-        for (int figure = 0; figure < TABLE_FIGURES; figure++)
+        for (int figure = 0; figure < figures; figure++)
             figure_cell(course->figures[row][figure], course->is_time, doc);
     }
 }
@@ -91,23 +100,29 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
     }
 }
 
+/* Of the row with the most serious failure, or else with the most harmed runs. */
 static void print_replay(const struct matrix *matrix, struct doc *doc)
 {
-    uint32_t best = 0;
     uint32_t worst = 0;
-    matrix_extremes(matrix, &best, &worst);
+    for (uint32_t row = 1; row < matrix->table.count; row++) {
+        const struct row_outcome *one = &matrix->outcomes[row], *other = &matrix->outcomes[worst];
+        if (one->verdict != other->verdict ? one->verdict < other->verdict
+                                           : one->harmed > other->harmed)
+            worst = row;
+    }
     const struct text *command = &matrix->table.rows[worst].command;
     if (!command->count || doc->format == DOC_MARKDOWN)
         return;
-    text_add(doc_paragraph(doc, "", 0), "To investigate the worst row:");
+    text_add(doc_paragraph(doc, "", 0), "To see what went wrong at %s:",
+             side_name(matrix->report, side_of(matrix, worst)).text);
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
 }
 
 static void print_table(const struct matrix *matrix, struct doc *doc)
 {
-    table_print(&matrix->table, 0, matrix->table.count, doc);
     for (uint32_t i = 0; i < matrix->course_count && matrix->courses[i].named; i++)
         print_named(matrix, &matrix->courses[i], doc);
+    table_print(&matrix->table, 0, matrix->table.count, doc);
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
     print_replay(matrix, doc);
@@ -132,14 +147,16 @@ static void print_method(const struct matrix *matrix, struct doc *doc)
         compare_limits(report, doc);
 }
 
-/* Those of the first row that has any: the rows would repeat them. */
 static void print_notes(const struct compare_report *report, struct doc *doc)
 {
-    for (uint32_t side = report->first_row; side < report->side_count; side++)
-        if (scenario_has_notes(&report->variants[side].scenario)) {
-            notes_print(&report->variants[side].scenario, side_name(report, side).text, doc);
-            return;
-        }
+    const struct scenario *scenarios[SIDES_MAX];
+    struct short_text names[SIDES_MAX];
+    uint32_t count = 0;
+    for (uint32_t side = report->first_row; side < report->side_count; side++) {
+        scenarios[count] = &report->variants[side].scenario;
+        names[count++] = side_name(report, side);
+    }
+    notes_print_all(scenarios, names, count, doc);
 }
 
 void matrix_print(const struct matrix *matrix, struct doc *doc)

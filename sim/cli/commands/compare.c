@@ -97,7 +97,8 @@ static const struct flag flags[] = {
     FLAG_SEEDS(AT(seeds)),
     FLAG_RUNS(AT(seeds)),
     {"metric", "NAME",
-     "compare only this metric; up to 6 (default: client wait, failover, term churn, convergence "
+     "base the verdict on this metric; may be given up to 6 times (default: client wait, failover, "
+     "term churn, convergence "
      "and catch-up)",
      take_metric, .offset = AT(metrics), .repeat = REPEAT_ADDS},
     {"tolerance", "SHARE", "ignore changes in time up to this percentage (default: 1%)",

@@ -214,6 +214,23 @@ static bool check_runs(const struct study *study, struct error *error)
 
 /* ---- the page ---- */
 
+/* Says where the PDF files are, if the one of the main chart was written. */
+static void print_figures(const char *folder, const char *chart)
+{
+    struct text file = {0}, path = {0};
+    text_file_name(&file, chart);
+    text_add(&path, "%s/%s.pdf", folder, text_of(&file));
+    if (access(text_of(&path), R_OK) == 0) {
+        struct doc doc = {.columns = COLUMNS_USUAL};
+        text_add(doc_paragraph(&doc, "", 0),
+                 "Each chart is also saved as a PDF next to the page, such as %s.pdf.",
+                 text_of(&file));
+        doc_write(&doc, stderr);
+    }
+    text_close(&file);
+    text_close(&path);
+}
+
 /* On stderr: stdout is the path of the page, for programs. */
 static void print_verdict(const struct study *study)
 {
@@ -263,6 +280,7 @@ static int write_report(struct request *request, struct error *error)
     if (drawn == DRAWN_FAILED)
         return STATUS_OUTPUT;
     print_verdict(study);
+    print_figures(study->folder, "distribution");
     text_escape(&page, study->folder);
     printf("%s/index.html\n", text_of(&page));
     draw_advice(drawn, study->folder, "*.gp", &advice);
@@ -317,8 +335,10 @@ static int write_matrix(struct compare_report *report, const struct report_flags
     bool drawn = draw_wanted(
         &(struct drawing_wanted){"report", folder, base->given_name, "", matrix, matrix_web});
     text_escape(&page, folder);
-    if (drawn)
+    if (drawn) {
+        print_figures(folder, base->given_name);
         printf("%s/index.html\n", text_of(&page));
+    }
     int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));
     matrix_free(matrix);
     text_close(&page);

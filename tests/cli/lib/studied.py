@@ -66,7 +66,7 @@ for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), stri
 (curves,) = folder.glob("*-curves.dat")
 stem = curves.name.removesuffix("-curves.dat")
 for name, _, data in blocks(curves):
-    (row,) = [row for row in rows if " / ".join(row["keys"].values()) == name]
+    (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r" (ms|nodes)\b", "", name)]
     assert rounded(line[0] for line in data) == rounded(row["percentiles_ms"]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
 for result in dict(FIGURES):

@@ -86,7 +86,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     if (samples->count < samples->all)
         text_add(&diagram->note, ", %s unfinished",
                  short_count(samples->all - samples->count).text);
-    diagram->y = (struct axis){.label = "share ended by then (%)", .to = 103};
+    diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
     add_curves(study, &latency, diagram);
     add_marks(diagram, samples);
     free(samples->items);
