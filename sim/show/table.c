@@ -123,7 +123,7 @@ void table_close(struct results_table *table)
 /* A share near 0 or 1, such as availability, needs more of them. */
 static int decimals_of(double number, bool is_time)
 {
-    if (!is_time && (number < .1 || (number > .9 && number < 1)))
+    if (!is_time && (number < .1 || (number > .8 && number < 1)))
         return 4;
     return number < 1 && !is_time ? 3 : number < 10 ? 2 : number < 100 ? 1 : 0;
 }

@@ -61,7 +61,8 @@ static void fill(const struct study *study, struct diagram *diagram)
 
 const struct chart chart_histogram = {
     .name = "histogram",
-    .caption = "The histogram shows the same times. A second peak means that some runs recovered "
+    .caption = "This histogram shows the same times as the percentile chart. A second peak means "
+               "that some runs recovered "
                "differently, for example after an extra election.",
     .place = PLACE_LEAD,
     .fill = fill,

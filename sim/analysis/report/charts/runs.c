@@ -31,7 +31,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     text_add(&diagram->title, "Every run");
     chart_note(study, diagram);
     if (scatter.hidden)
-        text_add(&diagram->note, "; %s lie under other dots", short_count(scatter.hidden).text);
+        text_add(&diagram->note, "; %s hidden behind other dots", short_count(scatter.hidden).text);
     diagram->x = scatter.x;
     diagram->y = scatter.y;
     for (size_t i = 0; i < countof(layers); i++)
