@@ -38,16 +38,19 @@ to_open   = said=$$($(1)); status=$$?; page=$$(printf '%s\n' "$$said" | head -n 
             [ -z "$$page" ] || echo "Open $$page in a browser."; exit $$status
 # The stages: those that only read the sources run beside the builds; of the others the longest start first.
 static   := lint tidy
-dynamic  := cli docs gate same test golden transcripts conformance
-stages   := $(static) $(dynamic) mutants
+dynamic  := cli docs gate test golden transcripts conformance
+stages   := $(static) $(dynamic) cli-long same mutants
 # CI runs these too. They are not in check, which must stay below 8 minutes on two cores.
-beyond   := asan-cli regress asan-units mutants
+beyond   := asan-cli cli-long regress asan-units mutants same
 programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 # PROGRAMS=build/quick makes a stage test the programs of that folder, as they are.
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
 variants := build/same/gcc-O0 build/same/clang-O3
 # Tests of scripts and the Makefile, where the sanitizers have nothing to see.
 scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
+# Tests that search many random runs, score recorded logs, or build and install: the stage cli-long.
+long     := $(patsubst %,tests/cli/%.sh,build calm-routes connections-drawn drawn field_reports install library-swarm \
+                lint needless own-elector real-logs storms)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
@@ -101,11 +104,11 @@ bench: build/full ## events and failovers per second; instructions; against libr
 	@scripts/bench-libraft $</raftsim
 
 check: ## the tests, a line for each stage
-	@scripts/check tidy $(programs) $(variants) $(dynamic)
-ci: ## check, lint, mutants, asan and regress, a line for each stage
+	@scripts/check tidy $(programs) $(dynamic)
+ci: ## check and ci-extra together, a line for each stage
 	@scripts/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
-ci-extra: ## only the stages that ci has and check lacks
-	@scripts/check lint $(BUILD)/raftsim build/asan $(beyond)
+ci-extra: ## lint, cli-long, same, mutants, asan and regress
+	@scripts/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
 	@PROGRAMS=$< scripts/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
@@ -124,7 +127,9 @@ conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [V
 golden: $(call tested,raftsim) ## every scenario gives the run that was accepted
 	@scripts/golden $< compare
 cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## tests of the command line: [TESTS="run sweep"]
-	@scripts/cli $< $(TESTS:%=tests/cli/%.sh)
+	@scripts/cli $< $(or $(TESTS:%=tests/cli/%.sh),$(filter-out $(long),$(wildcard tests/cli/*.sh)))
+cli-long: $(call tested,raftsim) ## the slower tests of the command line; in CI, not in check
+	@scripts/cli $< $(long)
 asan: asan-units asan-cli ## both of the next two; in CI, not in check
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit

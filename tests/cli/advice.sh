@@ -1,7 +1,6 @@
 # Which settings explain and tune may advise.
 . tests/cli/lib/claims.sh
 
-
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
 night=$folder/night.json
 expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$night"
@@ -191,10 +190,6 @@ holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout
 "$program" explain i10-election-churn --seeds 3 >"$folder/out"
 holds "a seed that never elects a leader counts as leaderless throughout" says_like "median [0-9.]+ s before"
 
-if at_full_speed; then
-    holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \
-        python3 -B tests/drawn/advice.py "$program" "$folder" 1 12
-fi
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \
     python3 tests/cli/lib/harmless_advice.py "$program" "$folder"
 

@@ -37,9 +37,12 @@ ci_runs() # stage ...: and every build and stage of check
         [[ " $ci " == *" $word "* ]] || return 1
     done
 }
-holds "ci runs check, lint, the planted bugs, the sanitizers and regress" ci_runs lint mutants asan-units asan-cli regress
+holds "ci runs check, lint, the planted bugs, the sanitizers and regress" ci_runs lint cli-long same mutants asan-units asan-cli regress
 holds "ci-extra runs the stages that check lacks, and no other" \
-    grep -q 'check lint build/raftsim build/asan asan-cli regress asan-units mutants$' <(make --no-print-directory --dry-run ci-extra)
+    grep -qE 'check lint( build/\S+)+ asan-cli cli-long regress asan-units mutants same$' \
+    <(make --no-print-directory --dry-run ci-extra)
+holds "cli and cli-long together run each test of the command line once" diff <(printf '%s\n' tests/cli/*.sh | sort) \
+    <(with_program --dry-run PROGRAMS="$build" TESTS= cli cli-long | grep -o 'tests/cli/[^ ]*' | sort)
 holds "setup has nothing to do if everything is installed" \
     grep -q 'everything is installed' <(make --no-print-directory setup)
 holds "sim runs a scenario by its file's name" \

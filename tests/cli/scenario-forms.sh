@@ -1,11 +1,6 @@
 # Scenarios as people write them: comments, YAML, standard input, a system's names, all followers.
 . tests/cli/lib/claims.sh
 
-mkdir "$folder/shipped"
-if at_full_speed; then
-    holds "each shipped scenario has the same hash as block-style YAML and as JSON with comments" \
-        python3 -B tests/cli/lib/rewritten.py "$program" "$folder/shipped"
-fi
 program=$(realpath "$program")
 cd "$folder" || exit 1
 

@@ -125,9 +125,3 @@ tells "  as run does" "UNPLANNED ELECTIONS $unplanned in"
 judged "elections that chaos causes" "" quiet --set duration=600s \
     --set 'chaos=[{"every": "60s", "do": "crash", "node": "leader", "for": "10s"}]'
 holds "  are not unplanned" metric elections.unplanned '. == 0'
-
-# ---- a judge that shares no code with raftsim, and reads only requests and replies ----
-
-if at_full_speed; then
-    python3 -B tests/drawn/outside_judge.py "$program" "$folder/judged" 1 100 || echo "not ok the outside judge ends"
-fi

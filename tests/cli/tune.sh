@@ -150,8 +150,3 @@ long "a stall beyond etcd's longest timeout" 1 --stall 2m --set duration=10m
 tells "ends the search at the system's limit" "the longest timeout that etcd-3.4 allows"
 tune "Consul" 0 "$folder/consul.json" "${quick[@]}"
 tells "ends it at its least multiplier" "The search stopped at 1-2 s, the shortest timeout that consul allows."
-
-if at_full_speed; then
-    holds "on drawn scenarios, what is recommended passes the veto and adds no harm on fresh seeds" \
-        python3 -B tests/drawn/tuned.py "$program" "$folder/drawn" 1 12
-fi

@@ -91,8 +91,8 @@ fits() # file, or what was said: 80 columns hold it, and there is something
 }
 replay() { python3 -c "import json; print(json.load(open('$folder/out'))['replay'])"; }
 
-# Guards a claim that needs many runs of code that cheaper claims reach too: `make cli`
-# checks it, and `make asan-cli` does not check it a second time.
+# Guards a claim that needs many runs of code that cheaper claims reach too: `make cli` or
+# `make cli-long` checks it, and `make asan-cli` does not check it a second time.
 at_full_speed() { [ -z "${SANITIZED-}" ]; }
 
 plan() { printf '%s' "$2" >"$folder/$1.json"; } # name, JSON
