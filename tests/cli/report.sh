@@ -121,7 +121,7 @@ holds "the page of 10,000 seeds is below 3 MB" test "$(wc -c <"$folder/many/inde
 holds "with a dot for each" test "$(grep -c '^[0-9]' "$folder/many/runs.dat")" -gt 10000
 holds "and its policy allows no request" has many "content=\"default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-"
 PATH=/nowhere report "$folder/many.json" --runs 10001 --out "$folder/many"
-holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "lie under other dots" "$folder/many/runs.gp"
+holds "a larger sweep leaves out the dots that others cover, and says so" grep -q "hidden behind other dots" "$folder/many/runs.gp"
 
 cat >"$folder/odd.json" <<'PLAN'
 {"name": "</title><script>alert(1)</script> \"odd\" 'one' `x` @y &amp; {{verdict}}",
