@@ -148,14 +148,14 @@ def told_causes(told: Json) -> set[str]:
 
 def denied_leaders(answer: Json, excerpt: Excerpt) -> Iterator[str]:
     """An answer that says that no later leader is logged must not name one, nor may its excerpt."""
-    for told in (told for told in answer["losses"] if "No later leader" in told["text"]):
+    for told in (told for told in answer["losses"] if "show no new leader" in told["text"]):
         hints = re.findall(r"last known leader was (\S+) \([^)]*?(\d\d:\d\d:\d\d)", answer["answer"])
         later = [name for name, at in hints if name != told["leader"] and at >= told["at_latest"][11:19]]
         if answer["end"]["leader"] or told["next_leader"] or later:
             yield "it names a later leader, and says that none is logged"
         named = [found[1] for line in excerpt.lines if (found := re.search(NAMES_LEADER, line.text))]
         if member(told["leader"]) in map(member, named) and member(named[-1]) != member(told["leader"]):
-            yield f"it says that no later leader is logged, but a line names {named[-1]}"
+            yield f"it says that the logs show no new leader, but a line names {named[-1]}"
 
 
 # ---- a history ----

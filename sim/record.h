@@ -10,126 +10,141 @@
  * are called in traces ("" = unused). `detail` names an enum: see record_detail_name. Hashed
  * records make the trace hash; those derived from them do not, so a new one changes no hash. */
 #define RECORDS(X)                                                                                 \
-    X(SENT, "sent", 1, "to", "index", "message", MESSAGE, "a message left its node")               \
-    X(DELIVERED, "delivered", 1, "from", "index", "message", MESSAGE, "a message was received")    \
-    X(LOST, "lost", 1, "to", "index", "message", LOSS, "a message was lost, and why")              \
+    X(SENT, "sent", 1, "to", "index", "message", MESSAGE, "a node sent a message")                 \
+    X(DELIVERED, "delivered", 1, "from", "index", "message", MESSAGE, "a node received a message") \
+    X(LOST, "lost", 1, "to", "index", "message", LOSS,                                             \
+      "a message was lost; the record gives the reason")                                           \
     X(DUPLICATED, "duplicated", 0, "to", "index", "message", MESSAGE,                              \
-      "a message will arrive twice")                                                               \
+      "a message was duplicated and will arrive twice")                                            \
     X(TERM, "term", 1, "", "", "before", NONE, "a node's term changed")                            \
-    X(BECAME_FOLLOWER, "became_follower", 1, "leader", "", "", ROLE, "a node's role changed")      \
+    X(BECAME_FOLLOWER, "became_follower", 1, "leader", "", "", ROLE, "a node became a follower")   \
     X(BECAME_PRECANDIDATE, "became_precandidate", 1, "leader", "", "", ROLE,                       \
-      "a node's role changed")                                                                     \
-    X(BECAME_CANDIDATE, "became_candidate", 1, "leader", "", "", ROLE, "a node's role changed")    \
+      "a node became a pre-candidate")                                                             \
+    X(BECAME_CANDIDATE, "became_candidate", 1, "leader", "", "", ROLE,                             \
+      "a node became a candidate")                                                                 \
     X(BECAME_LEADER, "became_leader", 1, "leader", "index", "", ROLE,                              \
-      "an election was won; index: its last")                                                      \
-    X(FOLLOWS, "follows", 0, "leader", "", "", NONE, "a node learned of a leader, or lost it")     \
-    X(VOTED, "voted", 0, "for", "", "", NONE, "a node's vote in this term")                        \
+      "a node won an election; index is its last log index")                                       \
+    X(FOLLOWS, "follows", 0, "leader", "", "", NONE,                                               \
+      "a node learned who the leader is, or lost its leader")                                      \
+    X(VOTED, "voted", 0, "for", "", "", NONE, "a node's vote in its current term changed")         \
     X(CAMPAIGN, "campaign", 0, "", "", "", NOTE, "a node began to ask for votes (or pre-votes)")   \
-    X(REFUSED, "refused", 0, "candidate", "", "", NOTE, "a node refused its vote (or pre-vote)")   \
+    X(REFUSED, "refused", 0, "candidate", "", "", NOTE,                                            \
+      "a node rejected a vote or pre-vote request")                                                \
     X(STEPPED_DOWN, "stepped_down", 0, "", "", "", NONE,                                           \
-      "a leader stepped down: no quorum answers")                                                  \
-    X(LOG, "log", 0, "", "from", "last", NONE, "a node's log changed from an index on")            \
-    X(COMMITTED, "committed", 0, "", "index", "before", NONE, "a node's commit index moved")       \
-    X(APPLIED, "applied", 0, "", "index", "before", NONE, "a node applied entries up to an index") \
-    X(WRITE, "write", 1, "vote", "from", "write", NONE, "a node asked its disk for a write")       \
+      "a leader stepped down because it had not heard from a quorum")                              \
+    X(LOG, "log", 0, "", "from", "last", NONE,                                                     \
+      "a node's log changed, starting at the given index")                                         \
+    X(COMMITTED, "committed", 0, "", "index", "before", NONE, "a node's commit index changed")     \
+    X(APPLIED, "applied", 0, "", "index", "before", NONE,                                          \
+      "a node applied entries up to the given index")                                              \
+    X(WRITE, "write", 1, "vote", "from", "write", NONE, "a node started a disk write")             \
     X(DURABLE, "durable", 0, "vote", "last", "write", NONE, "a write reached the disk")            \
     X(WRITE_LOST, "write_lost", 0, "", "from", "write", NONE,                                      \
-      "a crash lost a write not yet durable")                                                      \
-    X(STARTED, "started", 0, "", "", "", START, "a node started from its disk")                    \
-    X(CRASHED, "crashed", 0, "", "", "", CRASH, "a node stopped and lost what was not durable")    \
+      "a write was lost because the node crashed before it reached the disk")                      \
+    X(STARTED, "started", 0, "", "", "", START, "a node started and loaded its state from disk")   \
+    X(CRASHED, "crashed", 0, "", "", "", CRASH,                                                    \
+      "a node stopped and lost everything that was not on disk")                                   \
     X(PAUSED, "paused", 0, "", "", "held_ns", NONE,                                                \
-      "a node is blocked: paused, or by a write or step longer than the shortest election "        \
-      "timeout")                                                                                   \
-    X(RESUMED, "resumed", 0, "", "", "", NONE, "a node runs again")                                \
-    X(LINKS, "links", 0, "", "", "", NONE, "links went up or down")                                \
+      "a node was paused, or was blocked by a disk write or slow processing for longer than the "  \
+      "minimum election timeout")                                                                  \
+    X(RESUMED, "resumed", 0, "", "", "", NONE, "a paused or blocked node resumed")                 \
+    X(LINKS, "links", 0, "", "", "", NONE, "network links went up or down")                        \
     X(ACTION_BEGIN, "action_begin", 1, "", "item", "deed", NONE, "an action took effect")          \
     X(ACTION_END, "action_end", 1, "", "item", "deed", NONE, "an action ended")                    \
-    X(ACTION_SKIPPED, "action_skipped", 1, "", "item", "", NONE, "an action hit nothing")          \
+    X(ACTION_SKIPPED, "action_skipped", 1, "", "item", "", NONE,                                   \
+      "an action was skipped because it had nothing to act on")                                    \
     X(PROPOSED, "proposed", 0, "", "client", "command", NONE, "a client's command reached a node") \
     X(PROPOSAL_DROPPED, "proposal_dropped", 0, "", "", "command", NONE,                            \
       "a node dropped a command")                                                                  \
     X(PROPOSAL_FORWARDED, "proposal_forwarded", 0, "leader", "", "command", NONE,                  \
-      "sent on to the leader")                                                                     \
+      "a node forwarded a command to the leader")                                                  \
     X(INPUT_REFUSED, "input_refused", 0, "", "", "", NONE,                                         \
-      "a transfer, campaign or change of members had no effect")                                   \
+      "a requested leadership transfer, campaign or membership change had no effect")              \
     X(TRANSFER_ABORTED, "transfer_aborted", 0, "", "", "", NONE,                                   \
-      "a leadership transfer ran out of time")                                                     \
+      "a leadership transfer timed out")                                                           \
     X(EFFECTIVE, "effective", 0, "", "", "ago_ns", NONE,                                           \
-      "derived: this leader is effective; none: node 0, and since when")                           \
+      "the leader that can reach a quorum changed; node is 0 if there is no such leader")          \
     X(SERVING, "serving", 0, "", "", "ago_ns", NONE,                                               \
-      "derived: this leader works; none: node 0, and since when")                                  \
+      "the cluster gained or lost a working leader, that is, one that can commit; node is 0 if "   \
+      "there is none")                                                                             \
     X(END, "end", 0, "", "", "", NONE, "the run ended")                                            \
     X(PARTITION_DECIDED, "partition_decided", 0, "chosen", "partition", "command", REASON,         \
-      "an elector chose a partition's leader")                                                     \
+      "the controller (elector) chose a partition's leader")                                       \
     X(ELECTOR_NOTE, "elector_note", 0, "chosen", "partition", "", ELECTOR,                         \
-      "an elector's decision came to nothing, and why")                                            \
+      "a partition leader election had no effect; the record gives the reason")                    \
     X(METADATA_PROPOSED, "metadata_proposed", 0, "", "command", "partitions", REASON,              \
-      "an elector's command was proposed to the Raft log")                                         \
+      "the controller (elector) proposed a metadata change to Raft")                               \
     X(PARTITION_CHANGED, "partition_changed", 0, "leader", "partition", "epoch", REASON,           \
-      "a partition's metadata changed; term: its leader epoch; said when first applied")           \
-    X(BROKER_FENCED, "broker_fenced", 0, "broker", "", "", NONE, "said when first applied")        \
-    X(BROKER_UNFENCED, "broker_unfenced", 0, "broker", "", "", NONE, "said when first applied")    \
+      "a change to a partition's metadata was first applied; term is the leader epoch")            \
+    X(BROKER_FENCED, "broker_fenced", 0, "broker", "", "", NONE, "a broker was fenced")            \
+    X(BROKER_UNFENCED, "broker_unfenced", 0, "broker", "", "", NONE, "a broker was unfenced")      \
     X(PARTITION_LED, "partition_led", 0, "", "partition", "end", NONE,                             \
-      "a broker took a partition over; term: its leader epoch; end: of its log")                   \
+      "a broker became the leader of a partition; term is the leader epoch, and end is the log "   \
+      "end offset")                                                                                \
     X(PARTITION_LEFT, "partition_left", 0, "", "partition", "end", NONE,                           \
       "a broker no longer leads a partition")                                                      \
     X(APPENDED, "appended", 0, "", "partition", "offset", NONE,                                    \
-      "a leader stored a client's record")                                                         \
+      "a partition leader stored a producer's record")                                             \
     X(TRUNCATED, "truncated", 0, "", "partition", "end", NONE,                                     \
-      "a broker's log was cut: back to its leader's, or by a power failure")                       \
+      "a broker's log was truncated to match the leader's log, or by a power failure")             \
     X(HIGH_WATERMARK, "high_watermark", 0, "", "partition", "offset", NONE,                        \
       "a partition's high watermark changed")                                                      \
     X(ACKED, "acked", 0, "", "partition", "produced", NONE,                                        \
-      "a client got the acknowledgement of its record")                                            \
+      "a producer received an acknowledgement for a record")                                       \
     X(PRODUCE_GIVEN_UP, "produce_given_up", 0, "", "partition", "produced", NONE,                  \
-      "a client gave up on a record: it may be stored or not")                                     \
+      "a producer gave up on a record, which may or may not have been stored")                     \
     X(APPLY_DISCARDED, "apply_discarded", 0, "", "index", "before", NONE,                          \
-      "a host loop threw away the entries up to an index that it should have applied")             \
+      "a node discarded committed entries instead of applying them")                               \
     X(METADATA_APPLIED, "metadata_applied", 0, "", "index", "", NONE,                              \
-      "a broker's metadata is what the log says up to an index")                                   \
+      "a broker applied the metadata log up to the given index")                                   \
     X(CALLED, "called", 1, "to", "client", "call", CALL, "a client sent a command or a read")      \
     X(SERVED, "served", 0, "", "length", "call", CALL,                                             \
-      "a node answered a call with the commands that it has applied: so many")                     \
+      "a node answered a client's request; length is the number of commands in the answer")        \
     X(ANSWERED, "answered", 1, "from", "length", "call", OUTCOME,                                  \
-      "a client's call ended: ok, refused, or unknown")                                            \
+      "a client's request succeeded, was rejected or timed out")                                   \
     X(MEMBERS, "members", 0, "", "index", "voters", NONE,                                          \
-      "a node uses another configuration; index: of the entry that it comes from")                 \
+      "a node switched to another membership configuration; index is the log entry that contains " \
+      "it")                                                                                        \
     X(DISK_HUNG, "disk_hung", 0, "", "", "for_ns", NONE,                                           \
-      "a node's disk write outlasts the shortest election timeout; 0: it is done")                 \
+      "a disk write has taken longer than the minimum election timeout; the record repeats with "  \
+      "for_ns = 0 when the write ends")                                                            \
     X(TRANSFERRING, "transferring", 0, "to", "", "", NONE,                                         \
-      "a leader transfers leadership and takes no commands meanwhile; to none: no longer")         \
+      "a leader began or ended a leadership transfer, during which it accepts no commands")        \
     X(CACHE_LOST, "cache_lost", 0, "", "partition", "records", NONE,                               \
-      "a power failure took records that were only in the page cache; its log was cut")            \
+      "a power failure destroyed records that were only in a broker's page cache")                 \
     X(STALLED, "stalled", 0, "to", "losses", "waited_ns", STALL,                                   \
-      "tcp: a message that arrives or is lost now was held up, and why")                           \
+      "TCP delayed a message; the record gives the reason, and appears when the message arrives "  \
+      "or is lost")                                                                                \
     X(DISCONNECTED, "disconnected", 0, "peer", "channel", "", DISCONNECT,                          \
-      "tcp: a node lost a connection that it dialed, or its dial failed; not repeated")            \
-    X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "tcp: a node is connected again")    \
+      "a node lost an outgoing TCP connection or failed to open one; retries that fail in the "    \
+      "same way are not recorded")                                                                 \
+    X(CONNECTED, "connected", 0, "peer", "channel", "", NONE, "a node reopened a TCP connection")  \
     X(PRODUCED, "produced", 0, "", "partition", "produced", NONE,                                  \
-      "a client handed a record to its producer, which sends it as soon as it can")                \
+      "an application passed a record to its producer for sending")                                \
     X(SNAPSHOT_MADE, "snapshot_made", 0, "", "index", "first", NONE,                               \
-      "a node stored a snapshot up to an index, and compacted its log; first: of the log now")     \
+      "a node took a snapshot and compacted its log; first is the first index left in the log")    \
     X(SNAPSHOT_SENT, "snapshot_sent", 0, "to", "index", "bytes", NONE,                             \
       "a leader began to send a snapshot, because its log lacks entries that a follower needs")    \
     X(SNAPSHOT_FAILED, "snapshot_failed", 0, "to", "index", "", NONE,                              \
       "a snapshot was lost on its way to a follower")                                              \
     X(SNAPSHOT_RESTORED, "snapshot_restored", 0, "", "index", "before", NONE,                      \
-      "a node replaced its state by a leader's snapshot; before: what it had applied")             \
+      "a node restored a snapshot from the leader; before is its previous applied index")          \
     X(MATCH_INDEX, "match_index", 0, "follower", "index", "before", NONE,                          \
-      "a library's leader changed the match index of a follower")                                  \
+      "your Raft library reported a new match index for a follower")                               \
     X(NEXT_INDEX, "next_index", 0, "follower", "index", "match", NONE,                             \
-      "a library's leader has this next index for a follower; said when either index changes")     \
+      "your Raft library reported a new next index or match index for a follower")                 \
     X(MACHINE_STARTED, "machine_started", 0, "", "index", "", NONE,                                \
-      "a library's state machine starts from its snapshot, which ends at this index")              \
+      "your library's state machine started from its own snapshot, which ends at the given index") \
     X(MACHINE_RESTORED, "machine_restored", 0, "", "index", "", NONE,                              \
-      "a library's state machine takes a leader's snapshot, which ends at this index")             \
+      "your library's state machine restored a snapshot from the leader, which ends at the given " \
+      "index")                                                                                     \
     X(MACHINE_APPLIED, "machine_applied", 0, "", "index", "command", NONE,                         \
-      "a library's state machine applied an entry")                                                \
+      "your library's state machine applied an entry")                                             \
     X(APPLIED_BACK, "applied_back", 0, "", "index", "before", NONE,                                \
-      "a library reported a lower applied index than before")                                      \
+      "your Raft library reported a lower applied index than before")                              \
     X(WRONG_VOTER, "wrong_voter", 0, "member", "index", "counted", NONE,                           \
-      "a library's voters differ in this member from those of its log up to an index")             \
-    X(USER_LOG, "user_log", 0, "", "", "line", NONE, "the user's code logged a line")
+      "your Raft library disagrees with its own log about whether this member is a voter")         \
+    X(USER_LOG, "user_log", 0, "", "", "line", NONE, "your own code logged a line")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

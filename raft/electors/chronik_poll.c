@@ -140,7 +140,7 @@ void chronik_poll_step(void *self, const struct elector_input *input, struct ele
 
 const struct elector_rules elector_chronik_2_2_0 = {
     .name = "chronik-2.2.0",
-    .help = "checks periodically that each leader still serves produce requests; runs on every "
+    .help = "periodically checks that each leader still serves produce requests. It runs on every "
             "node that knows a Raft leader",
     .source = "Chronik Stream 6d322e7, leader_election.rs",
     .liveness = ELECTOR_BY_PRODUCE,
@@ -156,8 +156,8 @@ const struct elector_rules elector_chronik_2_2_0 = {
 
 const struct elector_rules elector_chronik_2_2_3 = {
     .name = "chronik-2.2.3",
-    .help = "checks periodically that each leader still serves produce requests; runs only on the "
-            "Raft leader",
+    .help = "periodically checks that each leader still serves produce requests. It runs only on "
+            "the Raft leader",
     .source = "Chronik Stream b45d8c0, leader_election.rs",
     .liveness = ELECTOR_BY_PRODUCE,
     .gate = ELECTOR_WHO_LEADS,

@@ -90,8 +90,8 @@ const struct elector_rules elector_chronik_2_2_7 = {
 
 const struct elector_rules elector_chronik_head = {
     .name = "chronik-head",
-    .help =
-        "like 2.2.7, but ignores heartbeats; picks the first replica and never proposes the result",
+    .help = "like chronik-2.2.7, but ignores heartbeats. It picks the first replica, and never "
+            "proposes that choice to Raft",
     .source = "Chronik Stream 1129dbe and later, leader_election.rs and wal_replication.rs",
     .liveness = ELECTOR_BY_STREAM,
     .gate = ELECTOR_WHO_LEADS,

@@ -313,8 +313,8 @@ const struct elector_rules elector_kraft = {
 
 const struct elector_rules elector_fixed = {
     .name = "fixed",
-    .help = "a corrected Chronik elector, which picks the first live in-sync replica, uses epochs "
-            "and retries",
+    .help = "Chronik's elector with its bugs fixed. It picks the first live in-sync replica, uses "
+            "leader epochs, and retries failed proposals",
     .source = "raftsim",
     .liveness = ELECTOR_BY_HEARTBEAT,
     .gate = ELECTOR_WHO_LEADS,

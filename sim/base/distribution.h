@@ -14,11 +14,13 @@
     X(CONSTANT, "constant", "a fixed value, written as a plain duration")                          \
     X(UNIFORM, "uniform", "[min, max]; all values are equally likely")                             \
     X(NORMAL, "normal", "[mean, sd], truncated to values above 0")                                 \
-    X(LOGNORMAL, "lognormal", "[median, sigma], where sigma is the sd of the natural log")         \
+    X(LOGNORMAL, "lognormal",                                                                      \
+      "[median, sigma], where sigma is the standard deviation of the natural logarithm")           \
     X(EXPONENTIAL, "exponential", "mean")                                                          \
     X(PARETO, "pareto", "[min, shape]")                                                            \
     X(MIXTURE, "mixture", "[[weight, distribution], ...]")                                         \
-    X(EMPIRICAL, "empirical", "interpolates a file of samples (list, CSV or ping output)")         \
+    X(EMPIRICAL, "empirical",                                                                      \
+      "measured samples from a file (a list, CSV or ping output), with interpolation")             \
     X(HISTOGRAM, "histogram",                                                                      \
       "Prometheus buckets, given as a metrics file, [file, metric] or {bound: count}")
 

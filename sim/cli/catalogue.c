@@ -180,7 +180,8 @@ static size_t connection_count(void)
 static cJSON *connection_row(size_t index)
 {
     if (index == connection_style_count()) {
-        cJSON *common = new_row("common", "clients and brokers, in addition to any of the above");
+        cJSON *common = new_row(
+            "common", "the connections of clients and brokers, which are the same for all systems");
         add_channels(common, common_channels, COMMON_CHANNELS);
         return common;
     }
@@ -253,9 +254,11 @@ static void add_checked(cJSON *row, const char *preset)
     struct text lines = {0};
     for (size_t i = 0; i < system_setting_count(); i++)
         if (system_setting_at(preset, i))
-            text_add(&lines, "%s: %s\n", system_setting_at(preset, i),
-                     system_setting_source(i) ? system_setting_source(i)
-                                              : "not checked, so never advised");
+            text_add(
+                &lines, "%s: %s\n", system_setting_at(preset, i),
+                system_setting_source(i)
+                    ? system_setting_source(i)
+                    : "not checked against the source, so raftsim never recommends changing it");
     if (lines.count)
         add_lines(row, "settings_checked_in", text_of(&lines));
     text_close(&lines);
@@ -333,23 +336,27 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_PREVOTE] = "asks whether a vote would be granted",
         [RAFT_MSG_PREVOTE_REPLY] = "grants or refuses a pre-vote",
         [RAFT_MSG_SNAPSHOT] = "sends a snapshot in place of compacted entries",
-        [RAFT_MSG_SNAPSHOT_REPLY] = "the snapshot was stored; KRaft: asks for its next chunk",
+        [RAFT_MSG_SNAPSHOT_REPLY] =
+            "confirms that a snapshot was stored; in KRaft, asks for the next chunk",
         [RAFT_MSG_TIMEOUT_NOW] = "tells a follower to campaign at once, to transfer leadership",
         [RAFT_MSG_PROPOSE] = "forwards a command to the leader",
-        [RAFT_MSG_READ_INDEX] = "asks for the commit index, for a read",
-        [RAFT_MSG_REPLICATE] =
-            "sends a partition's records to a follower; also matches fetch_reply",
-        [RAFT_MSG_REPLICATE_REPLY] = "reports the follower's log end offset; also matches fetch",
-        [RAFT_MSG_PRODUCE] = "a client's record",
+        [RAFT_MSG_READ_INDEX] = "asks the leader for its commit index, in order to serve a read",
+        [RAFT_MSG_REPLICATE] = "sends a partition's records to a follower. A fault on this type "
+                               "also affects fetch_reply",
+        [RAFT_MSG_REPLICATE_REPLY] =
+            "reports the follower's log end offset. A fault on this type also affects fetch",
+        [RAFT_MSG_PRODUCE] = "sends a producer's record to the partition leader",
         [RAFT_MSG_PRODUCE_REPLY] = "acknowledges or rejects a record",
-        [RAFT_MSG_BROKER_HEARTBEAT] = "a broker is alive",
-        [RAFT_MSG_READ_INDEX_REPLY] = "the commit index, once a quorum has confirmed the leader",
-        [RAFT_MSG_CALL] = "a command or a read, sent by a client over the network",
-        [RAFT_MSG_CALL_REPLY] = "the reply to a client's call",
+        [RAFT_MSG_BROKER_HEARTBEAT] = "tells the controller that a broker is alive",
+        [RAFT_MSG_READ_INDEX_REPLY] =
+            "returns the commit index after a quorum has confirmed the leader",
+        [RAFT_MSG_CALL] = "carries a client's command or read to a node",
+        [RAFT_MSG_CALL_REPLY] = "answers a client's command or read",
         [RAFT_MSG_FETCH] = "a follower asks the leader of its partitions for records",
-        [RAFT_MSG_FETCH_REPLY] = "the records, after 500 ms at most",
+        [RAFT_MSG_FETCH_REPLY] =
+            "returns the fetched records, after waiting at most 500 ms for new ones",
         [RAFT_MSG_ALTER_PARTITION] = "a partition's leader asks the controller to change the ISR",
-        [RAFT_MSG_ALTER_PARTITION_REPLY] = "the ISR that the controller committed",
+        [RAFT_MSG_ALTER_PARTITION_REPLY] = "returns the ISR that the controller committed",
         [RAFT_MSG_METADATA_FETCH] =
             "KRaft: asks the leader for records, and acknowledges earlier ones",
         [RAFT_MSG_METADATA_FETCH_REPLY] =
@@ -358,8 +365,8 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_BEGIN_EPOCH_REPLY] = "acknowledges the new epoch, or reports a later epoch",
         [RAFT_MSG_END_EPOCH] = "KRaft: a leader resigns and ranks its successors (EndQuorumEpoch)",
         [RAFT_MSG_END_EPOCH_REPLY] = "acknowledges a resignation",
-        [RAFT_MSG_METADATA] = "a producer asks a broker who leads the partitions",
-        [RAFT_MSG_METADATA_REPLY] = "the leaders that this broker knows",
+        [RAFT_MSG_METADATA] = "a producer asks a broker for the partition leaders",
+        [RAFT_MSG_METADATA_REPLY] = "returns the partition leaders that the broker knows of",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }
@@ -493,11 +500,11 @@ static const struct catalogue catalogues[] = {
      .count = cause_count,
      .row = cause_row},
     {.name = "harms",
-     .help = "what can go wrong in a run, the most serious first",
+     .help = "problems that raftsim detects, the most serious first",
      .count = harm_count,
      .row = harm_row},
     {.name = "invariants",
-     .help = "safety rules (also: list rules)",
+     .help = "safety rules that raftsim checks (also: list rules)",
      .count = invariant_count,
      .row = invariant_row},
     {.name = "backends",
@@ -509,7 +516,7 @@ static const struct catalogue catalogues[] = {
      .count = preset_count,
      .row = preset_row},
     {.name = "connections",
-     .help = "how systems connect over tcp",
+     .help = "how each system uses TCP connections",
      .count = connection_count,
      .row = connection_row},
     {.name = "options",
@@ -517,11 +524,11 @@ static const struct catalogue catalogues[] = {
      .count = option_count,
      .row = option_row},
     {.name = "records",
-     .help = "event types in traces and conditions",
+     .help = "events that appear in traces and can trigger an action",
      .count = record_count,
      .row = record_row},
     {.name = "distributions",
-     .help = "distributions for random times",
+     .help = "probability distributions for random delays",
      .count = law_count,
      .row = law_row},
     {.name = "messages", .help = "message types", .count = message_count, .row = message_row},

@@ -10,7 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
 
-enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24 };
+enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
 
 static size_t flag_count(const struct flag *flags)
 {
@@ -49,6 +49,12 @@ static void print_help(const struct usage *usage)
     text_add(&text, "print this help\n");
     if (usage->examples)
         text_add(&text, "\n%s", usage->examples);
+    if (usage->exits)
+        text_add(&text, "\nexit status:\n");
+    for (const struct exit_row *row = usage->exits; row && row->meaning; row++) {
+        text_add(&text, "  %d", row->status);
+        text_wrap(&text, EXIT_COLUMN, terminal_columns(), row->meaning);
+    }
     fputs(text_of(&text), stdout);
     text_close(&text);
 }

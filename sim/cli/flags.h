@@ -24,11 +24,18 @@ struct flag {
     enum flag_repeat repeat;
 };
 
+/* A row of the help's table of exit statuses. */
+struct exit_row {
+    int status;
+    const char *meaning; /* NULL ends the table */
+};
+
 struct usage {
     const char *command;
-    const char *operands; /* "FILE", as the help shows it; "" for none */
-    const char *help;     /* one or two sentences */
-    const char *examples; /* lines of the help's end, or NULL */
+    const char *operands;         /* "FILE", as the help shows it; "" for none */
+    const char *help;             /* one or two sentences */
+    const char *examples;         /* lines of the help's end, or NULL */
+    const struct exit_row *exits; /* or NULL */
     const struct flag *flags;
     uint32_t least, most; /* operands */
 };

@@ -157,12 +157,23 @@ static bool add_setting(struct settings_flag *flag, const char *item, struct err
     return true;
 }
 
-bool take_setting(void *field, const char *argument, struct error *error)
+static bool take_assignment(void *field, const char *argument, const char *form,
+                            struct error *error)
 {
     const char *equals = strchr(argument, '=');
     if (!equals || equals == argument)
-        return refuse(error, "expected PATH=VALUE, got '%.60s'", argument);
+        return refuse(error, "expected %s, got '%.60s'", form, argument);
     return add_setting(field, argument, error);
+}
+
+bool take_setting(void *field, const char *argument, struct error *error)
+{
+    return take_assignment(field, argument, "PATH=VALUE", error);
+}
+
+bool take_matrix(void *field, const char *argument, struct error *error)
+{
+    return take_assignment(field, argument, "PATH=VALUES, such as cluster.nodes=3,5,7", error);
 }
 
 bool take_max_events(void *field, const char *argument, struct error *error)

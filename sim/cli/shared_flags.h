@@ -49,8 +49,9 @@ struct settings_flag {
     FLAG_ROW("v", NULL, "print all details", take_switch, at, REPEAT_REPLACES),                    \
         FLAG_ROW("verbose", NULL, "same as -v", take_switch, at, REPEAT_REPLACES)
 #define FLAG_SEED(at)                                                                              \
-    FLAG_ROW("seed", "N", "use this seed instead of the scenario's (decimal, or a commit hash)",   \
-             take_seed, at, REPEAT_REPLACES)
+    FLAG_ROW("seed", "N",                                                                          \
+             "use this seed instead of the scenario's; N is a number or a commit hash", take_seed, \
+             at, REPEAT_REPLACES)
 #define FLAG_SEEDS(at)                                                                             \
     FLAG_ROW("seeds", "A..B", "run these seeds (default: the scenario's sweep.seeds, or 1..1000)", \
              take_seeds, at, REPEAT_REPLACES)
@@ -74,9 +75,9 @@ struct settings_flag {
              take_text, at, REPEAT_REPLACES)
 #define FLAG_MATRIX(at)                                                                            \
     FLAG_ROW("matrix", "PATH=VALUES",                                                              \
-             "try each value, such as 3,5,7 or 0..30% or 1s..4s:500ms or 1ms..64ms:x2; repeat "    \
-             "the flag to try all combinations",                                                   \
-             take_setting, at, REPEAT_ADDS)
+             "try each value in a list (3,5,7) or a range (0..30%). A range can have a step "      \
+             "(1s..4s:500ms) or a factor (1ms..64ms:x2). Repeat the flag to try all combinations", \
+             take_matrix, at, REPEAT_ADDS)
 
 /* These change the scenario: `at` is the offset of a struct settings_flag. */
 #define FLAG_SET(at)                                                                               \
@@ -88,16 +89,17 @@ struct settings_flag {
              take_settings_file, at, REPEAT_REPLACES)
 #define FLAG_BACKEND(at)                                                                           \
     FLAG_ROW("backend", "FILE",                                                                    \
-             "run your own Raft, such as ./libmine.so; NAME=FILE applies only to nodes whose "     \
-             "backend is NAME",                                                                    \
+             "run your own Raft implementation, such as ./libmine.so. Write NAME=FILE to run it "  \
+             "only on the nodes whose \"backend\" is NAME",                                        \
              take_backend, at, REPEAT_BY_KEY)
 #define FLAG_ELECTOR(at)                                                                           \
-    FLAG_ROW("elector", "FILE", "run your own partition elector, such as ./elector.py",            \
-             take_elector, at, REPEAT_REPLACES)
+    FLAG_ROW("elector", "FILE",                                                                    \
+             "elect partition leaders with your own program, such as ./elector.py", take_elector,  \
+             at, REPEAT_REPLACES)
 #define FLAG_MAX_EVENTS(at)                                                                        \
     FLAG_ROW("max-events", "N",                                                                    \
-             "stop a run as undecided after N events (default: stop only if it makes no "          \
-             "progress)",                                                                          \
+             "stop a run after N events and report it as undecided (default: stop only runs that " \
+             "make no progress)",                                                                  \
              take_max_events, at, REPEAT_REPLACES)
 #define FLAG_STRICT(at)                                                                            \
     FLAG_ROW("strict", NULL, "fail on any unexpected harm, such as lost data or a long outage",    \
@@ -116,6 +118,18 @@ struct settings_flag {
     FLAG_SET(at), FLAG_SETTINGS(at), FLAG_BACKEND(at), FLAG_ELECTOR(at), FLAG_MAX_EVENTS(at)
 /* and for those that also list the accepted rules that were violated. */
 #define FLAGS_VERDICT(at) FLAG_STRICT(at), FLAG_ACCEPT(at)
+
+/* Exit statuses that mean the same in several commands. */
+#define EXIT_ROW(status, meaning)                                                                  \
+    {                                                                                              \
+        status, meaning                                                                            \
+    }
+#define EXIT_INPUT EXIT_ROW(2, "the input is invalid")
+#define EXIT_SAFETY EXIT_ROW(3, "a safety rule was violated")
+#define EXIT_LIVENESS EXIT_ROW(4, "no leader was elected although a healthy quorum was connected")
+#define EXIT_DETERMINISM EXIT_ROW(5, "two runs with the same seed gave different results")
+#define EXIT_BUG EXIT_ROW(70, "raftsim failed with an internal error")
+#define EXIT_OUTPUT EXIT_ROW(74, "the output could not be written")
 
 /* A command about one scenario, its first operand. */
 struct scenario_command {
@@ -140,6 +154,7 @@ bool take_count(void *field, const char *argument,
                 struct error *error); /* uint64_t, 1 .. 2^53 - 1 */
 bool take_duration(void *field, const char *argument, struct error *error);  /* uint64_t ns, > 0 */
 bool take_tolerance(void *field, const char *argument, struct error *error); /* double: "5%" */
+bool take_matrix(void *field, const char *argument, struct error *error); /* struct settings_flag */
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */
 bool take_max_events(void *field, const char *argument,

@@ -369,7 +369,9 @@ static bool refuse_files(const struct log_reader *reader, struct error *error)
         text_add(&said, ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, export the "
                         "log with journalctl -o short-iso-precise");
     if (!file->problem && !file->known) {
-        text_add(&said, ". The first line is '%s'. raftsim reads logs from ", file->first_line);
+        if (*file->first_line) /* JSON that is no log has no messages */
+            text_add(&said, ". The first line is '%s'", file->first_line);
+        text_add(&said, ". raftsim can read logs from ");
         for (size_t i = 0; i < log_format_count(); i++)
             text_add(&said, "%s%s", i ? ", " : "", log_format_at(i)->help);
     }

@@ -196,11 +196,11 @@ static const struct exercise snapshots = {
 
 static const struct option options_table[] = {
     CHOICE("flavor", flavors, MEMBER(raft.flavor),
-           "which Raft implementation to follow where implementations differ"),
+           "the Raft implementation whose behaviour is simulated"),
     CHOICE("protocol", protocols, MEMBER(raft.protocol),
            "standard Raft, or the fetch-based KRaft protocol of the given Kafka version. With "
-           "KRaft, election_timeout is the fixed fetch timeout and heartbeat is the interval "
-           "between idle records; default: raft"),
+           "KRaft, election_timeout is the fetch timeout, and heartbeat is how often an idle "
+           "leader writes a no-op record; default: raft"),
     VALUE("tick", FIELD_DURATION, WAY_TICKS, MEMBER(raft.tick_ns),
           "length of one timer tick, such as 100ms", .exercise = &leader_loss),
     TICKS("election_ticks", APPLY(apply_election_ticks),
@@ -210,7 +210,8 @@ static const struct option options_table[] = {
     TICKS("min_election_ticks", MEMBER(raft.election_min),
           "minimum election timeout in ticks; default: election_ticks", .exercise = &leader_loss),
     TICKS("max_election_ticks", APPLY(apply_max_election_ticks),
-          "exclusive upper limit of the election timeout in ticks; default: twice election_ticks",
+          "the election timeout is always shorter than this many ticks; default: twice "
+          "election_ticks",
           .exercise = &leader_loss),
     TICKS("heartbeat_ticks", MEMBER(raft.heartbeat), "ticks between a leader's heartbeats"),
     VALUE("election_timeout", FIELD_RANGE, WAY_RANGES, APPLY(apply_election_timeout),
@@ -281,11 +282,12 @@ static const struct option options_table[] = {
            "from its own state; default: index",
            .exercise = &reading),
     VALUE("read_lease", FIELD_DURATION, WAY_ANY, MEMBER(raft.read_lease_ns),
-          "how long the leader serves lease reads after it last checked with a quorum (TiKV); "
-          "default: no limit (etcd)",
+          "how long the leader may serve lease reads after it last heard from a quorum, as in "
+          "TiKV; default: no limit, as in etcd",
           .exercise = &reading),
     SWITCH("async_storage", APPLY(apply_async_storage),
-           "only votes and acknowledgements wait for disk writes", .exercise = &slow_disk),
+           "disk writes are asynchronous, so only votes and acknowledgements wait for them",
+           .exercise = &slow_disk),
     CHOICE("self_vote", self_votes, MEMBER(raft.self_vote_durable),
            "whether a candidate counts its own vote immediately, or only once the vote is on disk",
            .exercise = &slow_disk),
@@ -325,19 +327,20 @@ static const struct option options_table[] = {
            "the clock that timers use. clock-jump affects the \"wall\" clock, but not the "
            "\"monotonic\" clock; default: wall",
            .exercise = &clock_jump),
-    SWITCH("skip_first_ticks", MEMBER(host.skip_first_ticks),
-           "shortens the first election timeout after startup (etcd). A node skips election_ticks "
-           "- 2 ticks once two peers are connected, or election_ticks - 1 if it is the only member",
-           .exercise = &restarting),
+    SWITCH(
+        "skip_first_ticks", MEMBER(host.skip_first_ticks),
+        "shortens the first election timeout after startup (etcd). A node fast-forwards all but 2 "
+        "of its election_ticks once two peers are connected, or all but 1 if it is the only member",
+        .exercise = &restarting),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "how long a leader waits before it retries an unreachable peer, as [min, max]. The wait "
           "doubles each time (hashicorp/raft before 1.3.10); default: the connection's own "
           "backoff, if any",
           .exercise = &rejoining),
     LIMIT("restart_timeout_factor", 3, MEMBER(host.restart_factor),
-          "lengthens the first election timeout after a restart to this multiple of the shorter of "
-          "two random timeouts (Vault uses 3). Has no effect with peer_backoff; default: a normal "
-          "timeout",
+          "multiplies the first election timeout after a restart (Vault uses 3). The node picks "
+          "two random timeouts and multiplies the shorter one. This has no effect with "
+          "peer_backoff; default: a normal timeout",
           .exercise = &restarting),
     SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only after restoring it, and gets no entries until "
@@ -351,10 +354,10 @@ static const struct option options_table[] = {
            "voter. \"longest-connected\" picks the voter with the oldest connection, even if it "
            "has been silent for up to 5 s (etcd); default: longest-log",
            .exercise = &stopping),
-    VALUE(
-        "hand_over_after", FIELD_DURATION, WAY_ANY, MEMBER(host.parting_ns),
-        "delay between SIGTERM and the leadership transfer of stop_hands_over (Vault); default: 0s",
-        .exercise = &stopping),
+    VALUE("hand_over_after", FIELD_DURATION, WAY_ANY, MEMBER(host.parting_ns),
+          "with stop_hands_over, how long a leader waits after SIGTERM before it transfers "
+          "leadership (Vault); default: 0s",
+          .exercise = &stopping),
     SWITCH("stop_refuses_clients", MEMBER(host.closes_clients),
            "on SIGTERM a node closes its client port before it transfers leadership (etcd, Vault)",
            .exercise = &stopping),
@@ -380,14 +383,14 @@ static const struct option options_table[] = {
           "keeps running",
           .exercise = &removal),
     CHOICE("followers", followers, APPLY(apply_followers),
-           "how followers handle commands from clients that wait for replies (clients with \"at\", "
-           "\"timeout\" or \"one_at_a_time\"). \"forward\" sends the command to the leader, "
-           "\"proxy\" also relays the leader's reply, and \"refuse\" redirects the client to the "
-           "leader; default: forward",
+           "how a follower handles a command from a client that waits for the reply. This applies "
+           "to clients with \"at\", \"timeout\" or \"one_at_a_time\". \"forward\" sends the "
+           "command to the leader, \"proxy\" also relays the leader's reply, and \"refuse\" "
+           "redirects the client to the leader; default: forward",
            .exercise = &asking),
     VALUE("request_timeout", FIELD_DURATION, WAY_ANY, MEMBER(host.request_ns),
-          "a waiting client's command fails if it is not applied within this time plus two "
-          "election timeouts, including any wait for a leader (etcd); default: no limit, but "
+          "a node fails a client's command if it is not applied within this time plus two election "
+          "timeouts (etcd). Time spent waiting for a leader counts; default: no limit, but "
           "commands fail immediately if there is no leader",
           .exercise = &asking),
     VALUE("new_leader_waits", FIELD_DURATION, WAY_ANY, MEMBER(host.takeover_ns),

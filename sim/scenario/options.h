@@ -15,8 +15,10 @@
     X(NO_LOOP, "no_loop", "the node's Raft loop never runs, so it does not tick or send")          \
     X(NO_VOTERS, "no_voters", "the node starts with an empty list of voters")                      \
     X(DISCARD_LIGHT_READY, "discard_light_ready",                                                  \
-      "the node marks entries that its own write commits as applied, but never applies them")      \
-    X(PERSIST_AFTER_SEND, "persist_after_send", "the node sends before its writes are durable")    \
+      "the node marks entries as applied without applying them, if its own disk write commits "    \
+      "them")                                                                                      \
+    X(PERSIST_AFTER_SEND, "persist_after_send",                                                    \
+      "the node sends messages before its writes have reached the disk")                           \
     X(SHARED_SEND_QUEUE, "shared_send_queue",                                                      \
       "all peers share one send queue, so an unreachable peer blocks the others")                  \
     X(OUTPUT_AT_TICKS, "output_at_ticks", "the node sends messages only when it ticks")

@@ -74,11 +74,11 @@ holds "  but is named" said "checks failed"
 
 check() { "$program" sweep "$folder/crash.json" --set "sweep.expect={\"failover.total_ms.$1\": \"$2\"}" --runs "$3"; }
 expect "a p99 that holds in 367 runs is undecided" 6 check p99 "<= 9s" 367
-holds "  and says how many it needs" said "needs 368 runs"
+holds "  and says how many it needs" said "too few runs (<368)"
 expect "in 368 it passes" 0 check p99 "<= 9s" 368
 expect "one that is missed fails in any sample" 1 check p99 "<= 100ms" 10
 expect "any percentile can be named" 6 check p9999 "<= 9s" 10
-holds "  and has its own need" said "needs 36,887 runs"
+holds "  and has its own need" said "too few runs (<36,887)"
 expect "also a low one" 0 check p33 ">= 500ms" 20
 for name in p100 p0 p9999999; do
     expect "$name is refused" 2 check $name "<= 9s" 10

@@ -120,7 +120,7 @@ judged "nor a scenario that chose messages" lacks etcd '"transport": "messages",
 # ---- list ----
 
 "$program" list presets nomad >"$folder/out"
-holds "a preset lists its channels with their sources" says_like 'replication: pool of 3.*nomad/server.go'
+holds "a preset lists its channels with their sources" says_like 'replication: the pool has 3.*nomad/server.go'
 "$program" list presets tikv >"$folder/out"
 holds "a preset without known connections says so" says_like 'a generic model, not based on a real system'
 "$program" list connections common >"$folder/out"

@@ -84,6 +84,8 @@ tells "a slow disk is found by the line that the leader writes afterwards" "m1, 
 refused "an empty file is refused" "empty.log: this file is empty" diagnose "$folder/empty.log"
 seq 100 >"$folder/other.log"
 refused "a file of something else is refused with its first line" "The first line is '1'" diagnose "$folder/other.log"
+refused "JSON without log messages has no first line to quote" "a leader. raftsim can read logs from" \
+    diagnose scenarios/leader-crash.json
 iconv -t UTF-16 "$folder/m1.log" >"$folder/wide.log"
 refused "UTF-16 is refused" "this file is UTF-16" diagnose "$folder/wide.log"
 gzip -c "$folder/m2.log" | head -c 200 >"$folder/cut.log.gz"
@@ -326,7 +328,7 @@ logged m2 20:24:00.200000 "$b switched to configuration voters=(2459565876494606
 logged m1 20:24:02.000000 "$a became pre-candidate at term 1"
 logged m2 20:24:02.000000 "$b became pre-candidate at term 1"
 diagnose "$folder"/m[12].log
-tells "members that believe in other voters are told" "different voter lists" "its quorum is 2 of m2 333333"
+tells "members that believe in other voters are told" "different voter lists" "it lists these voters: m2, 333333"
 
 m1_leads
 ends "a leader that nobody doubts is the leader at the end" '.has_leader and .leader == "m1"' "$folder"/m[123].log
@@ -384,7 +386,7 @@ logged m2 20:24:14.100000 "$b [term: 2] received a MsgVote message with higher t
 logged m1 20:24:14.200000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 4]"
 elected m2 "$b" m1 "$a" 20:24:16 5
 diagnose "$folder"/m[123].log
-tells "nor is one that only passes a term on" "because m3 had campaigned alone"
+tells "nor is one that only passes a term on" "because m3 had been campaigning on its own"
 m1_leads
 logged m1 20:24:08.000000 "received terminated signal, shutting down"
 logged m1 20:24:08.001000 "$a [term 2] starts to transfer leadership to $c"
@@ -394,7 +396,7 @@ tells "a leader that hands over because of a signal was shut down" "m1, the lead
 m1_leads
 elected m3 "$c" m2 "$b" 20:24:08 3
 diagnose "$folder"/m[123].log
-tells "an open cause asks for no log that was given" "No member's log is missing"
+tells "an open cause asks for no log that was given" "already have the logs of all members"
 
 # ---- many elections: time in proportion ----
 

@@ -41,7 +41,7 @@ hclog 10.300 'nomad.raft: entering follower state: follower="Node at 10.0.0.3:1 
 hclog 30.000 "nomad: an idle line"
 claim "a follower that stops campaigning probably has a leader" "probably follows a leader" "There is no leader|has no leader"
 hclog 31.000 "agent.server: New leader elected: payload=east-4"
-claim "Consul's announcement names it" "east-4 is the leader" "No later leader"
+claim "Consul's announcement names it" "east-4 is the leader" "show no new leader"
 
 afresh
 hclog 01.000 'nomad.raft: entering follower state: follower="Node at 10.0.0.3:1 [Follower]" leader-address=10.0.0.1:1'

@@ -45,7 +45,7 @@ expect "hosts that lose votes break safety, and exit 3" 3 \
 expect "a correct core holds" 0 "$program" explore --swarm --seeds 1..200
 expect "every single fault of an election can be gone through" 0 \
     "$program" explore scenarios/leader-crash.json --systematic --seeds 1..400
-holds "and the page says how many there are" grep -q 'election steps' "$folder/out"
+holds "and the page says how many there are" grep -q 'the election has [0-9]* steps' "$folder/out"
 holds "in 80 columns" fits
 expect "so can pairs of them" 0 \
     "$program" explore scenarios/leader-crash.json --pairs --seeds 1..200

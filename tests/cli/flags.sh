@@ -17,7 +17,8 @@ for flag in --runs --seeds --jobs; do
     holds "every command that runs many seeds has $flag" all_have "$flag" \
         explain sweep report compare tune test baseline explore
 done
-holds "every command that prints a summary has -v" all_have -v run sweep merge compare tune explain diagnose test live
+holds "every command that prints a summary has -v" all_have -v run sweep merge compare tune explain diagnose test
+refused "live always prints everything, so it has no -v" "unknown flag -v, which works with run" live -v leader-crash
 
 refused "a flag of other commands names them" "--matrix, which works with report and compare" \
     sweep "$crash" --matrix cluster.nodes=3,5
@@ -57,3 +58,10 @@ refused "sweep cannot list accepted violations, so it has no --accept" "works wi
 refused "--out does not replace the scenario" "overwrite the scenario" sweep "$folder/a.yaml" --out "$folder/./a.yaml"
 cp "$folder/report/runs.db" "$folder/runs"
 refused "  or a results file of any name" "use --store" sweep "$folder/a.yaml" --out "$folder/runs"
+expect "the records are listed" 0 "$program" list records --format json
+holds "  each with a description of its own" python3 -c "
+import json
+helps = [row['help'] for row in json.load(open('$folder/out'))]
+assert len(set(helps)) == len(helps)"
+expect "the help of run" 0 "$program" run --help
+holds "  has a row for each exit status" test "$(sed -n '/^exit status:/,$s/^  \([0-9]\+\) .*/\1/p' "$folder/out" | xargs)" = "0 1 2 3 4 5 6 70 74"

@@ -19,7 +19,7 @@ done
 holds "a preset tells its system's own names" \
     prints "heartbeat-interval = 100 ms -> tick" list presets etcd-3.5
 holds "a preset tells what it is not" prints "approximation" list presets nats
-holds "a preset that was measured on another program says so" prints "(measured on a stand-in) k3s" list presets
+holds "a preset that was measured on another program says so" prints "(measured indirectly) k3s" list presets
 holds "one that was measured on its own system does not" prints "(measured) etcd 3.6" list presets
 holds "an alias is a name" prints "etcd-3.7" list presets etcd
 holds "an action tells its parameters" prints "max_down" schema

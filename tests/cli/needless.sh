@@ -91,7 +91,7 @@ measure "losses, where only the first node has long timeouts" 1 --set 'network={
 measure "syncs above a histogram's last bucket" 1 \
     --set 'disk.fsync={"histogram": {"2ms": 900000, "128ms": 999000, "+Inf": 1000000}}'
 expect "placeholder delays" 1 "$program" tune "$etcd" --needless --set invented_delays=true
-tells "give no verdict" "CANNOT TELL" "invented"
+tells "give no verdict" "CANNOT TELL: the delays were not measured" "invented"
 slow='{"at": "0s", "do": "disk-slow", "node": "all", "fsync": {"mixture": [[5000, "1ms"], [1, "800ms"]]}, "for": "60s"}'
 expect "a shorter timeout on a disk that the timeline slows for a while" 0 "$program" compare "$etcd" --runs 20 \
     --both duration=60s --both "timeline=[$slow, {\"at\": \"30s\", \"do\": \"crash\", \"node\": \"leader\"}]" \

@@ -36,6 +36,9 @@ with '' ', "expect": {"failover.totl_ms.max": "<= 1s"}' |
 refused "a raft option without its place" "did you mean cluster.raft.pre_vote?" \
     run scenarios/leader-crash.json --set raft.pre_vote=true
 refused "a misspelt preset" 'did you mean "etcd"?' new --preset etdc
+refused "a misspelt metric that ends like a statistic" '"leader.count"; did you mean "leaders.count"?' \
+    run leader-crash --set 'expect={"leader.count": "< 3"}'
+refused "a matrix without values" "--matrix: expected PATH=VALUES" compare leader-crash --matrix network.loss
 refused "a table that is none" "expected one of scenarios, actions, metrics, " list foo
 refused "a comparison with nothing" "raftsim compare: nothing to compare with: give --set, " \
     compare scenarios/leader-crash.json

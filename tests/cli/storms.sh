@@ -26,7 +26,7 @@ expect "  and the shrunk one replays it" 3 sh "$folder/shrunk"
 refused "explore draws no clusters for an elector" "needs FILE" explore --swarm --elector examples/own-elector/elector.py
 
 expect "explore runs a storm for each seed" 0 "$program" explore --swarm --runs 30 --strict
-tells "  and counts them" "in 30 schedules and 30 storms"
+tells "  and counts them" "in 30 schedules and 30 storms of repeated faults"
 expect "a storm has a name" 0 "$program" explore --swarm --schedule s7
 refused "  but cannot be changed" "unknown schedule" explore --swarm --schedule s7+1
 

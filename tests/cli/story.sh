@@ -35,9 +35,9 @@ m2_wins()
     etcd m2 23.205 "raft: $b became leader at term 5"
 }
 claimed_leader MsgAppResp && m2_wins
-claim "a member whose own log shows no win was not elected" "m3 had campaigned alone" "m3 was elected|leader twice"
+claim "a member whose own log shows no win was not elected" "m3 had been campaigning on its own" "m3 was elected|leader twice"
 claimed_leader MsgAppResp && etcd m3 23.100 "raft: $c is starting a new election at term 4"
-claim "nor does it lead at the end" "m3 had campaigned alone" "m3 was elected|m3 is the leader|m3 leader since"
+claim "nor does it lead at the end" "m3 had been campaigning on its own" "m3 was elected|m3 is the leader|m3 leader since"
 claimed_leader MsgHeartbeat && m2_wins
 claim "a heartbeat proves a win whose line is missing" "m3 was elected"
 afresh
@@ -45,7 +45,7 @@ etcd m1 01.000 "raft: $a became leader at term 2"
 etcd m3 20.000 "raft: $c became candidate at term 3"
 etcd m2 20.010 "raft: raft.node: $b changed leader from $a to $c at term 3"
 etcd m3 40.000 "etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for 9ms, to $b)"
-claim "so does its own warning of a late heartbeat" "m3 was elected" "No later leader"
+claim "so does its own warning of a late heartbeat" "m3 was elected" "show no new leader"
 
 # ---- a member that replicates ----
 
@@ -81,7 +81,7 @@ restart() # logger
     hclog m1 30.000 "$1: initial configuration: index=1"
 }
 restart nomad.raft
-claim "Nomad would have logged a shutdown" "confirmed: a process exit"
+claim "Nomad would have logged a shutdown" "confirmed: a crashed or killed process"
 restart raft
 claim "an unknown program may have been shut down" "or was shut down" "confirmed:|confirmed "
 etcd_restart() # version
@@ -94,7 +94,7 @@ etcd_restart() # version
     etcd m1 30.000 "etcdmain: etcd Version: $1"
 }
 etcd_restart 3.4.30
-claim "etcd 3.4 would have logged a shutdown" "confirmed: a process exit"
+claim "etcd 3.4 would have logged a shutdown" "confirmed: a crashed or killed process"
 for version in 2.3.8 3.40.0; do
     etcd_restart $version
     claim "etcd $version may have been shut down" "or was shut down" "confirmed:|confirmed "

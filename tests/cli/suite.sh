@@ -50,7 +50,7 @@ expect "an expectation missed exits 1" 1 "$program" test missed.json
 holds "and says where it stands in the file" grep -q 'missed.json:2:46  \$.expect' out
 expect "an expectation missed by all runs together exits 1" 1 "$program" test slow.json
 holds "and says where it stands" grep -q 'slow.json:2:74  \$.sweep.expect' out
-holds "how many runs are to blame, against all" says_like '[0-9]+ runs \(.*Mean phases of these runs'
+holds "how many runs are to blame, against all" says_like '[0-9]+ runs \(.*Mean time per phase in these runs'
 worst=$(printed worst)
 holds "which was the worst" sh -c "echo '$worst' | grep -q ' run slow.json --seed [0-9]'"
 expect "in a command that works as printed" 0 sh -c "$worst"

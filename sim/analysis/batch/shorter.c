@@ -128,7 +128,7 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
         return false;
     if (why)
         text_add(why,
-                 "A timeout of %s is too short: %s calls for at least %u round trips, and a round "
+                 "A timeout of %s is too short: %s recommends at least %u round trips, and a round "
                  "trip between %s and %s takes %s.",
                  short_duration(timeout_ns).text, scenario->preset, trips,
                  scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name,

@@ -219,11 +219,13 @@ static void print_member(struct doc *doc, const struct incident *incident,
     add_stance(incident, standing, text);
     if (standing->voter_count && standing->stance != STANCE_DOWN &&
         (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
-        text_add(text, "; its quorum is %u of", standing->voter_count / 2 + 1);
+        const char *separator = "; it lists these voters:";
         for (size_t i = 0; i < logs->member_count; i++)
             for (uint32_t j = 0; j < standing->voter_count; j++)
-                if (standing->voters[j] == logs->members[i].id)
-                    text_add(text, " %s", name_text(logs, standing->voters[j]).text);
+                if (standing->voters[j] == logs->members[i].id) {
+                    text_add(text, "%s %s", separator, name_text(logs, standing->voters[j]).text);
+                    separator = ",";
+                }
     }
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];

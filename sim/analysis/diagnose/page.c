@@ -104,7 +104,7 @@ static void add_settings(const struct incident *incident, struct text *text)
 void logs_text(const struct incident *incident, bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
-    text_add(text, "Read %s of %s%s%s", short_counted(logs->file_count, "log").text,
+    text_add(text, "Analysed %s of %s%s%s", short_counted(logs->file_count, "log").text,
              logs->program->name, *logs->version ? " " : "", logs->version);
     for (size_t i = 0, named = 0; i < logs->member_count; i++)
         if (logs->members[i].has_log)
@@ -125,7 +125,8 @@ void logs_text(const struct incident *incident, bool verbose, struct text *text)
         text_add(text, " This diagnosis covers Raft group (region) %" PRIu64 ".", logs->group);
     add_clocks(logs, text);
     if (logs->format->hides_votes && logs->source_count > 1)
-        text_add(text, " These logs do not record votes, so raftsim cannot check for clock skew.");
+        text_add(text, " raftsim cannot check for clock skew, because that needs votes, which "
+                       "these logs do not record.");
     if (logs->forgotten_ns)
         text_add(
             text, " There are too many elections, so those before %s are omitted.",

@@ -215,7 +215,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
         text_add(text, "These logs do not show %s. ", stood_still ? "which" : "why");
     if (!outage->after) {
         text_add(text, outage->later_naming ? "The length of the outage is unknown."
-                                            : "No later leader is logged.");
+                                            : "The logs show no new leader after that.");
         return;
     }
     add_name(incident, outage->after->leader, text);
@@ -386,8 +386,8 @@ void fetch_text(const struct incident *incident, const struct logged_outage *out
                      leader ? "whether the leader was reachable" : "which member was the leader");
         else
             text_add(text,
-                     "No member's log is missing. Check the kernel logs and the disk and network "
-                     "metrics from %s to %s.",
+                     "You already have the logs of all members. Check the kernel logs and the disk "
+                     "and network metrics from %s to %s.",
                      time_text(logs, from).text, time_text(logs, to).text);
         return;
     }

@@ -100,8 +100,8 @@ static void print_headline(const struct explore *explore, struct doc *doc)
     doc_print(doc, "%s%s%s in %s", doc_colour(doc, light_paint(light)), words,
               doc_colour(doc, PAINT_NONE), short_counted(counts->schedules, "schedule").text);
     if (counts->storms)
-        doc_print(doc, " and %s", short_counted(counts->storms, "storm").text);
-    doc_print(doc, "%s\n", failed ? ", grouped by rule and cause" : "");
+        doc_print(doc, " and %s of repeated faults", short_counted(counts->storms, "storm").text);
+    doc_print(doc, "\n%s", failed ? "The failures are grouped by rule and cause.\n" : "");
     if (counts->accepted)
         doc_print(doc, "An accepted rule was violated in %s of them.\n",
                   short_count(counts->accepted).text);
@@ -143,7 +143,8 @@ static void print_coverage(const struct explore *explore, struct doc *doc)
     for (size_t i = 0; i < action_count(); i++)
         all += coverage_of_fault(coverage, i);
     text_add(doc_paragraph(doc, "\nCOVERAGE", INDENT),
-             "%s states (combinations of role, incoming message and active fault)",
+             "%s states were reached (a state combines a node's role, an incoming message and an "
+             "active fault)",
              short_count(all).text);
     if (all == 0)
         return;
@@ -202,7 +203,7 @@ static void print_outlook(const struct explore *explore, struct doc *doc)
              later.states == 1 ? "" : "s", short_count(later.findings).text,
              later.findings == 1 ? "" : "s");
     text_add(words, "%s ",
-             later.states || later.findings ? "Searching twice as long may add about as many again."
+             later.states || later.findings ? "Searching twice as long may add about as many more."
                                             : "Searching twice as long will probably add little.");
     text_add(words,
              "The search may have missed failures that occur in fewer than 1 in %s schedules.",
@@ -213,8 +214,11 @@ void explore_page(const struct explore_report *report, FILE *out)
 {
     struct doc doc = doc_terminal();
     struct text *words = doc_paragraph(&doc, "", 0);
-    text_escape(words, report->file ? report->file : "any cluster");
-    text_add(words, ": %s", report->searched);
+    text_escape(words, report->file ? report->file : report->searched);
+    if (report->file)
+        text_add(words, ": %s", report->searched);
+    else
+        text_add(words, " on random clusters");
     doc_print(&doc, "\n");
     print_found(report, &doc);
     if (!report->explore->name) { /* else one schedule is shown again */

@@ -159,7 +159,9 @@ uint64_t steps_count(const struct steps *steps)
 
 void steps_text(const struct steps *steps, char *text, size_t size)
 {
-    snprintf(text, size, "%zu election steps from %s to %s, %" PRIu64 " faults per step",
+    snprintf(text, size,
+             "the election has %zu steps from %s to %s, and each step has %" PRIu64
+             " possible faults",
              steps->count, short_at(steps->begin_ns).text, short_at(steps->end_ns).text,
              harms_per_step(steps));
 }

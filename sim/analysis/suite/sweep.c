@@ -133,7 +133,9 @@ static void write_means(const struct missed *missed, const struct part *parts)
     bool any = store_step(store, row);
     uint32_t shown = 0;
     doc_print(missed->doc,
-              "\n    Mean phases of these runs in ms (all runs in brackets):\n       ");
+              "\n"
+              "    Mean time per phase in these runs, in ms (mean of all runs in parentheses):\n"
+              "       ");
     for (int i = 0; any && parts[i].name; i++) {
         bool missing = strcmp(parts[i].column, "no_quorum_ms") == 0 &&
                        !(sqlite3_column_double(row, 2 * i + 1) > 0);

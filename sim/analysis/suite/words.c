@@ -145,7 +145,7 @@ static void add_seeds(const struct suite_case *one, const struct suite_failure *
                       struct text *text)
 {
     if (failure->source == SUITE_OF_BASELINE && failure->runs > 0)
-        text_add(text, "%s", short_counted(failure->runs, "pair").text);
+        text_add(text, "%s", short_counted(failure->runs, "seed").text);
     else if (failure->source == SUITE_OF_BASELINE)
         text_add(text, "baseline");
     else if (failure->source == SUITE_OF_SWEEP)
@@ -177,7 +177,8 @@ void suite_seeds(const struct suite_case *one, struct text *text)
 static void add_heading(const struct suite_case *one, const struct suite_failure *failure,
                         struct text *text)
 {
-    text_add(text, "    also %s, ", name_of(failure));
+    text_add(text, "    Another failure (%s) on ", name_of(failure));
+    text_add(text, "%s", failure->source == SUITE_OF_BASELINE && !failure->runs ? "the " : "");
     add_seeds(one, failure, text);
     text_add(text, "%s:\n", failure->source == SUITE_OF_SWEEP ? " together" : "");
 }

@@ -56,13 +56,17 @@ static void print_text(const struct needless *needless, const struct example *ex
     struct doc doc = doc_terminal();
     double limit = tune->demands.a_day;
     struct text *head = doc_paragraph(&doc, "", 0);
-    text_add(head, "%s: a timeout of %s ",
-             tune_is_within(tune, needless) ? "WITHIN THE LIMIT"
-             : needless->bounds.low > limit ? "ABOVE THE LIMIT"
-                                            : "CANNOT TELL",
+    bool may_exceed = needless->bounds.high > limit, exceeds = needless->bounds.low > limit;
+    text_add(head, "%s a timeout of %s ",
+             tune_is_within(tune, needless) ? "WITHIN THE LIMIT:"
+             : exceeds                      ? "ABOVE THE LIMIT:"
+             : may_exceed                   ? "CANNOT TELL:"
+                          : "CANNOT TELL: the delays were not measured. With the assumed delays,",
              timeout_words(&scenario->nodes[1].options).text);
     needless_text(needless, true, head);
-    text_add(head, " The limit is %s per month. %s", per_month(limit).text, NEEDLESS_ASSUMPTIONS);
+    text_add(head, " The limit is %s per month%s. %s", per_month(limit).text,
+             may_exceed && !exceeds ? ", and the true rate may be above or below it" : "",
+             NEEDLESS_ASSUMPTIONS);
     add_placeholders(tune, doc_paragraph(&doc, "\n", 0));
     add_few_samples(tune, doc_paragraph(&doc, "\n", 0));
     if (example->page)

@@ -100,8 +100,8 @@ void add_harm(const struct tune *tune, struct text *text)
         return;
     const struct harm_change *harm = &tune->harms[id];
     text_add(text,
-             "The scenario already shows %s: %s in %s of %s runs. This advice does not address "
-             "that; run raftsim explain with --seed %" PRIu64 ".",
+             "The scenario already shows %s: %s in %s of %s runs. This advice does not fix that "
+             "problem. To see its cause, run raftsim explain with --seed %" PRIu64 ".",
              harm->unexpected ? "harm" : "expected harm", harm_at(id)->title,
              short_count(harm->runs[1]).text, short_count(tune->whole_runs).text, harm->seed);
 }
@@ -184,7 +184,9 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
                  timeout_words(&one->timers).text, one->present ? " (the current setting)" : "",
                  short_span_ms(one->p99.at.number).text,
                  short_number(one->p99.at.number / chosen->p99.at.number, 1).text);
-    text_add(text, "No election starts until a follower's timeout expires.");
+    text_add(
+        text,
+        "A longer timeout slows failover, because no election starts until a follower times out.");
 }
 
 static void add_left_out(const struct tune *tune, struct text *text)
@@ -201,9 +203,11 @@ static void add_left_out(const struct tune *tune, struct text *text)
     if (stays)
         text_add(text, " Slowdowns from \"chaos\" are included.");
     if (timeline || goes)
-        text_add(text, " The %s%s%s served only to check for new harms.",
-                 timeline ? "timeline" : "", timeline && goes ? " and the " : "",
-                 goes ? "chaos faults that stop nodes or cut links" : "");
+        text_add(
+            text,
+            " The scenario's %s%s%s served only to check that the setting causes no new problems.",
+            timeline ? "timeline" : "", timeline && goes ? " and the " : "",
+            goes ? "chaos faults that stop nodes or cut links" : "");
 }
 
 /* Does the latency between voters vary? */
@@ -226,8 +230,8 @@ void add_placeholders(const struct tune *tune, struct text *text)
     if (!tune->placeholders)
         return;
     placeholders_text(tune->scenario, text);
-    text_add(text, " Until then, raftsim tries no shorter timeouts, and these results may not "
-                   "apply to your cluster.");
+    text_add(text, " Until then, these results may not apply to your cluster, and raftsim does not "
+                   "recommend shorter timeouts.");
 }
 
 /* A cluster draws a delay about once per heartbeat; samples show none that is rarer than one of

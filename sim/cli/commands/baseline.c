@@ -43,8 +43,8 @@ static bool take_metric(void *field, const char *argument, struct error *error)
 
 static const struct flag flags[] = {
     {"seeds", "A..B",
-     "seeds to save (default: the scenario's sweep.seeds, or 1..1000); with check, the same number "
-     "of new seeds",
+     "the seeds to save (default: the scenario's sweep.seeds, or 1..1000). With check, run these "
+     "seeds instead; there must be as many as were saved",
      take_seeds, .offset = AT(seeds)},
     FLAG_RUNS(AT(seeds)),
     {"tolerance", "SHARE", "with check, accept changes up to this percentage (default: 5%)",
@@ -57,19 +57,27 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "the baseline was saved, or the check passed"},
+    {1, "the results are worse than the baseline"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_LIVENESS,
+    {6, "the check is undecided: the simulator has changed since the baseline was saved, the "
+        "results are mixed, there are too few runs, or no run was affected by a changed setting"},
+    {0},
+};
+
 static const struct usage usage = {
     .command = "baseline",
     .operands = "save|check FILE|DIR...",
-    .help = "`save` records each seed's harms and election times in a small file next to the "
-            "scenario. `check` runs the same seeds again. It fails if significantly more runs have "
-            "a harm or miss an expectation. It also fails if waits, outages or elections got "
-            "significantly longer, by more than the tolerance.",
+    .help = "`save` records the election times and problems (harms) of each seed in a small file "
+            "next to the scenario. `check` runs the same seeds again. It fails if significantly "
+            "more runs have a problem or miss an expectation. It also fails if waits, outages or "
+            "elections got significantly longer, by more than the tolerance.",
     .examples = "example: raftsim baseline save scenarios/leader-crash.json\n"
-                "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n"
-                "exit status: 0 passed, 1 worse, 2 an error in the input, 3 safety broken,\n"
-                "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 undecided: the model changed since it was saved, the result is mixed,\n"
-                "    there are too few runs to tell, or no run exercised a changed setting\n",
+                "         raftsim baseline check scenarios/leader-crash.json --tolerance 5%\n",
+    .exits = exits,
     .flags = flags,
     .least = 2,
     .most = FILES_MAX,
@@ -201,13 +209,13 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_counted(check->runs->done, "seed").text);
     else if (change->worth == WORTH_BETTER)
         printf("%s %s  better than the baseline, %s\n", ok, name,
-               short_counted(check->pairs, "pair").text);
+               short_counted(check->pairs, "seed").text);
     else if (change->worth == WORTH_UNSAFE)
         printf("%s %s  safety violations did not increase; times are not compared\n", ok, name);
     else
         printf("%s %s  no significant regression above %s %%, %s\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
-               short_counted(check->pairs, "pair").text);
+               short_counted(check->pairs, "seed").text);
     struct doc doc = doc_terminal();
     notes_print(&job->scenario, NULL, &doc);
     baseline_veto_text(check, doc_paragraph(&doc, "", 4));
@@ -371,7 +379,7 @@ static int command(int argc, char **argv)
 
 const struct command command_baseline = {
     .name = "baseline",
-    .help = "fail when a change adds harm or makes elections slower",
+    .help = "fail when a change causes new problems or slower elections",
     .usage = &usage,
     .run = command,
 };

@@ -75,16 +75,16 @@ static bool take_file(void *field, const char *argument, struct error *error)
 static const struct flag flags[] = {
     {"set", "PATH=VALUE", "change a key for B only, such as cluster.raft.pre_vote=true",
      take_setting, .offset = AT(settings), .repeat = REPEAT_BY_KEY},
-    {"with-backend", "FILE", "B runs your own Raft, a library or a program; see --backend",
+    {"with-backend", "FILE", "use your own Raft implementation for B only (see --backend)",
      take_backend, .offset = AT(settings), .repeat = REPEAT_BY_KEY},
-    {"with-elector", "FILE", "B runs your own partition elector; see --elector", take_elector,
-     .offset = AT(settings)},
+    {"with-elector", "FILE", "use your own partition elector for B only (see --elector)",
+     take_elector, .offset = AT(settings)},
     {"with", "FILE", "use this scenario as B; repeat the flag to compare several files", take_file,
      .offset = AT(with), .repeat = REPEAT_ADDS},
     FLAG_MATRIX(AT(matrix)),
     {"settings", "FILE",
-     "read B's Raft settings from your system's configuration file; if given twice, the first file "
-     "is A's; implies --strict",
+     "read B's Raft settings from your system's configuration file. If you give two files, A uses "
+     "the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
     {"strict", NULL, "exit with 1 if B is worse, and with 6 if the result is mixed or undecided",
      take_switch, .offset = AT(strict)},
@@ -98,8 +98,7 @@ static const struct flag flags[] = {
     FLAG_RUNS(AT(seeds)),
     {"metric", "NAME",
      "base the verdict on this metric; may be given up to 6 times (default: client wait, failover, "
-     "term churn, convergence "
-     "and catch-up)",
+     "term churn, convergence and catch-up)",
      take_metric, .offset = AT(metrics), .repeat = REPEAT_ADDS},
     {"tolerance", "SHARE", "ignore changes in time up to this percentage (default: 1%)",
      take_tolerance, .offset = AT(tolerance)},
@@ -115,8 +114,9 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "compare",
     .operands = "FILE",
-    .help = "Runs the same seeds under two or more settings and prints what changed, by how much, "
-            "and whether that is significant.",
+    .help =
+        "Runs the same seeds under two or more settings and prints what changed, by how much, and "
+        "whether that is significant. A is the scenario in FILE, and B is the changed version.",
     .examples = "example: raftsim compare scenarios/leader-crash.json \\\n"
                 "             --set cluster.raft.pre_vote=false --seeds 1..10000\n"
                 "         raftsim compare scenarios/leader-crash.json --out loss \\\n"

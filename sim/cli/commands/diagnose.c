@@ -38,9 +38,9 @@ static const struct flag flags[] = {
     {"out", "FILE", "also write an HTML timeline of the incident", take_text, .offset = AT(page)},
     {"page", "FILE", "same as --out", take_text, .offset = AT(page)},
     {"scenario", "FILE",
-     "also write a scenario that behaves like the cluster, to try other settings on it", take_text,
-     .offset = AT(scenario)},
-    {"runs", "N", "simulate each piece of advice on N seeds (default: 200)", take_count,
+     "also write a scenario that replays the incident, so that you can try other settings",
+     take_text, .offset = AT(scenario)},
+    {"runs", "N", "test each recommendation by simulating N seeds (default: 200)", take_count,
      .offset = AT(advice_seeds)},
     {"advice-seeds", "N", "same as --runs", take_count, .offset = AT(advice_seeds)},
     FLAG_JSON(AT(json)),
@@ -49,17 +49,24 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "the logs end with a leader, and every outage is explained"},
+    {2, "the input is invalid, or no log could be read"},
+    {6, "the logs show no leader at the end, or raftsim cannot explain everything in them"},
+    {0},
+};
+
 static const struct usage usage = {
     .command = "diagnose",
     .operands = "LOG...",
-    .help = "Reads the logs of a real cluster and says whether it has a leader, and if not, why. "
-            "For each lost leader it gives the cause, the lines that show it, and what would have "
-            "helped. Give the logs of all members if you can. A LOG may be a file, a folder, an "
-            "archive or an export of a log store; - is standard input.",
+    .help =
+        "Reads the logs of a real cluster and reports whether it has a leader, and if not, why. "
+        "For each lost leader it gives the cause, the log lines that show it, and what would have "
+        "helped. Give the logs of all members if you can. A LOG may be a file, a folder, an "
+        "archive or an export from a log store such as Loki. Use - to read standard input.",
     .examples = "example: raftsim diagnose m1.log m2.log m3.log\n"
-                "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n"
-                "Exit status: 0 if the logs end with a leader and every outage is explained,\n"
-                "6 if not, 2 if no log can be read.\n",
+                "         journalctl -u etcd -o short-iso-precise | raftsim diagnose -\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1000,

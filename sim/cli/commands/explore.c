@@ -31,21 +31,23 @@ struct explore_flags {
 #define AT(member) offsetof(struct explore_flags, member)
 
 static const struct flag flags[] = {
-    {"swarm", NULL, "randomize the cluster too: size, core, options, clients, network and disks",
+    {"swarm", NULL,
+     "also choose the cluster at random: its size, Raft variant, options, clients, network and "
+     "disks",
      take_switch, .offset = AT(swarm)},
     {"systematic", NULL, "try every single fault at every step of an election in FILE", take_switch,
      .offset = AT(systematic)},
     {"pairs", NULL, "like --systematic, but with random pairs of faults", take_switch,
      .offset = AT(pairs)},
     {"hosts", NULL,
-     "also use hosts, disks and options that break Raft's assumptions, such as disk-lie, wipe and "
+     "also try faults and options that break Raft's assumptions, such as disk-lie, wipe and "
      "persist_after_send",
      take_switch, .offset = AT(hosts)},
     {"strict", NULL, "fail if an unexpected harm remains after the faults end", take_switch,
      .offset = AT(strict)},
     {"seeds", "A..B",
-     "run these schedules (default: up to 10,000 in 30s; 100,000 with --pairs; all with "
-     "--systematic)",
+     "run the schedules with these seeds. By default, the search ends after 30s or 10,000 "
+     "schedules (100,000 with --pairs, all with --systematic)",
      take_seeds, .offset = AT(seeds)},
     {"runs", "N", "run schedules 1 to N", take_runs, .offset = AT(seeds)},
     {"budget", "TIME", "search for at most this long, such as 5m", take_duration,
@@ -53,7 +55,7 @@ static const struct flag flags[] = {
     {"schedule", "NAME", "replay one schedule from an earlier search", take_text,
      .offset = AT(schedule)},
     FLAG_JOBS(AT(jobs)),
-    {"out", "DIR", "save each failure and harm as a scenario in DIR", take_text,
+    {"out", "DIR", "save a scenario in DIR for each problem found", take_text,
      .offset = AT(folder)},
     FLAGS_SCENARIO(AT(settings)),
     FLAG_ACCEPT(AT(settings)),
@@ -61,21 +63,29 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "no failure was found"},
+    {1, "the cluster did not recover from repeated faults or, with --strict, there was an "
+        "unexpected harm"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_LIVENESS,
+    {6, "a run reached the event limit, or liveness could not be checked in any run"},
+    EXIT_BUG,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "explore",
     .operands = "[FILE]",
-    .help =
-        "Injects random faults into the cluster in FILE, or into random clusters. The file's own "
-        "faults and expectations are ignored. Each run ends by restoring a majority. The output "
-        "lists the faults that broke a safety rule, kept that majority from electing a leader, or "
-        "caused lasting harm. Each seed also runs a storm, in which faults repeat many times.",
-    .examples = "example: raftsim explore mine.json --budget 5m --out found\n"
-                "\n"
-                "exit status: 0 nothing failed, 1 no recovery from a storm, or a harm with\n"
-                "  --strict, 3 safety broken,\n"
-                "  4 no leader elected although a healthy quorum was connected,\n"
-                "  6 the event limit was reached, or liveness could never be judged,\n"
-                "  70 raftsim itself failed\n",
+    .help = "Injects random faults into the cluster in FILE, or into random clusters. The file's "
+            "own faults and expectations are ignored. Each seed produces one sequence of faults, "
+            "called a schedule, after which a majority of the nodes is restored. The output lists "
+            "the faults that broke a safety rule, kept that majority from electing a leader, or "
+            "caused a lasting problem. Each seed also produces a second run, called a storm, in "
+            "which faults repeat many times.",
+    .examples = "example: raftsim explore mine.json --budget 5m --out found\n",
+    .exits = exits,
     .flags = flags,
     .least = 0,
     .most = 1,

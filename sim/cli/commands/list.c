@@ -97,7 +97,7 @@ static void add_row(struct text *text, const cJSON *row)
     if (json_member(row, "required"))
         text_add(&help, "(required) ");
     if (json_member(row, "measured_on_stand_in"))
-        text_add(&help, "(measured on a stand-in) ");
+        text_add(&help, "(measured indirectly) ");
     else if (string_of(row, "measured_against"))
         text_add(&help, "(measured) ");
     if (string_of(row, "approximation"))

@@ -24,7 +24,6 @@ struct live_flags {
     const char *server, *keep, *data, *out;
     uint64_t runs, jobs;
     bool json;
-    bool verbose;
     enum colour_mode colour;
 };
 
@@ -32,14 +31,15 @@ struct live_flags {
 
 static const struct flag flags[] = {
     {"server", "NAME[=PATH]",
-     "etcd, nomad, vault or kafka, optionally with the path of its binary (default: builtin)",
+     "the server to run: etcd, nomad, vault, kafka or builtin (raftsim's own Raft, the default). "
+     "PATH is where it is installed",
      take_text, .offset = AT(server)},
-    {"runs", "N", "run it N times, and compare the results with the simulation", take_count,
-     .offset = AT(runs)},
+    {"runs", "N", "run the scenario N times, and compare the results with the simulation",
+     take_count, .offset = AT(runs)},
     {"jobs", "N", "run at most N clusters at once (default: 8 per CPU, fewer on a busy machine)",
      take_count, .offset = AT(jobs)},
-    {"seed", "N", "use this seed instead of the scenario's; --runs counts up from it", take_seed,
-     .offset = AT(seed)},
+    {"seed", "N", "use this seed instead of the scenario's; with --runs, this is the first seed",
+     take_seed, .offset = AT(seed)},
     FLAG_SET(AT(settings)),
     FLAG_SETTINGS(AT(settings)),
     FLAG_MAX_EVENTS(AT(settings)),
@@ -52,8 +52,16 @@ static const struct flag flags[] = {
     {"out", "DIR",
      "write the chart of --runs to DIR (default: reports/out, or no chart with --format json)",
      take_text, .offset = AT(out)},
-    FLAG_VERBOSE(AT(verbose)),
     FLAG_COLOR(AT(colour)),
+    {0},
+};
+
+static const struct exit_row exits[] = {
+    {0, "the real runs match the simulation"},
+    {1, "the real runs differ from the simulation or, with --strict, there was an unexpected harm"},
+    {2, "the input is invalid, or a server did not start"},
+    EXIT_SAFETY,
+    {6, "raftsim cannot tell, because there were too few runs or the machine was busy"},
     {0},
 };
 
@@ -62,11 +70,11 @@ static const struct usage usage = {
     .operands = "FILE",
     .help = "Runs a scenario on real processes in real time, in private network namespaces. The "
             "output is the same as for `run -v`.",
-    .examples = "  raftsim live leader-crash\n"
-                "  raftsim live leader-crash --server etcd --runs 30\n\n"
-                "exit status: as for `run`, and 2 if a server does not start. With --runs:\n"
-                "  0 agrees, 1 differs or, with --strict, an unexpected harm, 3 safety broken,\n"
-                "  6 cannot tell: too few runs, or a busy machine\n",
+    .examples =
+        "example: raftsim live leader-crash\n"
+        "         raftsim live leader-crash --server etcd --runs 30\n\n"
+        "A single run has the same exit statuses as `run`. The table below is for --runs.\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1,
@@ -260,7 +268,7 @@ static int command(int argc, char **argv)
 
 const struct command command_live = {
     .name = "live",
-    .help = "run a scenario for real: built-in, etcd, Nomad, Vault or Kafka",
+    .help = "run a scenario on real servers, such as etcd, Vault or Kafka",
     .usage = &usage,
     .run = command,
 };

@@ -62,8 +62,9 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "report",
     .operands = "FILE",
-    .help = "Sweeps a scenario, or reads a sweep's results file, and writes one HTML page with "
-            "gnuplot charts. If you run it again, only the missing seeds are simulated.",
+    .help =
+        "Writes an HTML page with charts of many runs. FILE is a scenario to run, or the results "
+        "file of an earlier sweep. If you run it again, only the missing seeds are simulated.",
     .examples = "example: raftsim report scenarios/leader-crash.json --seeds 1..10000\n"
                 "         raftsim report scenarios/leader-crash.json --matrix network.loss=0..30%\n"
                 "         raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db\n"

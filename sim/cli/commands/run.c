@@ -38,15 +38,25 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "the run passed"},
+    {1, "a check failed or, with --strict, there was an unexpected harm"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_LIVENESS,
+    EXIT_DETERMINISM,
+    {6, "the run is undecided, for example because a fault never fired"},
+    EXIT_BUG,
+    EXIT_OUTPUT,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "run",
     .operands = "FILE",
     .help = "Runs a scenario once and prints the verdict, convergence, term churn and failover "
             "times. Add -v to see the settings, the elections and all checks.",
-    .examples = "exit status: 0 passed, 1 expectation missed, 2 invalid input,\n"
-                "  3 safety broken, 4 no leader elected although a healthy quorum was connected,\n"
-                "  5 not deterministic, 6 undecided, 70 raftsim itself failed,\n"
-                "  74 output cannot be written\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1,

@@ -31,7 +31,8 @@ struct shrink_flags {
 static const struct flag flags[] = {
     FLAG_SEED(AT(seed)),
     {"rule", "NAME",
-     "preserve a violation of this rule, even if another rule breaks first (see continue_after)",
+     "keep a violation of this safety rule, even if another rule is violated first (see the "
+     "scenario key continue_after)",
      take_text, .offset = AT(rule)},
     {"out", "MIN.json", "write the reduced scenario to this file", take_text, .offset = AT(out)},
     FLAGS_SCENARIO(AT(settings)),
@@ -43,16 +44,23 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "the reduced scenario was written"},
+    {2, "the input is invalid, or the run has no failure or harm to reduce"},
+    EXIT_OUTPUT,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "shrink",
     .operands = "FILE",
-    .help = "Reduces a failing run to the smallest scenario that still fails in the same way. The "
-            "reduced scenario expects that failure, so it passes until the cause is fixed. A run "
-            "that passes with a harm is reduced to the smallest scenario with that harm.",
+    .help =
+        "Reduces a failing run to the smallest scenario that still fails in the same way. The "
+        "reduced scenario expects that failure, so it passes until the cause is fixed. If the run "
+        "passes but has a problem such as a long outage, the reduced scenario keeps that problem.",
     .examples = "example: raftsim shrink scenarios/random-faults.json --seed 7 \\\n"
-                "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json\n"
-                "exit status: 0 written, 2 no failure and no harm, or an error in the input,\n"
-                "  74 the file cannot be written\n",
+                "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1,
@@ -162,14 +170,15 @@ static void print_page(const struct shrink *shrink, const char *out)
     add_sizes(&doc, shrink);
     doc_print(&doc, "\n%s runs in %s; %s\n", short_count(shrink->runs).text,
               short_span(wall_ns() - watch->since_ns).text,
-              shrink->ended_early ? "ended early: a longer --budget may find a smaller scenario"
-                                  : "nothing more can be removed");
+              shrink->ended_early
+                  ? "the search ended early, so a longer --budget may find a smaller scenario"
+                  : "nothing more can be removed");
     if (shrink->keeps)
         doc_print(
             &doc,
             "An expected event never happened, so the faults, nodes and options were kept.\n");
     if (shrink_failure(&shrink->first) == VERDICT_PASS)
-        doc_print(&doc, "The reduced scenario expects this harm: see its \"expected_harms\".\n");
+        doc_print(&doc, "The reduced scenario lists this problem under \"expected_harms\".\n");
     else if (shrink_failure(&shrink->first) != VERDICT_UNDECIDED)
         doc_print(
             &doc,

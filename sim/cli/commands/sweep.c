@@ -54,8 +54,9 @@ static const struct flag flags[] = {
     FLAG_JOBS(AT(jobs)),
     {"shard", "I/N", "run shard I of N (every Nth seed); raftsim merge combines the shards",
      take_shard, .offset = 0},
-    {"store", "F.db", "store every run in this SQLite file; stored runs are not run again",
-     take_text, .offset = AT(store)},
+    {"store", "F.db",
+     "store every run in this SQLite file; seeds that are already in it are skipped", take_text,
+     .offset = AT(store)},
     {"budget", "TIME", "stop starting new runs after this time", take_duration,
      .offset = AT(budget_ns)},
     FLAGS_SCENARIO(AT(settings)),
@@ -72,9 +73,9 @@ static const struct flag flags[] = {
 static const struct usage usage = {
     .command = "sweep",
     .operands = "FILE",
-    .help =
-        "Runs a scenario with many seeds and prints the verdict, convergence, term churn, failover "
-        "times and failures. With --store, the same command continues an interrupted sweep.",
+    .help = "Runs a scenario with many seeds and prints the verdict, convergence, term churn, "
+            "failover times and failures. If a sweep with --store is interrupted, repeat the "
+            "command to resume it.",
     .examples = "example: raftsim sweep scenarios/leader-crash.json --seeds 1..10000\n"
                 "         raftsim sweep FILE --seeds 1..1000000 --store runs.db\n"
                 "         sqlite3 runs.db 'SELECT seed, total_ms FROM episode LIMIT 5'\n",

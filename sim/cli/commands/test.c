@@ -59,7 +59,7 @@ static const struct flag flags[] = {
     {"seeds", "A..B", "run these seeds of every scenario instead of its sweep.seeds", take_seeds,
      .offset = AT(seeds)},
     FLAG_RUNS(AT(seeds)),
-    {"quick", NULL, "run only each scenario's own seed: no sweeps, no baselines", take_switch,
+    {"quick", NULL, "run each scenario once, and skip sweeps and baselines", take_switch,
      .offset = AT(quick)},
     {"schedule", "N", "write random scenario N to swarm-N.json and test it", take_count,
      .offset = AT(schedule)},
@@ -70,31 +70,42 @@ static const struct flag flags[] = {
     FLAG_SUMMARY(AT(summary)),
     {"out", "DIR", "also write DIR/index.html, with plots of the failures", take_text,
      .offset = AT(folder)},
-    {"format", "NAME", "text (the default), or a row for each scenario: table, json or csv",
+    {"format", "NAME", "text (the default), or table, json or csv with one row per scenario",
      take_format, .offset = AT(format)},
     FLAG_VERBOSE(AT(verbose)),
     FLAGS_SCENARIO(AT(settings)),
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "all scenarios passed"},
+    {1, "a check failed, the results are worse than the baseline, a trace hash changed or, with "
+        "--strict, there was an unexpected harm"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_LIVENESS,
+    EXIT_DETERMINISM,
+    {6, "a scenario is undecided"},
+    EXIT_BUG,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "test",
     .operands = "[FILE|DIR]...",
-    .help = "Runs scenarios (default: those in scenarios/) and checks their expectations, "
-            "baselines and golden trace hashes. Each scenario runs with its own seed and with its "
-            "sweep.seeds. For each failure, the output gives the reason and a command to replay "
-            "it. Scenarios that pass with a harm are listed too (see raftsim list harms). Use "
-            "`raftsim test library --backend FILE` to test your own Raft on general and random "
-            "scenarios; this is the default if there is no scenarios/ folder. Scenarios that need "
-            "a feature your library lacks are skipped.",
+    .help = "Runs scenarios as tests (by default, those in scenarios/). Each scenario must meet "
+            "its expectations, and match its baseline and trace hash if you saved them. It runs "
+            "once with its own seed, and once for each seed in its sweep.seeds. For each failure, "
+            "the output gives the reason and a command to replay it. It also lists scenarios that "
+            "pass despite a problem such as a long outage (see raftsim list harms). To test your "
+            "own Raft implementation on built-in and random scenarios, use `raftsim test library "
+            "--backend FILE`. The word `library` is optional if there is no scenarios/ folder. "
+            "Scenarios are skipped if they need a feature that your library lacks.",
     .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
-                "         raftsim test library --backend ./libmine.so\n"
-                "\n"
-                "exit status (the most serious failure wins): 2 an error in the input,\n"
-                "  70 raftsim itself failed, 5 not deterministic, 3 safety broken,\n"
-                "  4 no leader elected although a healthy quorum was connected,\n"
-                "  1 expectation missed, worse than the baseline, behaviour changed, or with\n"
-                "  --strict an unexpected harm, 6 undecided, 0 all passed\n",
+                "         raftsim test library --backend ./libmine.so\n\n"
+                "If several scenarios fail, the exit status is that of the most serious failure,\n"
+                "in the order 2, 70, 5, 3, 4, 1, 6.\n",
+    .exits = exits,
     .flags = flags,
     .most = UINT32_MAX,
 };

@@ -33,12 +33,14 @@ static const struct tune_flags defaults = {.seeds = {.first = 1},
 
 static const struct flag flags[] = {
     {"spurious", "TIME",
-     "accept at most one unnecessary election in this time (default: 720h, a month)", take_duration,
+     "accept at most one needless election in this time (default: 720h, a month)", take_duration,
      .offset = AT(once_in_ns)},
     {"stall", "TIME",
-     "the longest pause that a leader must survive, as in garbage collection (default: 100ms)",
+     "the longest pause, such as a garbage collection, that must not cost a leader its role "
+     "(default: 100ms)",
      take_duration, .offset = AT(stall_ns)},
-    {"needless", NULL, "only count needless elections with the current timeouts, and replay one",
+    {"needless", NULL,
+     "do not tune; count the needless elections under the current timeouts, and replay one of them",
      take_switch, .offset = AT(needless)},
     {"seeds", "A..B", "seeds to run per setting (default: 1..2000, or fewer if runs are long)",
      take_seeds, .offset = AT(seeds)},
@@ -54,21 +56,31 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "a setting is recommended; with --needless, the rate is within the limit"},
+    {1, "no timeout was found that meets the requirements; with --needless, the rate is above the "
+        "limit or raftsim cannot tell"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_BUG,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "tune",
     .operands = "FILE",
     .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
-            "disks. It measures failover times and needless elections near the current timeout, "
-            "and searches further if necessary. Settings must stay below the --spurious election "
-            "rate and survive a pause of --stall. Those "
-            "within 25 % of the best p99 count as equally good: the current setting is preferred, "
-            "then the longest timeout. It never recommends a setting that adds a harm or is below "
-            "the system's minimum. A shorter timeout is recommended only if the delays are not "
-            "placeholders and it causes at most one needless election per month.",
+            "disks. For each timeout that it tries, it measures the failover time and the rate of "
+            "needless elections, which replace a healthy leader. A setting qualifies if that rate "
+            "is within --spurious and the leader survives a pause as long as --stall. Settings "
+            "whose failover p99 is within 25 % of the best count as equally good. Among them, "
+            "raftsim prefers the current setting, and otherwise the longest timeout. It never "
+            "recommends a setting that causes a new problem or is below the system's minimum. It "
+            "recommends a shorter timeout only if the scenario's delays were measured and that "
+            "timeout causes at most one needless election per month.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
-                "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n"
-                "\nexit status: 0 recommended, 1 no timeout is good enough, 2 invalid input,\n"
-                "  3 safety broken in a run, 70 raftsim itself failed\n",
+                "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1,

@@ -19,7 +19,7 @@ static bool begin(struct world *world, struct deed *deed)
 
 const struct action action_cut = {
     .name = "cut",
-    .help = "drops all messages on the links",
+    .help = "drops all messages on the given links",
     .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"for\": \"5s\"}",
     .ends_by = "restoring the links",
     .effects = EFFECT(CUTS_LINKS),

@@ -43,7 +43,7 @@ static struct link_effect link_effect(const void *params)
 
 const struct action action_delay = {
     .name = "delay",
-    .help = "delays messages on the links",
+    .help = "delays messages on the given links",
     .example = "{\"from\": \"leader\", \"to\": \"follower\", \"both\": true, \"add\": \"500ms\", "
                "\"for\": \"5s\"}",
     .ends_by = "removing the fault",

@@ -18,8 +18,8 @@ static bool begin(struct world *world, struct deed *deed)
 
 const struct action action_disk_tear = {
     .name = "disk-tear",
-    .help = "the node's next crash causes a torn write, which leaves half of the first lost write "
-            "on disk",
+    .help = "the node's next crash causes a torn write: only half of the oldest pending write "
+            "reaches the disk",
     .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(DAMAGES_PENDING),
     .fields = fields,

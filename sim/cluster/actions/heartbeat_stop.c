@@ -28,7 +28,7 @@ static void end(struct world *world, struct deed *deed)
 
 const struct action action_heartbeat_stop = {
     .name = "heartbeat-stop",
-    .help = "the broker stops sending heartbeats to the controller, to its elector and on its "
+    .help = "the broker stops sending heartbeats, both to the controller (elector) and on its "
             "replication streams",
     .example = "{\"node\": \"n1\", \"for\": \"12s\"}",
     .ends_by = "resuming",

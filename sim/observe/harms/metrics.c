@@ -18,12 +18,12 @@ static const struct metric metrics[] = {
     [CLIENTS] = {"clients.unserved", "clients that have waited unusually long when the run ends",
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [FOLLOWERS] = {"followers.behind",
-                   "members connected to the leader that have been missing entries for more than "
-                   "an election timeout when the run ends",
+                   "members that are connected to the leader at the end of the run, but have been "
+                   "missing entries for more than an election timeout",
                    UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [UNFIRED] = {"timeline.not_fired",
-                 "required actions that never started or had nothing to act on", UNIT_COUNT,
-                 METRIC_RUN, WORSE_HIGHER},
+                 "non-optional faults and operations that never started or had nothing to act on",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [STEPS] = {"steps.unfinished",
                "operator actions that failed or are still in progress when the run ends",
                UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},

@@ -101,7 +101,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 const struct invariant invariant_applied_in_order = {
     .name = "applied-in-order",
-    .help = "a library's state machine applies each entry once and in order (checked if the "
+    .help = "your library's state machine applies each entry once and in order (checked if the "
             "library reports applied entries)",
     .source = "Raft paper, figure 2: rules for all servers",
     .of_libraries = true,

@@ -29,8 +29,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 const struct invariant invariant_match_on_follower = {
     .name = "match-on-follower",
-    .help =
-        "a follower has the leader's log up to its match index (checked if the library reports it)",
+    .help = "a follower's log matches the leader's up to the follower's match index (checked if "
+            "the library reports it)",
     .source = "Raft paper, figure 2: matchIndex is known to be replicated on the server",
     .of_libraries = true,
     .needs = KNOWS_LOGS,

@@ -59,8 +59,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 
 const struct invariant invariant_one_change_at_a_time = {
     .name = "one-change-at-a-time",
-    .help = "a leader appends a membership change only after the previous one is committed; a "
-            "library's leader must also have committed an entry in its own term",
+    .help =
+        "a leader appends a membership change only after the previous one is committed. In your "
+        "own Raft library, the leader must also have committed an entry in its current term",
     .source = "Ongaro's thesis, section 4.1",
     .needs = KNOWS_LOGS,
     .kinds = KINDS(RECORD_LOG),

@@ -9,7 +9,7 @@ static const struct metric metrics[] = {
          UNIT_COUNT, METRIC_RUN, WORSE_LOWER},
     [DISCARDED] =
         {"entries.discarded",
-         "entries that the host loop discarded instead of applying, summed over all nodes",
+         "committed entries that were discarded instead of applied, summed over all nodes",
          UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 

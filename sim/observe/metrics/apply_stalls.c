@@ -13,7 +13,7 @@ enum row { STALL, ROWS };
 static const struct metric metrics[] = {
     [STALL] = {"apply.stall_ms",
                "longest state machine stall on a node that was leader or had a pending client "
-               "request; null without apply-stall",
+               "request; null if the scenario has no apply-stall fault",
                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 

@@ -17,9 +17,10 @@ static const struct metric metrics[] = {
     [OUTAGE_COUNT] = {"outage.count",
                       "number of periods without a working leader, excluding the cold start",
                       UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
-    [OUTAGE_TOTAL] = {"outage.total_ms",
-                      "total length of all outages; the whole run if it never had a working leader",
-                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [OUTAGE_TOTAL] =
+        {"outage.total_ms",
+         "total length of all outages, or of the whole run if there was never a working leader",
+         UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [OUTAGE_LONGEST] = {"outage.longest_ms", "length of the longest outage", UNIT_MS, METRIC_RUN,
                         WORSE_HIGHER},
     [LEADERLESS] = {"leaderless_ms", "time without a working leader, including the cold start",

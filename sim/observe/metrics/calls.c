@@ -22,15 +22,16 @@ static const struct metric metrics[] = {
                        UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [READS_UNKNOWN] = {"read.unknown", "reads that were not answered in time", UNIT_COUNT,
                        METRIC_RUN, WORSE_HIGHER},
-    [READS_STALE] = {"read.stale",
-                     "reads that returned older state than a client had seen before they were sent",
-                     UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [READS_STALE] =
+        {"read.stale",
+         "reads that returned older data than some client had already seen when the read was sent",
+         UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [READ_LATENCY] = {"read.latency_ms", "mean time from sending a read to its response", UNIT_MS,
                       METRIC_RUN, WORSE_HIGHER},
-    [READ_SLOWEST] =
-        {"read.slowest_ms",
-         "longest time from sending a read to its response, counted up to the end of the period",
-         UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [READ_SLOWEST] = {"read.slowest_ms",
+                      "longest time from sending a read to its response, counted up to the end of "
+                      "the run or window",
+                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COMMANDS] = {"command.acked", "commands acknowledged to their clients as applied", UNIT_COUNT,
                   METRIC_RUN, WORSE_LOWER},
     [COMMANDS_REFUSED] = {"command.refused", "commands that a node explicitly rejected", UNIT_COUNT,

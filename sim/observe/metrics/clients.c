@@ -11,15 +11,16 @@ static const struct metric metrics[] = {
                 "longest time that any one client sent commands or records without a success",
                 UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [WAIT] = {"client.wait_ms",
-              "longest wait of a client or producer after the cold start: either the longest time "
-              "that a client or partition had no success, or the slowest successful request",
+              "longest time that a client or producer waited after the cold start. This is the "
+              "longest period without a successful request, or the slowest successful request if "
+              "that took longer",
               UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COLD_START] = {"client.cold_start_wait_ms",
-                    "how long a client's early requests waited for the first leader", UNIT_MS,
+                    "how long requests sent during startup waited for the first leader", UNIT_MS,
                     METRIC_RUN, WORSE_HIGHER},
     [UNSERVED] = {"client.unserved_ms",
-                  "sum of all waits of 1 s or more, for the worst-affected client or partition; "
-                  "partitions count even without a producer",
+                  "total of all waits of 1 s or more, for the worst-affected client or partition. "
+                  "A partition counts even if it has no producer",
                   UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [FAILED] = {"client.failed_share",
                 "share of requests that were rejected, timed out or were abandoned, for the "

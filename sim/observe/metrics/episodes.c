@@ -24,8 +24,8 @@ static const struct metric metrics[] = {
          "time from losing the leader until enough voters are up and connected to elect another",
          UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [DETECT] = {"detect_ms",
-                "time from the end of no_quorum_ms to the first campaign by a voter that can reach "
-                "a quorum",
+                "time until a voter that can reach a quorum first campaigns, counted from the end "
+                "of no_quorum_ms",
                 UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [PREVOTE] = {"prevote_ms", "time from the first campaign until a node becomes a candidate",
                  UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
@@ -44,23 +44,23 @@ static const struct metric metrics[] = {
          "time from the election until all running voters that the leader can reach follow it",
          UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [OUTAGE] = {"outage_ms",
-                "time from losing the leader until a new or the old leader is working; printed as "
-                "\"failover\"",
+                "time from losing the leader until a new leader takes over or the old one resumes; "
+                "the results call this \"failover\"",
                 UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
     [TERMS] = {"terms", "terms started during the election by voters that could reach a quorum",
                UNIT_COUNT, METRIC_EPISODE, WORSE_HIGHER},
     [CAMPAIGNS] = {"campaigns", "campaigns during the election, including pre-votes", UNIT_COUNT,
                    METRIC_EPISODE, WORSE_HIGHER},
-    [SPLIT_VOTES] = {"split_votes", "terms of the election that ended in a split vote", UNIT_COUNT,
-                     METRIC_EPISODE, WORSE_HIGHER},
+    [SPLIT_VOTES] = {"split_votes", "terms that ended in a split vote during the election",
+                     UNIT_COUNT, METRIC_EPISODE, WORSE_HIGHER},
     [CONVERGENCE] = {"convergence_ms",
                      "time from losing the leader until a new leader is working and all reachable "
                      "voters follow it",
                      UNIT_MS, METRIC_EPISODE, WORSE_HIGHER},
-    [FIRST_TERM] =
-        {"won_in_first_term",
-         "1 if the election took one term, otherwise 0; the mean is the share of such elections",
-         UNIT_COUNT, METRIC_EPISODE, WORSE_LOWER},
+    [FIRST_TERM] = {"won_in_first_term",
+                    "1 if the election took one term, otherwise 0, so the mean is the share won in "
+                    "the first term",
+                    UNIT_COUNT, METRIC_EPISODE, WORSE_LOWER},
 };
 
 static struct value length_of(const struct episode *episode, enum phase phase)

@@ -8,8 +8,8 @@ enum row { LAG, ROWS };
 
 static const struct metric metrics[] = {
     [LAG] = {"followers.lag_ms",
-             "longest time after the last fault that a member connected to the leader was missing "
-             "an entry that another node had applied",
+             "longest time that a member lagged after the last fault. A member lags if it is "
+             "connected to the leader but lacks an entry that another node has applied",
              UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 

@@ -3,9 +3,10 @@
 enum row { CHANGED, ROWS };
 
 static const struct metric metrics[] = {
-    [CHANGED] = {"members.changed",
-                 "committed membership changes; a joint change counts when it completes",
-                 UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
+    [CHANGED] =
+        {"members.changed",
+         "committed membership changes; a change by joint consensus counts when it completes",
+         UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 };
 
 struct members {

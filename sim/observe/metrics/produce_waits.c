@@ -10,11 +10,11 @@
 enum row { LATENCY_P99, STALL, ROWS };
 
 static const struct metric metrics[] = {
-    [LATENCY_P99] =
-        {"produce.latency_p99_ms",
-         "99th percentile of the time to acknowledgement; an unacknowledged record counts for as "
-         "long as its client waited; up to 0.1 % too high beyond a million records",
-         UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [LATENCY_P99] = {"produce.latency_p99_ms",
+                     "99th percentile of the time until a record is acknowledged. For a record "
+                     "that never is, the time that its client waited is used. With over a million "
+                     "records, the value may be up to 0.1 % too high",
+                     UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [STALL] = {"produce.stall_ms",
                "longest time that a partition had records waiting but acknowledged nothing, "
                "excluding the wait for its first leader",

@@ -14,8 +14,9 @@ enum row {
 
 static const struct metric metrics[] = {
     [CONVERGENCE] = {"convergence_ms",
-                     "longest convergence time after losing a leader, or the cold start if no "
-                     "leader was lost; measured on partitions if any lost its leader",
+                     "longest time from losing a leader until all reachable nodes follow a new "
+                     "one. If no leader was lost, this is the cold start. If a partition lost its "
+                     "leader, partitions are measured instead of Raft",
                      UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COLD_START] = {"cold_start_ms", "convergence time of the first election", UNIT_MS, METRIC_RUN,
                     WORSE_HIGHER},
@@ -30,8 +31,8 @@ static const struct metric metrics[] = {
     [LEADER_CHANGES] = {"leader_changes", "outages that ended with another node as leader",
                         UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
     [FAILOVER] = {"failover_ms",
-                  "longest failover, even if the old leader resumed; measured on partitions if any "
-                  "lost its leader",
+                  "longest failover, including those in which the old leader resumed. If a "
+                  "partition lost its leader, partitions are measured instead of Raft",
                   UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 

@@ -123,9 +123,16 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
     struct suggestion nearest;
     const char *statistic;
     if (!expectation_resolve(expectation, &ref, &statistic)) {
-        metric_resolve(expectation->metric, &ref, &nearest);
-        return refuse_at(error, scenario, &expectation->place, "unknown metric \"%s\"%s",
-                         expectation->metric, suggest_hint(&nearest).text);
+        /* What looks like a statistic may be part of the name, as in "leaders.count". */
+        char name[128];
+        snprintf(name, sizeof name, "%s", expectation->metric);
+        metric_resolve(name, &ref, &nearest);
+        if (statistic && !*suggest_hint(&nearest).text) {
+            snprintf(name, sizeof name, "%s.%s", expectation->metric, statistic);
+            metric_resolve(name, &ref, &nearest);
+        }
+        return refuse_at(error, scenario, &expectation->place, "unknown metric \"%s\"%s", name,
+                         suggest_hint(&nearest).text);
     }
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,

@@ -145,7 +145,7 @@ static void hidden_row(const struct page *page, uint32_t from, uint32_t to)
         elected += page->episodes[i].outcome == OUTCOME_ELECTED;
     if (to > from)
         text_add(doc_paragraph(page->doc, "  ..", 5),
-                 "%s more, of which %s ended in an election; the longest is shown",
+                 "%s more outages, of which %s ended in an election; the longest is shown",
                  short_count(to - from).text, short_count(elected).text);
 }
 

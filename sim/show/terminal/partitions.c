@@ -293,10 +293,10 @@ static void notes_rows(const struct partitions_page *table)
         return;
     if (scenario->elector == &elector_kraft)
         doc_print(table->page->doc,
-                  "  detect: until the broker's session expires (broker.session.timeout.ms, %s)\n",
+                  "  detect ends when the broker times out (broker.session.timeout.ms, %s)\n",
                   short_duration(scenario->elector_options.timeout_ns).text);
     doc_print(table->page->doc,
-              "  TOTAL: from the fault until a broker leads; acked: until a record is acked\n");
+              "  TOTAL ends when a broker takes over, and acked at the next acknowledged write\n");
 }
 
 /* ---- clients ---- */

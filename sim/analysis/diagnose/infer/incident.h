@@ -12,7 +12,7 @@
  * name; `sentence` goes on after "m1, the leader, ", with @ for the member that made it step down;
  * `noun` is for lists of what is possible. */
 #define LOST_CAUSES(X)                                                                             \
-    X(EXIT, "exit", "crash of", "crashed or was killed", "a process exit")                         \
+    X(EXIT, "exit", "crash of", "crashed or was killed", "a crashed or killed process")            \
     X(STOP, "stop", "shutdown of", "was shut down", "a shutdown")                                  \
     X(TRANSFER, "transfer", "transfer by", "transferred its leadership", "a leadership transfer")  \
     X(REMOVAL, "removal", "removal of", "was removed from the cluster", "the leader's removal")    \
@@ -25,7 +25,7 @@
     X(LATE, "late", "late replies to", "stepped down because too few members replied in time",     \
       "late replies")                                                                              \
     X(REJOIN, "rejoin", "return of",                                                               \
-      "stepped down because @ had campaigned alone and came back with a higher term",              \
+      "stepped down because @ had been campaigning on its own and rejoined with a higher term",    \
       "a member that came back with a higher term")                                                \
     X(STARTER, "starter", "start of", "stepped down because @ campaigned right after its start",   \
       "a member that campaigned right after its start")                                            \

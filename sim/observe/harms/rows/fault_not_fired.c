@@ -200,8 +200,9 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_fault_not_fired = {
     .name = "fault-not-fired",
     .title = "a fault never fired",
-    .help = "a required action never started or had nothing to act on, so the run did not test it. "
-            "A random fault that missed by chance does not count",
+    .help =
+        "a fault or operation in the scenario never started or had nothing to act on, so the run "
+        "did not test it. Optional actions, and random faults that miss by chance, do not count",
     .metric = "timeline.not_fired",
     .kind = HARM_EVENT,
     .counts_in = "timeline.not_fired",

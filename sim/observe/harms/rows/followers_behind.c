@@ -79,8 +79,9 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_followers_behind = {
     .name = "followers-behind",
     .title = "followers that do not catch up or apply",
-    .help = "the run ends with a member that is connected to the leader but still needs snapshots, "
-            "or is more than an election timeout late in receiving or applying committed entries",
+    .help = "at the end of the run, a member is connected to the leader but has not caught up. It "
+            "still needs a snapshot, or receives or applies committed entries more than an "
+            "election timeout late",
     .metric = "followers.behind",
     .kind = HARM_STATE,
     .needs_for_all = KNOWS_LOGS, /* without them, only a snapshot that is not restored shows */
