@@ -61,7 +61,7 @@ holds "the page of cures fits 80 columns" fits
 incident nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}'
 holds "a starved server gets more CPU" advised 1 "enough CPU"
 incident etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
-holds "a timeout that outlasts pauses is named, but not advised" says "Not advised: Lengthen" "prevents the elections, but clients wait"
+holds "a timeout that outlasts pauses is named, but not advised" says "does not advise the following change. Lengthen" "prevents the elections, but clients wait"
 incident nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
 holds "a follower that returns and deposes calls for a version with pre-vote" advised 1 "upgrade to Nomad 1.9"
 holds "and then for a mended link" advised 2 "Fix the network"
@@ -71,7 +71,7 @@ incident hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900m
     --set 'cluster.raft.election_timeout=["200ms", "400ms"]' --set duration=20s
 holds "shortened timeouts go back to the default" says "default timeouts (hashicorp-1.6: HeartbeatTimeout = 1000 ms, LeaderLeaseTimeout = 500 ms)"
 incident nomad 3 '{"at": "9s", "do": "delay", "add": "400ms"}'
-holds "timeouts that are too short for the distance become longer" advised 1 "It is too short for this network"
+holds "timeouts that are too short for the distance become longer" advised 1 "The current timeout is too short for this network"
 incident etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.overrides.n1.tick=2s --set 'clients=[]'
 holds "unequal timers become those of the slowest server" advised 1 "the same timers" "election-timeout = 20000 ms"
 incident redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
@@ -89,7 +89,7 @@ holds "a voter that was stopped for good is removed" advised 1 "Remove each vote
 incident etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
 holds "the dead one of three voters is replaced, for removing it would not help" advised 1 "Start or replace"
 incident etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
-tells "no cure passes through a single voter" "Not advised: Retire" "has a single voter"
+tells "no cure passes through a single voter" "does not advise the following change. Retire" "has a single voter"
 incident etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
 holds "servers that are retired leave first" advised 1 "remove each from the cluster first"
 incident consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
@@ -124,7 +124,7 @@ incident etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"a
  {"at": "30s", "do": "crash", "node": "n4"}'
 tells "the cause is the faults without which there is no harm" "Cause: the crash of n2 and n3 (line 4), together with the crash of n4 (line 5) and dead servers"
 incident etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
-tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4), where only n1 matters."
+tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; only n1 matters)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
 incident etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"
 holds "a zone that fails in two items is no rolling restart, and its name may have a dot" advised 1 "Move a voter to a third site"
@@ -173,7 +173,7 @@ kafka "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2
     --set 'clients[0].produce.acks="1"' --set 'expect={"produce.lost": "> 9999"}'
 holds "replicated records are not said to be on one broker only" eval 'says "lost the records from its page cache" && lacks "only on"'
 holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" && lacks "disks of all"'
-holds "advice is not blamed for an expectation that is already missed" lacks "its own expectations"
+holds "advice is not blamed for an expectation that is already missed" lacks "checks may fail"
 kafka "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
 holds "stopping a slow broker is not dismissed by the longest wait alone" eval 'says "no help" && lacks "stop the faulty node"'
 kafka "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
@@ -182,7 +182,7 @@ plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'
 "$program" explain -v "$folder/empty.json" --seeds 5 >"$folder/out"
 tells "the voter with the data starts before the empty ones" "Start the servers that still have their data"
-holds "a run that a broken rule stopped clears no node" lacks "where only"
+holds "a run that a broken rule stopped clears no node" lacks -E "; only .* matters?\)"
 "$program" explain -v kraft-zone-lost --seeds 3 --set invented_delays=true >"$folder/out"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain -v unclean-election --seeds 3 --format json >"$folder/out"

@@ -16,13 +16,22 @@ into_leader='{"at": "5s", "do": "cut", "from": "others", "to": "leader", "for": 
 
 # ---- why messages waited ----
 
+"$program" new --preset etcd-3.4 --nodes 3 --fault partition >"$folder/it.json"
+ask explain -v --runs 1
+tells "a campaign is not explained by a request of an earlier term" \
+    "never got the request. Messages from n3 to n1 had been waiting since 6.461 s for TCP to resend"
+
+"$program" explain scenarios/kraft-stretch-cluster.json --seed 14 --runs 1 >"$folder/out"
+tells "a producer that asks a dead broker for the leader waits for a second timeout" \
+    "At 50.100 s it asked e2 and got no reply, so it waited another 30 s (request.timeout.ms)."
+
 scenario etcd "$tcp" "$out_of_leader"
 ask explain -v
 holds "the first lines name the lost packet that held up the heartbeat" \
-    first_lines 'The heartbeat from n. to n. at 5\.0.. s waited 3\.[0-9]+ s behind a packet that was lost four times'
+    first_lines 'The heartbeat that n. sent to n. at 5\.0.. s waited 3\.[0-9]+ s for TCP to resend a packet that was lost four times'
 holds "the explanation fits 80 columns" fits <(grep -vF "$folder" "$folder/out")
 ask explain --at 6s
-holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* waited at least 9.. ms behind'
+holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* waited at least 9.. ms for TCP to resend'
 ask explain --format json
 holds "JSON has the wait of a campaign as fields" \
     json '[(c["held_up"]["why"], c["held_up"]["end"]) for c in it["episodes"][1]["campaigns"][:1]] == [("packet lost", "arrived")]'
@@ -32,12 +41,12 @@ holds "Perfetto shows a wait as a slice" \
 
 scenario etcd "$tcp" "$into_leader"
 ask explain -v
-holds "a one-way cut stops heartbeats by their acknowledgements" says_like 'The heartbeat from .* acknowledgements were lost'
-holds "the replies that the leader lacked are told" says_like 'held up The heartbeat reply from'
+holds "a one-way cut stops heartbeats by their acknowledgements" says_like 'The heartbeat that .* acknowledgements were lost'
+holds "the replies that the leader lacked are told" says_like 'held up The heartbeat reply that'
 
 scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
 ask explain --at 8s
-holds "a large command waits for bandwidth" says_like 'The append from .* for bandwidth\.'
+holds "a large command waits for bandwidth" says_like 'The append that .* for bandwidth\.'
 ask run -v
 holds "run names the connections and the bandwidth" says_like 'tcp \(connections like etcd\), bandwidth 1 Mbit/s'
 ask run --format json
@@ -46,11 +55,11 @@ holds "so does its JSON" \
 
 scenario kraft "$tcp" "$into_leader"
 ask explain -v
-holds "KRaft's follower waits for its own fetch" says_like 'The metadata fetch from n. to n. at .* and never arrived \(read timeout\)'
+holds "KRaft's follower waits for its own fetch" says_like 'The metadata fetch that n. sent to n. at .* The metadata fetch never arrived \(read timeout\)'
 
 scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
 ask explain -v
-holds "a message that a cut loses in the end never arrived" says_like 'on the way back, and never arrived'
+holds "a message that a cut loses in the end never arrived" says_like 'on the way back\. The [a-z ]+ never arrived'
 
 scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
 ask explain --at 5.3s
@@ -80,7 +89,7 @@ holds "a new address is not called a crash" first_lines 'restarted with a new ad
 scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
 ask explain -v
 holds "a reset is told" says_like 'lost a connection to .* \(connection reset\), starting at 5\.000 s'
-holds "and the back-off after it" says_like 'in the back-off after a failed connection'
+holds "and the back-off after it" says_like 'for the next connection attempt'
 
 plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules": "kraft"},
     "cluster": {"nodes": ["b1", "b2", "c1"], "brokers": ["b1", "b2"], "raft": {"preset": "kraft"}},
@@ -89,8 +98,8 @@ plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules
     "timeline": [{"at": "7s", "do": "block-dial", "from": "b1", "by": "certificate"},
                  {"at": "8s", "do": "reset-connection", "from": "b1"}]}'
 ask explain -v
-holds "a fenced broker's heartbeat is told" says_like 'broker heartbeat from b1 to c1 was lost at [0-9.]* s \(b1 could not dial c1'
-holds "so is the fetch that records waited for" says_like 'The fetch from b1 to b2'
+holds "a fenced broker's heartbeat is told" says_like 'broker heartbeat that b1 sent to c1 was lost at [0-9.]* s\. b1 could not dial c1'
+holds "so is the fetch that records waited for" says_like 'The fetch that b1 sent to b2'
 
 # ---- scenarios without a transport ----
 

@@ -14,7 +14,7 @@ END
 
 explain scenarios/split-vote.json
 tells "a split vote names who voted for whom" "n3 and n5 had already voted for n3." \
-    "n2 and n4 had already voted for n2." "One term elected no leader because the vote was split."
+    "n2 and n4 had already voted for n2." "One election failed because the vote was split."
 tells "the fault that took the leader away is named with its line" "n1 crashed (line 19)"
 explain scenarios/cloudflare-2020.json
 tells "an older log is told with both ends" \
@@ -135,6 +135,8 @@ tells "a leader that hangs is told from one that works" "n1 is the leader, but i
 explain scenarios/split-vote.json --at 2.09s
 tells "an instant includes all that happens in it" "n2 is a candidate in term 2" "n3 is a candidate in term 2"
 tells "and the end of each log" "Its log ends at index 1 (term 1)."
+explain scenarios/leader-crash.json --at 99s
+tells "an instant after the end is that of the end" "at 12.000 s (the run ended before 99.000 s)"
 explain scenarios/split-vote.json --at 50ms
 tells "which may be empty" "Its log is empty."
 explain scenarios/cloudflare-2020.json --at 115.715478s
@@ -145,7 +147,7 @@ tells "partitions whose leader is down are told at an instant" "6 partitions: 2 
 explain scenarios/kraft-broker-crash.json --at 28.2s
 tells "and those whose next leader does not know yet" "orders/4 is assigned to the leader n1, which has not taken over yet. The ISR is n1, n3."
 explain scenarios/half-link.json
-tells "outages and the start add up to the headline" "no working leader for 51.4 s" "50.4 s in a run of 130 s. The first election took another 1.0"
+tells "outages and the start add up to the headline" "no working leader for 51.4 s" "50.4 s in a run of 130 s. In addition, the election at startup took 1.0"
 explain scenarios/incidents/i6-persist-after-send.json
 tells "a broken rule is told with the chain that led to it" "SAFETY BROKEN at 0.960 996 s" \
     "n1 receives the vote request from n3 in term 1" "<- broken here" "cluster.raft.persist_after_send=false"
@@ -188,7 +190,7 @@ cat >"$folder/stalled.json" <<'END'
  "timeline": [{"at": "5s", "do": "disk-stall", "node": "all", "for": "5s"}]}
 END
 explain "$folder/stalled.json"
-tells "a write is as long as it took" "Writes took up to 5 s" "longer than the election timeout."
+tells "a write is as long as it took" "Disk writes took up to 5 s" "longer than the election timeout."
 
 cat >"$folder/wiped.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
@@ -211,7 +213,7 @@ cluster pair etcd-3.5 2 '{"at": "10s", "do": "crash", "node": "n2", "for": "10s"
 explain "$folder/pair.json"
 tells "the follower that crashed is named, not the leader" "n1 lost its quorum when n2 crashed" \
     "From 10.000 s to 20.000 s, only n1 could respond. A quorum needs 2 of the voters (n1 and n2). n2 was down because of a crash (line 4)."
-tells "a leader that stepped down entered no new term" "It had stepped down as leader at 11."
+tells "a leader that stepped down entered no new term" "had stepped down as leader at 11."
 cluster apart etcd-3.5 3 '{"at": "10s", "do": "crash", "node": "n2"},
  {"at": "15s", "do": "isolate", "node": "n3", "for": "9s"}'
 explain "$folder/apart.json"
@@ -275,18 +277,18 @@ cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"
  {"at": "27s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'
 explain "$folder/back.json" --seeds 1
 tells "voters that came back but reach no other are to be reconnected, not started" \
-    "From 28.000 s on, no 2 voters could reach each other, although all were up" \
-    "n2 and n3 were cut off because of a network partition (line 5)." "Reconnect 1 of n2 and n3"
+    "From 28.000 s on, no two voters could reach each other, although all were up" \
+    "n1, n2 and n3 were cut off from each other because of a network partition (line 5)." "Reconnect at least 1 of n2 and n3"
 cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"},
  {"at": "12s", "do": "hold", "from": "n1", "to": "n2", "for": "1500ms"}'
 explain "$folder/hasty.json" --seeds 1
 tells "a leader that kept its quorum was deposed, by a follower that skipped ticks" \
-    "n1 was deposed although it was healthy" "since it started at 12.000 s. It had skipped 8 ticks" \
+    "n1 was deposed although it was healthy" "since it started at 12.000 s. After starting up, n2 had shortened that timeout by 8 ticks" \
     "Traffic between n2 and n1 was affected by the stalled traffic from n1 to n2 (line 5)."
 cluster wakes hashicorp-1.6 3 '{"at": "8s", "do": "pause", "node": "n2", "for": "5s"}'
 explain "$folder/wakes.json" --seeds 1 --format json
 holds "the summary names the pause of the follower that deposed the leader" grep -q \
-    '"gist":.*n2 started term 2 at 13.000 s.*It had been blocked since 8.000 s because of a process pause (line 4)' "$folder/out"
+    '"gist":.*n2 started term 2 at 13.000 s.*n2 had been blocked from 8.000 s to 13.000 s because of a process pause (line 4)' "$folder/out"
 cluster deaf etcd-3.5 5 '{"at": "4s", "do": "cut", "to": "n5"}, {"at": "12s", "do": "crash", "node": "n1"}'
 explain "$folder/deaf.json" --seeds 1
 holds "a pre-vote that was refused is no trigger, begins no term and detects no loss" \
@@ -296,8 +298,11 @@ holds "the time in which voters wait for their disks is no detection" "$program"
     --set 'expect={"failover.detect_ms.max": "<= 1900ms", "failover.no_quorum_ms.max": ">= 2s"}'
 cluster held rabbitmq-silent 3 '{"at": "8s", "do": "hold", "for": "7s"}'
 explain "$folder/held.json" --seeds 1
-tells "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum;" \
+tells "the summary names the fault that stalled the leader" "n1 stopped getting answers from a quorum." \
     "without an election. The likely cause was the stalled traffic between all nodes (line 4)."
+cluster ticks chronik-2.2.3 3 '{"at": "5s", "do": "disk-stall", "node": "follower", "for": "20s"}'
+explain "$folder/ticks.json" --seeds 1
+tells "a blocked node campaigns when it wakes" "caught up on timer ticks that it had missed while it was blocked"
 explain scenarios/joint-election.json --seeds 1
 tells "voters that count by other members are not told that a quorum is there" \
     "a membership change was in progress, and no voter could reach a quorum" "both the old and the new voters"
@@ -400,7 +405,7 @@ ended() # item, what explain says, what run says, and its table
 {
     local item="timeline=[{\"at\": \"5s\", \"node\": \"leader\", $1}]"
     explain "$folder/ends.json" --seeds 1 --set "$item"
-    tells "a leader that $2 is not said to have crashed" "at 5.000 s n3 $2;"
+    tells "a leader that $2 is not said to have crashed" "at 5.000 s n3 $2."
     expect "it runs" 0 "$program" run -v "$folder/ends.json" --set "$item"
     tells "run calls that a $3" "Failover $3:" "5.000 s $4 n3"
     "$program" sweep "$folder/ends.json" --set "$item" --runs 2 --jobs 1 >"$folder/out"
@@ -478,7 +483,7 @@ holds "the steps to a leader begin with the one that loses least" says_like \
 brokers '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "11s", "do": "heal", "node": ["b1", "c1"]},
     {"at": "15s", "do": "heartbeat-stop", "node": "b1"}'
 tells "an isolation that was healed towards the controller does not end a session" \
-    "At 15.000 s it was still up, but its heartbeats no longer reached the controller. The likely cause was the loss of broker heartbeats from b1"
+    "At 15.000 s b1 was still up, but its heartbeats no longer reached the controller. The likely cause was the loss of broker heartbeats from b1"
 
 plan drops '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "clients": [{"propose": {"every": "100ms"}}], "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"},

@@ -12,22 +12,23 @@ report() # what was reported, scenario, cause, words of the cure ...
 report "an etcd member that returns costs the cluster its leader" back-from-the-cut "n2 had started term 3 at 102.363 s, so it no longer accepted the leader of term 1." \
     " 1 Turn pre-vote on (etcd-3.4: pre-vote = true)"
 report "NATS servers come back under new names" servers-renamed "The quorum grew from 2 to 4 when n4, n5 and n6 joined." \
-    "Start 1 of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove them with \`nats server raft peer-remove\`."
+    "Start at least 1 of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
 report "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are learners and cannot vote." \
     " 1 Promote the non-voting servers to voters"
 report "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter at 45.004 s" "Otherwise, 3 of 5 voters would have formed a quorum." \
-    " 1 Remove the dead voter instead of a running one (timeline[2].node=n3)"
-report "a second etcd member cannot be reached" second-member-unreachable "n2 was cut off because of a link failure (line 11). The quorum grew from 1 to 2 when n2 joined." \
+    " 1 Remove the dead voter instead of a running one." "timeline[2].node=n3"
+report "a second etcd member cannot be reached" second-member-unreachable "n1 and n2 were cut off from each other because of a link failure (line 11). The quorum grew from 1 to 2 when n2 joined." \
     "Reconnect n2. A quorum is 2 of the 2 voters."
 report "the larger of two sites fails" two-sites "n1, n2 and n3 were down because of a crash (line 10)." \
     " 1 Move a voter to a third site"
-report "NATS groups queue for the disk to vote" votes-wait-for-disk "Writes took up to 29.9 s, longer than the election timeout." \
+report "NATS groups queue for the disk to vote" votes-wait-for-disk "Disk writes took up to 29.9 s, longer than the election timeout." \
     " 1 Use faster, healthy disks"
+holds "candidates that wait for their disks did not go down" eval 'says "because the candidate was blocked by its disk" && lacks "candidate went down"'
 report "a dead peer holds up what is sent to the others" peer-black-holed "the simulated bug \`shared_send_queue\` (" \
     " 1 Fix the loop that drives the Raft library (cluster.raft.shared_send_queue=false)"
 report "Redpanda servers are short of CPU" cpu-stalls "of the outages, the leader was paused" \
     " 1 Give the servers enough CPU" " 2 Lengthen the election timeout (redpanda: election_timeout_ms = 3000 ms)"
-report "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits, and the cluster never had a working leader again. n1 kept sending heartbeats, so no follower campaigned." \
+report "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits. The cluster never had a working leader again. n1 kept sending heartbeats, so no follower campaigned." \
     "Stop the faulty node, n1"
 report "etcd's syncs take seconds" reported/syncs-of-seconds "a slow disk write blocked the leader, for up to 2." \
     " 1 Give the Raft log a dedicated, faster disk"

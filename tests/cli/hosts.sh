@@ -106,9 +106,9 @@ explained() { "$program" explain -v "$folder/$1.json" --seeds 1 --jobs 1 "${@:2}
 idle=(--set 'timeline=[]' --set 'clients=[]')
 expect "no leader is required where BoltDB's syncs make a round of votes outlast the timeouts" 6 \
     "$program" run "$folder/slow.json" "${idle[@]}" --set disk.fsync=300ms --set duration=200s
-tells "  but the run has the harm" "no working leader for the entire 200 s" "takes as long as the election timeout"
+tells "  but the run has the harm" "no working leader for the entire 200 s" "election timeouts are too short or too similar"
 explained slow "${idle[@]}" --set disk.fsync=300ms
-tells "  and explain finds the timeouts too short for the disk" "It is too short for this network and disk latency"
+tells "  and explain finds the timeouts too short for the disk" "The current timeout is too short for this network and disk latency"
 explained slow --set disk.fsync=2ms --set 'timeline[0].fsync=700ms'
 tells "a slow write to BoltDB is compared with two usual syncs" "took 1.4 s (normally 4 ms)"
 explained killed "$(option new_leader_waits=4s)"

@@ -84,7 +84,7 @@ class Page:
             served.pop()
         self.lost = served[-1]["node"] if served else None
         self.term = served[-1]["term"] if served else 0
-        self.node = self.campaign = self.timeout = None
+        self.node = self.campaign = self.timeout = self.waited = None
         self.label, self.paragraph, self.sentences = "", "", []
         self.during = Range(self.begin, self.end - 1)
 
@@ -434,9 +434,9 @@ def none_ran(page):
     return all(not state.running() & page.facts.voters for state in page.states())
 
 
-@claim("[Nn]o {i} voters could reach each other")
+@claim("[Nn]o (?:two|group of {i}) voters could reach each other")
 def none_connected(page, needed):
-    return needed == page.facts.quorum and not any(page.facts.connected(state) for state in page.states())
+    return (needed or 2) == page.facts.quorum and not any(page.facts.connected(state) for state in page.states())
 
 
 @claim("^{ns} (?:was|were) down(?! and missed)")
@@ -460,9 +460,9 @@ def were_slow(page, nodes):
     return all(nodes <= state.blocked for state in page.states())
 
 
-@claim("^{ns} (?:was|were) cut off(?: from {n})?(?: because|[.])")
+@claim("^{ns} (?:was|were) cut off from (?:{n}|each other)(?: because|[.])")
 def were_cut_off(page, nodes, other):
-    others = {other} if other else set(page.facts.names)
+    others = {other} if other else nodes
     return all(node in state.running() and not state.reached(node) & others - {node}
                for state in page.states() for node in nodes)
 
@@ -483,7 +483,7 @@ def panicked(page, nodes):
     return all(any("panic" in one["why"] for one in page.facts.find("crashed", node=node)) for node in nodes)
 
 
-@claim("^(?:Start|Reconnect|Bring back) (?:. of )?{ns}")
+@claim("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}")
 def to_return(page, nodes):
     """Without a leader at the end, this is about the end."""
     state, verb = page.facts.state(page.facts.end), page.sentences[-1].split()[0]
@@ -511,7 +511,7 @@ def was_heir(page, node, at):
     return page.name_campaign(node, at, why="transfer")
 
 
-@claim(r"\({d}, randomized between {d} and {d}\)")
+@claim(r"^That timeout was {d} \(randomized between {d} and {d}\)")
 def drawn(page, timeout, low, high):
     setting = page.facts.setting
     page.timeout = Range(timeout.low - setting.tick, timeout.high + setting.tick)
@@ -523,8 +523,10 @@ def timeout_was_set(page):
     return any(page.node in fault.nodes for fault in page.facts.faults_between(0, page.campaign["at_ns"], "set-timeout"))
 
 
-@claim(r"fetch timeout at [\d.]+ s \({d}\)", "after a fetch timeout of {d}")
+@claim("^That timeout was {d}[.]", "after a fetch timeout of {d}")
 def fixed(page, timeout):
+    if "fetch timeout" not in page.paragraph:
+        raise Unknown
     page.timeout = timeout
     return timeout.has(page.facts.setting.shortest) or timeout_was_set(page)
 
@@ -540,7 +542,7 @@ def timed_out_again(page, timeout):
 def fits_timeout(page, since):
     """The timeout that was named ran from then to the campaign, or the paragraph says why not."""
     if not page.timeout or any(words in page.paragraph for words in
-                               ("had been blocked", "skipped", "Its clock", "fires periodically")):
+                               ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
         return True
     slack = page.timeout.high // 20 + MS
     return page.timeout.low - slack <= page.campaign["at_ns"] - since.low <= page.timeout.high + slack
@@ -552,57 +554,57 @@ def heard_since(page, since):
             if one["term"] >= page.facts.term(page.node, one["at_ns"])]
 
 
-@claim("^It (?:had )?last heard from {n} at {t}")
+@claim("^(?:It|n. had) last heard from {n} at {t}")
 def last_heard(page, leader, at):
     return (any(one["from"] == leader for one in page.facts.heard(page.node, *at))
             and not heard_since(page, at) and fits_timeout(page, at))
 
 
-@claim("^It had fetched nothing from {n} since {t}")
+@claim("^n. had fetched nothing from {n} since {t}")
 def fetched_nothing(page, _leader, at):
     return not heard_since(page, at) and fits_timeout(page, at)
 
 
-@claim("^It had not heard from a leader since it started at {t}")
+@claim("^n. had not heard from a leader since it started at {t}")
 def since_start(page, at):
     return page.facts.find("started", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
 
 
-@claim("^It had voted for {n} at {t}")
+@claim("^n. had voted for {n} at {t}")
 def since_vote(page, candidate, at):
     return (page.facts.find("voted", *at, node=page.node, **{"for": candidate})
             and not heard_since(page, at) and fits_timeout(page, at))
 
 
-@claim("^It had entered a new term at {t}")
+@claim("^n. had entered a new term at {t}")
 def since_term(page, at):
     return page.facts.find("term", *at, node=page.node) and not heard_since(page, at) and fits_timeout(page, at)
 
 
-@claim("^It had stepped down as leader at {t}")
+@claim("^n. had stepped down as leader at {t}")
 def since_leading(page, at):
     return any(page.facts.find(kind, *at, node=page.node, was="leader") for kind in LEAVES_OFFICE) \
         and fits_timeout(page, at)
 
 
-@claim("^Its previous campaign had started at {t}")
+@claim("^n. had started its previous campaign at {t}")
 def since_campaign(page, at):
     return page.facts.find("campaign", *at, node=page.node) and fits_timeout(page, at)
 
 
-@claim("^It had been blocked (?:since|from) {t}(?: to {t})?")
-def was_blocked(page, begin, end):
-    return any(node == page.node and begin.has(first) and (end.has(last) if end else last >= page.campaign["at_ns"])
+@claim("^{n} had been blocked from {t} to {t}")
+def was_blocked(page, named, begin, end):
+    return any(node == named == page.node and begin.has(first) and end.has(min(last, page.campaign["at_ns"]))
                for node, first, last in page.facts.blocks())
 
 
-@claim("^It had skipped {i} ticks")
+@claim("had shortened that timeout by {i} ticks")
 def skipped_ticks(page, ticks):
     setting = page.facts.setting
     return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
 
 
-@claim("^Its clock was wrong")
+@claim("^n.'s clock was wrong")
 def clock_changed(page):
     return any(page.node in fault.nodes
                for fault in page.facts.faults_between(0, page.campaign["at_ns"], "clock-jump", "clock-drift"))
@@ -657,19 +659,20 @@ def asks(page, at, node, what):
     return page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
 
 
-@claim(r" and got {i} of the {i} needed \({ns}\)")
+@claim(r" and got {i} of the {i} needed \((?:{ns}|its own)\)")
 def got_too_few(page, got, needed, voters):
-    return len(voters) == got < needed == page.facts.quorum and "It became" not in page.paragraph
+    return len(voters or {page.node}) == got < needed == page.facts.quorum and " became " not in page.paragraph
 
 
 @claim(r" and won with {i} votes? \({ns}\)")
 def got_enough(page, got, voters):
-    return len(voters) == got and got >= page.facts.quorum and "It became" in page.paragraph
+    return len(voters) == got and got >= page.facts.quorum and " became " in page.paragraph
 
 
-@claim("^Of the {i} requests, {w}[.]$")
-def answers_add_up(_page, count, answers):
-    return count == sum(map(int, re.findall(r"\d+", answers)))
+@claim("^Of the {i} vote requests, ", "^Another {i} (?:was|were|went|arrived)")
+def answers_add_up(page, _count):
+    count, answers = re.search(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", page.paragraph).groups()
+    return int(count) == sum(map(int, re.findall(r"\d+", answers)))
 
 
 @claim(r"(?:needed|votes?) \({ns}\)")
@@ -678,12 +681,12 @@ def got_votes(page, voters):
     return voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=page.node, reject=False)}
 
 
-@claim("^It became leader at {t}")
-def becomes_leader(page, at):
-    return page.facts.find("became_leader", *at, node=page.node, term=page.campaign["term"])
+@claim("^{n} became leader at {t}")
+def becomes_leader(page, node, at):
+    return node == page.node and page.facts.find("became_leader", *at, node=page.node, term=page.campaign["term"])
 
 
-@claim("^It became a candidate")
+@claim("^n. became a candidate")
 def becomes_candidate(page):
     return page.facts.find("campaign", page.campaign["at_ns"], node=page.node, why="prevote won",
                            term=page.campaign["term"])
@@ -794,9 +797,13 @@ def was_split(page):
     return len(candidates) > 1 and not page.facts.find("became_leader", term=page.campaign["term"])
 
 
-@claim("campaign failed at {t} because the candidate stopped")
-def candidate_stopped(page, at):
-    return any(page.node not in state.running() for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
+@claim("campaign failed at {t} because the candidate (?=went|was){w}[.]")
+def candidate_stopped(page, at, how):
+    stopped = {"went down": lambda state: page.node not in state.up,
+               "was paused": lambda state: page.node in state.blocked,
+               "was blocked": lambda state: page.node in state.blocked,
+               "was blocked by its disk": lambda state: page.node in state.blocked & state.hung}[how]
+    return any(stopped(state) for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
 
 
 @claim("campaign failed at {t} because a higher term had started")
@@ -860,7 +867,7 @@ def resumed(page, node):
     return page.facts.find("serving", page.end, page.end, node=node, term=page.term) and node == page.lost
 
 
-@claim("; {n} (?:took over|became leader again) {d} later")
+@claim("^{n} (?:took over|became leader again) {d} later")
 def took_over(page, node, later):
     return later.has(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
 
@@ -889,7 +896,7 @@ def part_within_whole(_page, whole, part):
     return part.low <= whole.high
 
 
-@claim("^(?:Detection|Voting) took {d}", "had no quorum for {d}", "leader needed {d}")
+@claim("^(?:Failure detection|Voting) took {d}", "had no quorum for {d}", "leader needed {d}")
 def within_outage(page, part):
     return part.low <= page.end - page.begin
 
@@ -901,12 +908,12 @@ def time_without_quorum(page, part):
             and part.low <= page.facts.without_quorum(page.begin, elected, hindsight=True))
 
 
-@claim("^Detection took {d} because of the (?:election|fetch) timeout[.]")
+@claim("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
 def detection_by_timeout(page, took):
     return took.low <= page.facts.setting.longest + page.facts.setting.tick
 
 
-@claim("^Detection took .* because {n}'s .* timeout did not start until {t}")
+@claim("^Failure detection took .* because {n}'s .* timeout did not start until {t}")
 def timeout_began_late(page, node, at):
     return page.facts.find("campaign", at.low, at.high + page.facts.setting.longest * 21 // 20, node=node)
 
@@ -917,20 +924,29 @@ def until_first_campaign(page, took):
     return took.low <= 0 or (begun and took.has(begun[0]))
 
 
-@claim("^Detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
+@claim("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
 def heard_until(page, node, at):
     return page.facts.find("delivered", *at, **{"from": node})
 
 
-@claim("^One term elected no leader", "^{i} terms elected no leader")
+@claim("^One election failed", "^{i} elections failed")
 def terms_failed(page, count=1):
     begun = {one["term"] for one in page.facts.find("campaign", 0, page.end, prevote=False) if one["term"] > page.term}
     return count <= len(begun - {one["term"] for one in page.facts.records["became_leader"]})
 
 
-@claim("^The {w} from {n} to {n} at {t} waited")
-def message_waited(page, _kind, sender, receiver, at):
-    return page.facts.find("sent", *at, node=sender, to=receiver)
+@claim("^The .* that {n} sent to {n} at {t} waited", "^Messages from {n} to {n} had been waiting since {t}")
+def message_waited(page, sender, receiver, at):
+    """A campaign is explained only by a message of its own, or by a stall that is said to be older."""
+    if page.label.startswith(("term ", "pre ")) and page.sentences[-1].startswith("The") and at.high < page.campaign["at_ns"]:
+        return False
+    page.waited = page.facts.find("sent", *at, node=sender, to=receiver)
+    return page.waited
+
+
+@claim("^The .* never arrived")
+def never_arrived(page):
+    return any(not page.facts.find("delivered", one["at_ns"], node=one["to"], message=one["message"]) for one in page.waited)
 
 
 # ---- one instant ----
@@ -985,6 +1001,11 @@ def works_now(page, node):
     return node in page.facts.state(page.end).running() and page.facts.find("serving", 0, page.end)[-1]["node"] == node
 
 
+@claim("^Its election timer expires in {d}, at {t}")
+def timer_adds_up(page, left, at):
+    return left.low <= at.high - page.end and at.low - page.end <= left.high
+
+
 @claim("^It cannot reach a quorum")
 def reaches_none(page):
     return len(page.facts.state(page.end).reached(page.label)) < page.facts.quorum
@@ -999,7 +1020,7 @@ def none_leads(page):
     return not any(leads(node) for node in page.facts.state(page.end).running())
 
 
-@claim("^{n} asks for {w} at {t}, (?:in|for) term {i}")
+@claim("^{n} will ask for {w} at {t}, (?:in|for) term {i}")
 def next_campaign(page, node, what, at, term):
     return page.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
         not page.facts.find("campaign", page.end, at.low - 1)
@@ -1011,6 +1032,6 @@ def voted_in_this_term(page, whom):
                            **{"for": page.label if whom == "itself" else whom})
 
 
-@claim("{n} becomes a working leader at {t}")
+@claim("{n} will become a working leader at {t}")
 def works_next(page, node, at):
     return page.facts.find("serving", *at, node=node)

@@ -177,7 +177,7 @@ def had_led(page, node, since):
     return node in page.leaders(since.high)
 
 
-@claim("^The likely cause was the {w} .line {i}", "^At .* it {w}ed .line {i}")
+@claim("^The likely cause was the {w} .line {i}", "^At .* n. {w}ed .line {i}")
 def fault_hit(page, words, line):
     """The fault is on a broker that was named. If it drops messages, it dropped one of those that were missing."""
     fault = claims.fault_on(page, line)
@@ -199,6 +199,11 @@ def all_down(page, node, at):
             and not page.facts.state(first["at_ns"] - 1).up & set(BROKERS))
 
 
+@claim("^The .* that {n} sent to {n} at {t} waited")
+def message_waited(page, sender, receiver, at):
+    return page.facts.find("sent", *at, node=sender, to=receiver)
+
+
 @claim("^{n} was elected at {t}")
 def was_elected(page, node, at):
     return page.facts.find("partition_changed", *at, partition=page.partition, leader=node)
@@ -214,12 +219,12 @@ def session_ended(page, broker, at):
     return page.facts.find("metadata_proposed", *at) and page.facts.find("broker_fenced", at.low, broker=broker)
 
 
-@claim("^It took over at {t}")
-def took_over(page, at):
-    return page.facts.find("partition_led", *at, partition=page.partition)
+@claim("^{n} took over at {t}")
+def took_over(page, node, at):
+    return page.facts.find("partition_led", *at, node=node, partition=page.partition)
 
 
-@claim("^At {t} it (?=crashed|was paused)(?:was )?{w}[ .]")
+@claim("^At {t} n. (?=crashed|was paused)(?:was )?{w}[ .]")
 def leader_stopped(page, at, how):
     return any(one["node"] in page.brokers for one in page.facts.find(how, *at))
 

@@ -42,8 +42,8 @@ static const struct {
     {"'election_timeout': ['150ms', '300ms'], 'heartbeat': '50ms',"
      " 'candidate_timeout': ['150ms', '150ms']",
      "{'at': '1ms', 'do': 'campaign', 'node': 'all'}", "holds",
-     "not required: a round trip plus a disk write takes as long as the election timeout or its "
-     "random range"},
+     "not required: the election timeouts are too short or too similar for this network and disk "
+     "latency"},
 };
 
 START_TEST(a_core_owes_progress_unless_others_can_keep_it_from_that)

@@ -111,7 +111,11 @@ void answers_add(const struct explain *explain, uint32_t campaign, struct answer
 
 void answers_text(const struct answers *answers, struct text *text)
 {
+    enum { PER_SENTENCE = 3 };
     bool used[ANSWER_COUNT] = {false};
+    uint32_t kinds = 0;
+    for (int i = 0; i < ANSWER_COUNT; i++)
+        kinds += answers->count[i] > 0;
     for (uint64_t left = answers->all; left;) {
         int most = -1;
         for (int i = 0; i < ANSWER_COUNT; i++)
@@ -123,12 +127,14 @@ void answers_text(const struct answers *answers, struct text *text)
         used[most] = true;
         uint64_t count = answers->count[most];
         if (count == answers->all && count <= 2)
-            text_add(text, count == 1 ? " The only request" : " Both requests");
+            text_add(text, count == 1 ? " The only vote request" : " Both vote requests");
         else if (count == answers->all)
-            text_add(text, " All %s requests", short_count(count).text);
+            text_add(text, " All %s vote requests", short_count(count).text);
         else if (left == answers->all)
-            text_add(text, " Of the %s requests, %s", short_count(left).text,
+            text_add(text, " Of the %s vote requests, %s", short_count(left).text,
                      short_count(count).text);
+        else if (kinds > PER_SENTENCE)
+            text_add(text, ". Another %s", short_count(count).text);
         else
             text_add(text, ", %s%s", count == left ? "and " : "", short_count(count).text);
         phrase_text(answer_phrases[most].counted, count, text);
@@ -150,48 +156,48 @@ const struct campaign *first_of_term(const struct explain *explain, uint64_t ter
     return NULL;
 }
 
-/* "1.3 s, randomized between 1 s and 1.9 s" */
+/* "1.3 s (randomized between 1 s and 1.9 s)" */
 static void drawn_text(const struct campaign_start *start, struct text *text)
 {
     text_add(text, "%s", short_span(start->drawn * start->unit_ns).text);
     if (start->drawn >= start->low && start->drawn <= start->high && start->low < start->high)
-        text_add(text, ", randomized between %s and %s",
+        text_add(text, " (randomized between %s and %s)",
                  short_span(start->low * start->unit_ns).text,
                  short_span(start->high * start->unit_ns).text);
 }
 
 /* Since when the timer had run: what set it going. */
-static void restart_text(const struct explain *explain, const struct campaign_start *start,
-                         struct text *text)
+static void restart_text(const struct explain *explain, uint32_t campaign, struct text *text)
 {
+    const struct campaign_start *start = &explain->watch->starts[campaign];
     const struct restart *restart = &start->restart;
     struct short_text since = short_at(restart->at_ns);
     const char *at = since.text;
+    text_add(text, " %s", name_of(explain, explain->page.campaigns[campaign].node));
     switch (restart->how) {
     case RESTART_STARTED:
-        text_add(text, " It had not heard from a leader since it started at %s.", at);
+        text_add(text, " had not heard from a leader since it started at %s.", at);
         return;
     case RESTART_HEARD:
         text_add(text,
-                 start->fetch_timeout ? " It had fetched nothing from %s since %s."
-                                      : " It had last heard from %s at %s.",
+                 start->fetch_timeout ? " had fetched nothing from %s since %s."
+                                      : " had last heard from %s at %s.",
                  name_of(explain, restart->who), at);
         return;
     case RESTART_VOTED:
-        text_add(text, " It had voted for %s at %s and had not heard from a leader since.",
+        text_add(text, " had voted for %s at %s and had not heard from a leader since.",
                  name_of(explain, restart->who), at);
         return;
     case RESTART_TERM:
-        text_add(text, " It had entered a new term at %s and had not heard from a leader since.",
-                 at);
+        text_add(text, " had entered a new term at %s and had not heard from a leader since.", at);
         return;
     case RESTART_STEPPED_DOWN:
         text_add(text,
-                 " It had stepped down as leader at %s and had not heard from a new leader since.",
+                 " had stepped down as leader at %s and had not heard from a new leader since.",
                  at);
         return;
     case RESTART_CAMPAIGN:
-        text_add(text, " Its previous campaign had started at %s.", at);
+        text_add(text, " had started its previous campaign at %s.", at);
         return;
     }
 }
@@ -266,23 +272,24 @@ bool timer_ran_as_drawn(const struct explain *explain, uint32_t at)
 static void deviation_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
+    const char *node = name_of(explain, explain->page.campaigns[at].node);
     const struct deed *deed = NULL;
     if (start->blocked_to_ns > start->restart.at_ns) {
-        bool ended = start->blocked_to_ns < explain->page.campaigns[at].at_ns;
-        text_add(text, " It had been blocked %s %s", ended ? "from" : "since",
-                 short_at(start->blocked_from_ns).text);
-        if (ended)
-            text_add(text, " to %s", short_at(start->blocked_to_ns).text);
+        text_add(text, " %s had been blocked from %s", node, short_at(start->blocked_from_ns).text);
+        text_add(text, " to %s",
+                 short_at(min_u64(start->blocked_to_ns, explain->page.campaigns[at].at_ns)).text);
         deed = fault_of_candidate(explain, at, start->blocked_from_ns, 0,
                                   EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES);
     } else if (timer_ran_as_drawn(explain, at)) {
         return;
     } else if (start->skipped) {
-        text_add(text, " It had skipped %" PRIu64 " ticks of the timeout (skip_first_ticks)",
-                 start->skipped);
+        text_add(text,
+                 " After starting up, %s had shortened that timeout by %" PRIu64
+                 " ticks (skip_first_ticks)",
+                 node, start->skipped);
     } else if ((deed = fault_of_candidate(explain, at, start->restart.at_ns, 0,
                                           EFFECT(CHANGES_CLOCK)))) {
-        text_add(text, " Its clock was wrong");
+        text_add(text, " %s's clock was wrong", node);
     } else {
         return;
     }
@@ -292,7 +299,7 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
 
 void waited_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    restart_text(explain, &explain->watch->starts[at], text);
+    restart_text(explain, at, text);
     deviation_text(explain, at, text);
 }
 
@@ -329,9 +336,8 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
     text_add(text, "%s reached its %s at %s", node, timeout_name(start),
              short_at(campaign->at_ns).text);
     if (deviation.count || timer_ran_as_drawn(explain, at) || start->polled) {
-        text_add(text, " (");
+        text_add(text, ". That timeout was ");
         drawn_text(start, text);
-        text_add(text, ")");
     }
     text_add(text, ".");
     waited_text(explain, at, text);
@@ -401,7 +407,7 @@ static void group_text(const struct explain *explain, uint32_t at, const struct 
     reason_text(explain, at, first, &group, text);
     text_add(text, ".");
     if (answer != ANSWER_CUT && answer != ANSWER_DOWN)
-        wait_text(explain, wait_of_ballot(explain, at, first), text);
+        ballot_wait_text(explain, at, first, text);
 }
 
 static void refusals_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -427,23 +433,37 @@ const char *failure_words(enum failure failure)
     static const char *const words[FAILURE_COUNT] = {
         [FAILURE_NONE] = "the candidate got too few votes",
         [FAILURE_SPLIT] = "the vote was split",
-        [FAILURE_LEASE] = "the voters still had a leader",
+        [FAILURE_LEASE] = "the voters still followed a leader",
         [FAILURE_LOG] = "the candidate's log was behind",
         [FAILURE_UNREACHABLE] = "too few voters answered in time",
         [FAILURE_OVERTAKEN] = "a higher term had started",
-        [FAILURE_STOPPED] = "the candidate stopped",
+        [FAILURE_STOPPED] = "the candidate was blocked or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
         [FAILURE_ANOTHER] = "another candidate won",
     };
     return words[failure];
 }
 
-/* Its end, where it did not win. */
-static void failure_text(const struct campaign *campaign, struct text *text)
+const char *campaign_failure_words(const struct explain *explain, uint32_t at)
 {
+    static const char *const words[] = {
+        [STOP_DOWN] = "the candidate went down",
+        [STOP_PAUSE] = "the candidate was paused",
+        [STOP_DISK] = "the candidate was blocked by its disk",
+        [STOP_SLOW] = "the candidate was blocked",
+    };
+    enum failure failure = explain->page.campaigns[at].failure;
+    enum stop stop = explain->watch->starts[at].stop;
+    return failure == FAILURE_STOPPED && stop ? words[stop] : failure_words(failure);
+}
+
+/* Its end, where it did not win. */
+static void failure_text(const struct explain *explain, uint32_t at, struct text *text)
+{
+    const struct campaign *campaign = &explain->page.campaigns[at];
     if (campaign->ended)
         text_add(text, " The campaign failed at %s because %s.", short_at(campaign->ended_ns).text,
-                 failure_words(campaign->failure));
+                 campaign_failure_words(explain, at));
     else
         text_add(text, " The campaign was still in progress when the run ended.");
 }
@@ -467,7 +487,10 @@ static void votes_text(const struct explain *explain, uint32_t at, struct text *
     if (!count)
         return;
     text_add(text, " (");
-    names_text(explain, &voters, text);
+    if (count == 1 && raft_set_has(&voters, campaign->node))
+        text_add(text, "its own");
+    else
+        names_text(explain, &voters, text);
     text_add(text, ")");
 }
 
@@ -499,7 +522,7 @@ static void deciding_text(const struct explain *explain, uint32_t at, struct tex
     for (uint32_t i = 0; i < start->count; i++) {
         const struct watched_vote *ballot = &explain->watch->ballots[start->first + i];
         if (ballot->heard_ns == explain->page.campaigns[at].ended_ns) {
-            wait_text(explain, wait_of_ballot(explain, at, ballot), text);
+            ballot_wait_text(explain, at, ballot, text);
             return;
         }
     }
@@ -515,11 +538,11 @@ void campaign_text(const struct explain *explain, uint32_t at, struct text *text
     votes_text(explain, at, text);
     text_add(text, ".");
     if (campaign->won) {
-        text_add(text, campaign->prevote ? " It became a candidate." : " It became leader at %s.",
-                 short_at(campaign->ended_ns).text);
+        text_add(text, campaign->prevote ? " %s became a candidate." : " %s became leader at %s.",
+                 name_of(explain, campaign->node), short_at(campaign->ended_ns).text);
         deciding_text(explain, at, text);
         return;
     }
     refusals_text(explain, at, text);
-    failure_text(campaign, text);
+    failure_text(explain, at, text);
 }

@@ -74,6 +74,8 @@ const struct campaign *first_of_term(const struct explain *explain, uint64_t ter
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode);
 /* Why a campaign or term failed, as a clause: "the vote was split". */
 const char *failure_words(enum failure failure);
+/* The same for one campaign, with what stopped its candidate. */
+const char *campaign_failure_words(const struct explain *explain, uint32_t at);
 /* Did the scenario or a leadership transfer begin it, and no timeout? */
 bool is_forced(const struct campaign *campaign);
 /* Which timeout ran out, and since when the leader was not heard. */

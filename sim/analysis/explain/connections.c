@@ -40,11 +40,11 @@ void wait_predicate(const struct explain *explain, const struct message_wait *wa
     if (stall->detail == STALL_NONE)
         text_add(text, "was lost at %s", short_at(stall->at_ns).text);
     else if (wait->end == WAIT_LOST)
-        text_add(text, ", and never arrived");
+        text_add(text, ". The %s never arrived", message_noun(stall->message).text);
     if (wait->end != WAIT_LOST && stall->detail != STALL_BACKOFF)
         return;
     if (is_of_dial(wait->failure))
-        text_add(text, " (%s could not dial %s: %s)", name_of(explain, wait->dialer),
+        text_add(text, ". %s could not dial %s (%s)", name_of(explain, wait->dialer),
                  name_of(explain, dialed_of(wait)), failure_reason(wait->failure));
     else if (wait->failure)
         text_add(text, " (%s)", failure_reason(wait->failure));
@@ -56,7 +56,7 @@ void wait_text(const struct explain *explain, const struct message_wait *wait, s
 {
     if (!wait)
         return;
-    text_add(text, "%sThe %s from %s to %s ", text->count ? " " : "",
+    text_add(text, "%sThe %s that %s sent to %s ", text->count ? " " : "",
              message_noun(wait->stall.message).text, name_of(explain, wait->stall.node),
              name_of(explain, wait->stall.peer));
     if (wait->stall.detail != STALL_NONE)
@@ -120,6 +120,22 @@ const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_
         ballot->arrived_ns - ballot->sent_ns < exchange.to_ns - ballot->arrived_ns)
         exchange.there = 0; /* most of the time passed after the request had arrived */
     return waits_find(&explain->watch->waits, exchange);
+}
+
+/* Of messages that wait together only the oldest is kept, which may be of an earlier campaign. */
+void ballot_wait_text(const struct explain *explain, uint32_t campaign,
+                      const struct watched_vote *ballot, struct text *text)
+{
+    const struct message_wait *wait = wait_of_ballot(explain, campaign, ballot);
+    if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns) {
+        wait_text(explain, wait, text);
+        return;
+    }
+    text_add(text, " Messages from %s to %s had been waiting since %s ",
+             name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
+             short_at(wait_sent_ns(wait)).text);
+    stall_words(&wait->stall, text);
+    text_add(text, ".");
 }
 
 /* ---- leaders ---- */

@@ -9,6 +9,8 @@ const struct message_wait *wait_before(const struct explain *explain, uint32_t c
 /* The same for the answer of one voter. */
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
                                           const struct watched_vote *ballot);
+void ballot_wait_text(const struct explain *explain, uint32_t campaign,
+                      const struct watched_vote *ballot, struct text *text);
 
 /* NULL if a network partition was in the message's way until then: that needs no explanation. */
 const struct message_wait *unless_partitioned(const struct explain *explain,

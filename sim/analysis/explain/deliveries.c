@@ -138,6 +138,27 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     update(all, cluster, (uint32_t)record->index);
 }
 
+static void see_lookup(void *state, const struct cluster_state *cluster,
+                       const struct record *record)
+{
+    enum { BACKOFF_MAX_S = 2 };
+    struct deliveries *all = state;
+    struct leader_lookup last = all->lookups[record->index - 1];
+    if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_METADATA_REPLY)
+        all->lookups[record->index - 1].broker = 0;
+    if (record->kind != RECORD_SENT || record->message != RAFT_MSG_METADATA ||
+        record->value == last.number)
+        return;
+    all->lookups[record->index - 1] = (struct leader_lookup){record->at_ns, 0, record->value,
+                                                             (uint32_t)record->index, record->peer};
+    uint64_t due_ns = last.from_ns + cluster->scenario->clients[record->index - 1].timeout_ns;
+    if (!last.broker || record->at_ns < due_ns || record->at_ns > due_ns + BACKOFF_MAX_S * NS_PER_S)
+        return;
+    last.to_ns = record->at_ns;
+    all->lookups = make_room(all->lookups, &all->lookup_room, all->lookup_count + 1, sizeof last);
+    all->lookups[all->lookup_count++] = last;
+}
+
 /* No record reports a follower's progress, so it is polled; less often with many partitions. */
 static void poll_all(void *state, const struct cluster_state *cluster, const struct record *record)
 {
@@ -169,14 +190,34 @@ void deliveries_open(struct deliveries *all, const struct cluster_state *cluster
                               .messages = RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(PRODUCE_REPLY)});
     cluster_subscribe(cluster, KINDS(RECORD_SENT, RECORD_END),
                       (struct subscription){.observe = poll_all, .state = all});
+    all->lookup_count = all->lookup_room = cluster->scenario->client_count;
+    all->lookups = allocate(all->lookup_room, sizeof *all->lookups);
+    cluster_subscribe(
+        cluster, KINDS(RECORD_SENT, RECORD_DELIVERED),
+        (struct subscription){.observe = see_lookup,
+                              .state = all,
+                              .messages = RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(METADATA_REPLY)});
 }
 
 void deliveries_close(struct deliveries *all)
 {
     free(all->items);
     free(all->pending);
+    free(all->lookups);
     packed_close(&all->records);
     *all = (struct deliveries){0};
+}
+
+const struct leader_lookup *deliveries_failed_lookup(const struct deliveries *all,
+                                                     const struct delivery *stuck)
+{
+    for (size_t i = 0; i < all->lookup_count; i++) {
+        const struct leader_lookup *one = &all->lookups[i];
+        if (one->to_ns && one->client == stuck->client && one->from_ns >= stuck->from_ns &&
+            one->to_ns <= stuck->to_ns)
+            return one;
+    }
+    return NULL;
 }
 
 struct delivery deliveries_longest(const struct deliveries *all, uint32_t partition,

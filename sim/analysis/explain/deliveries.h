@@ -32,6 +32,13 @@ static inline bool deliveries_alike(const struct delivery *a, const struct deliv
            a->behind == b->behind;
 }
 
+/* A producer's request for metadata. */
+struct leader_lookup {
+    uint64_t from_ns, to_ns; /* when it was sent, and when the next one was */
+    uint64_t number;
+    uint32_t client, broker; /* broker 0: it was answered */
+};
+
 /* {0} is empty. */
 struct deliveries {
     struct delivery *items; /* in the order of their ends; very short ones are left out */
@@ -39,6 +46,8 @@ struct deliveries {
     struct packed records;         /* [record - 1] */
     struct pending_queue *pending; /* [partition] */
     uint64_t next_poll_ns;
+    struct leader_lookup *lookups; /* [client - 1]: its latest; after these, all that timed out */
+    size_t lookup_count, lookup_room;
 };
 
 /* Subscribes, if the scenario has topics. Forgets the run before. */
@@ -49,5 +58,9 @@ void deliveries_close(struct deliveries *all);
  * it. *total_ns is the time in that stage. */
 struct delivery deliveries_longest(const struct deliveries *all, uint32_t partition,
                                    uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns);
+
+/* The first request for metadata that timed out while the record was stuck; NULL: none. */
+const struct leader_lookup *deliveries_failed_lookup(const struct deliveries *all,
+                                                     const struct delivery *stuck);
 
 #endif

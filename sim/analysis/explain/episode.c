@@ -364,7 +364,7 @@ static void campaign_row(const struct explain *explain, uint32_t at)
         text_add(doc_cell(doc, ""), "won after %s",
                  short_span(campaign->ended_ns - campaign->at_ns).text);
     else
-        doc_cell(doc, campaign->ended ? failure_words(campaign->failure) : "still in progress");
+        doc_cell(doc, campaign->ended ? campaign_failure_words(explain, at) : "still in progress");
 }
 
 /* A long list is cut to the first campaign, the first real votes and the winning campaign. */

@@ -155,15 +155,13 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
     if (!failed)
         return;
     if (failed == 1)
-        text_add(text, " One term elected no leader because %s.",
-                 failure_words((enum failure)most));
+        text_add(text, " One election failed because %s.", failure_words((enum failure)most));
     else if (failed == failures[most])
-        text_add(text, " %s terms elected no leader, each time because %s.",
-                 short_count(failed).text, failure_words((enum failure)most));
-    else
-        text_add(text, " %s terms elected no leader, %s of them because %s.",
-                 short_count(failed).text, short_count(failures[most]).text,
+        text_add(text, " %s elections failed, each time because %s.", short_count(failed).text,
                  failure_words((enum failure)most));
+    else
+        text_add(text, " %s elections failed. In %s of them, %s.", short_count(failed).text,
+                 short_count(failures[most]).text, failure_words((enum failure)most));
 }
 
 /* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */
@@ -183,7 +181,7 @@ static void detection_text(const struct explain *explain, uint32_t at, struct te
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t detect_ns = episode->detect_ns - episode->quorum_ns;
     uint32_t campaign = detecting_campaign(explain, episode);
-    text_add(text, " Detection took %s", short_span(detect_ns).text);
+    text_add(text, " Failure detection took %s", short_span(detect_ns).text);
     if (campaign == NO_CAMPAIGN || is_forced(&explain->page.campaigns[campaign])) {
         text_add(text, ".");
         return;
@@ -253,14 +251,14 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         cause_text(explain, at, text);
     }
     if (at && episode->outcome == OUTCOME_OPEN)
-        text_add(text, ", and the cluster never had a working %s again.",
+        text_add(text, ". The cluster never had a working %s again.",
                  has_controller(explain->run) ? "controller" : "leader");
     else if (episode->outcome == OUTCOME_RESUMED)
-        text_add(text, "; %s resumed as leader %s later, without an election.",
+        text_add(text, ". %s resumed as leader %s later, without an election.",
                  name_of(explain, episode->leader),
                  short_span(lasted_ns(explain->run, episode)).text);
     else if (at)
-        text_add(text, "; %s %s %s later.", name_of(explain, episode->leader),
+        text_add(text, ". %s %s %s later.", name_of(explain, episode->leader),
                  episode->leader == episode->lost ? "became leader again" : "took over",
                  short_span(lasted_ns(explain->run, episode)).text);
     wiped_text(explain, at, text);
@@ -361,7 +359,7 @@ static void liveness_reason_text(const struct run *run, struct text *text)
     const char *colon = strstr(words.text, ": ");
     text_add(text,
              run->liveness_absent ? "Liveness was violated: %s. "
-                                  : " A leader is not required here, because %s.",
+                                  : " This does not count as a liveness failure, because %s.",
              colon ? colon + 2 : words.text);
 }
 
@@ -401,7 +399,7 @@ void gist_text(const struct explain *explain, struct text *text)
                  explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
                  short_span(without_ns(explain)).text, short_span(run->simulated_ns).text);
         if (!is_brief(explain) || harms_have(run->account.harms, HARM_long_outage))
-            text_add(text, "The first election took another %s. ",
+            text_add(text, "In addition, the election at startup took %s. ",
                      short_span(lasted_ns(run, first)).text);
         causes_text(explain, text);
         text_add(text, "The longest outage began ");

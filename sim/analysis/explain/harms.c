@@ -259,7 +259,7 @@ static void stall_text(const struct explain *explain, enum harm_id id, struct te
 
 static void churn_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
-    uint32_t most = 0, most_count = 0;
+    uint32_t most = 0, most_count = 0, made_up = 0;
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++) {
         uint32_t count = 0;
         for (uint32_t i = 0; i < explain->page.campaign_count; i++)
@@ -270,6 +270,14 @@ static void churn_text(const struct explain *explain, enum harm_id id, struct te
     if (most)
         text_add(text, "%s campaigned most often (%s). ", name_of(explain, most),
                  short_times(most_count).text);
+    for (uint32_t i = 0; i < explain->page.campaign_count; i++)
+        made_up += explain->page.campaigns[i].node == most && !explain->page.campaigns[i].prevote &&
+                   explain->watch->starts[i].made_up;
+    if (made_up * 2 > most_count)
+        text_add(text,
+                 "%s of those campaigns started when %s caught up on timer ticks that it had "
+                 "missed while it was blocked. ",
+                 short_count(made_up).text, name_of(explain, most));
     faults_during(explain, id, text);
 }
 

@@ -322,7 +322,7 @@ static void lost_line(struct loss *loss, struct lines *lines)
     if (change)
         text_add(text, "%s had been the leader since %s. ", name_of(explain, episode->lost),
                  short_at(change->at_ns).text);
-    text_add(text, "At %s it ", short_at(episode->begin_ns).text);
+    text_add(text, "At %s %s ", short_at(episode->begin_ns).text, name_of(explain, episode->lost));
     fate_text(loss, text);
     text_add(text, ".");
     uint64_t seen_ns = partition_cause_is_fault(episode->cause) && episode->elected_ns < NS_MAX
@@ -523,7 +523,7 @@ static void ended_line(const struct loss *loss, struct lines *lines)
         text_add(text, ", as soon as it was back");
     text_add(text, ".");
     if (episode->end_ns > elected->at_ns + NS_PER_MS)
-        text_add(text, " It took over at %s, once the metadata update had reached it.",
+        text_add(text, " %s took over at %s, when it received the metadata update.", leader,
                  short_at(episode->end_ns).text);
 }
 
@@ -669,7 +669,7 @@ static void stale_leader_text(const struct explain *explain, const struct delive
         stuck->to_ns - stuck->sent_ns <= timeout_ns + LONG_WAIT_NS)
         text_add(text, "the producer was still waiting for a reply from %s (%s)",
                  name_of(explain, stuck->broker),
-                 setting_name(explain, "request.timeout.ms", "timeout"));
+                 setting_name(explain, "request.timeout.ms", "produce.timeout"));
     else
         text_add(text, "the producer had not yet switched over from %s",
                  name_of(explain, stuck->broker));
@@ -743,9 +743,27 @@ static void hung_disk_text(const struct loss *loss, const struct held *held, str
 {
     if (held->delivery.stage == DELIVERY_STORING && held->delivery.broker == held->change->leader)
         text_add(text,
-                 " The controller did not notice, because broker heartbeats do not use the data "
-                 "disk. It will not elect another replica until %s is stopped.",
+                 " The controller did not notice the problem, because broker heartbeats do not use "
+                 "the data "
+                 "disk. The controller will not elect another replica until %s is stopped.",
                  name_of(loss->explain, held->leader));
+}
+
+/* A second timeout: the broker that the producer asked for the new leader did not answer either. */
+static void lookup_text(const struct loss *loss, const struct held *held, struct text *text)
+{
+    const struct explain *explain = loss->explain;
+    const struct delivery *stuck = &held->delivery;
+    const struct leader_lookup *lookup =
+        deliveries_failed_lookup(&explain->watch->brokers.deliveries, stuck);
+    if (!lookup || stuck->broker == held->leader)
+        return;
+    text_add(text,
+             " The producer looks up the leader after a request fails or times out. At %s it asked "
+             "%s and got no reply, so it waited another %s (%s).",
+             short_at(lookup->from_ns).text, name_of(explain, lookup->broker),
+             short_duration(explain->page.scenario->clients[stuck->client - 1].timeout_ns).text,
+             setting_name(explain, "request.timeout.ms", "produce.timeout"));
 }
 
 static void stretch_line(struct loss *loss, const struct held *held, struct lines *lines)
@@ -753,6 +771,7 @@ static void stretch_line(struct loss *loss, const struct held *held, struct line
     struct text *text = lines_add(lines, short_at(held->from_ns).text);
     text_add(text, "For %s, ", short_span(held->to_ns - held->from_ns).text);
     held_text(loss, held, held->to_ns - held->from_ns, text);
+    lookup_text(loss, held, text);
     if (is_brief(loss->explain))
         return;
     if (held->too_few)
@@ -1032,8 +1051,10 @@ uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns,
         text_add(text, " stalled from %s to %s.", short_at(outages[0].from_ns).text,
                  short_at(outages[0].to_ns).text);
     } else {
-        text_add(text, " stalled for %s: ", short_span(outages[0].length_ns).text);
+        text_add(text, held.leader ? " stalled for %s. " : " stalled for %s: ",
+                 short_span(outages[0].length_ns).text);
         held_text(&loss, &held, outages[0].length_ns, text);
+        lookup_text(&loss, &held, text);
     }
     lines_close(&timeline);
     fault_text(&loss, held.fault, text);

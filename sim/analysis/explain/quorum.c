@@ -392,12 +392,17 @@ static void absent_text(const struct explain *explain, const struct no_quorum *m
             raft_set_add(&alike, other);
             raft_set_add(&told, other);
         }
+        /* If no two voters are connected, the hub is as cut off as the others. */
+        bool all_apart = absence.how == ABSENT_CUT && raft_set_count(&missing->most) == 1 &&
+                         raft_set_count(&alike) + 1 == raft_set_count(&missing->running);
+        if (all_apart)
+            alike = missing->running;
         text_add(text, " ");
         names_text(explain, &alike, text);
         text_add(text, " %s %s", raft_set_count(&alike) > 1 ? "were" : "was",
                  absent_words(absence.how));
-        if (absence.how == ABSENT_CUT && raft_set_count(&missing->most) > 1)
-            text_add(text, " from %s", name_of(explain, missing->hub));
+        if (absence.how == ABSENT_CUT && missing->hub)
+            text_add(text, " from %s", all_apart ? "each other" : name_of(explain, missing->hub));
         if (absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT)
             because_text(explain, absence.deed, text);
         else if (absence.deed)
@@ -446,7 +451,7 @@ static void writes_text(const struct explain *explain, const struct no_quorum *m
 {
     uint64_t longest_ns = quorum_slowest_write_ns(explain, missing);
     if (longest_ns)
-        text_add(text, " Writes took up to %s, longer than the election timeout.",
+        text_add(text, " Disk writes took up to %s, longer than the election timeout.",
                  short_span(longest_ns).text);
 }
 
@@ -512,7 +517,9 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
     } else {
         bool timed = episode != NO_EPISODE && during_text(explain, missing, episode, text);
         if (run >= needed) {
-            text_add(text, "%s %u voters could reach each other%s.", timed ? "no" : "No", needed,
+            text_add(text, timed ? "no " : "No ");
+            text_add(text, needed == 2 ? "two" : "group of %u", needed);
+            text_add(text, " voters could reach each other%s.",
                      run == raft_set_count(voters) ? ", although all were up" : "");
         } else if (run) {
             text_add(text, timed ? "only " : "Only ");

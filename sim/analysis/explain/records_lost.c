@@ -129,7 +129,7 @@ static void reason_text(const struct explain *explain, const struct records_lost
         text_add(text, "%s was elected although it was not in sync.", to);
     else if (acknowledges_early(explain->page.scenario, lost->partition))
         text_add(text,
-                 "With acks=1 a leader acknowledges a record before any follower has it, and %s "
+                 "With acks=1 a leader acknowledges a record before any follower has it. %s "
                  "had not yet replicated these records.",
                  from);
     else

@@ -55,8 +55,8 @@ static void timer_text(const struct explain *explain, uint32_t id, struct text *
     const struct cluster_state *cluster = explain->cluster;
     uint64_t due_ns = node_election_due_ns(world_of(cluster), id);
     if (due_ns < NS_MAX)
-        text_add(text, " Its election timer is due at %s, in %s.", short_at(due_ns).text,
-                 short_span(due_ns - cluster->now_ns).text);
+        text_add(text, " Its election timer expires in %s, at %s.",
+                 short_span(due_ns - cluster->now_ns).text, short_at(due_ns).text);
 }
 
 static void log_text(const struct node_state *node, struct text *text)
@@ -267,10 +267,8 @@ static void why_text(const struct explain *explain, struct text *text)
     else if (health->effective)
         idle_leader_text(explain, health->effective, text);
     else if (candidate)
-        text_add(text,
-                 "There is no %s. %s is campaigning, and is waiting for a majority of the votes or "
-                 "its next timeout.",
-                 leader, name_of(explain, candidate));
+        text_add(text, "There is no %s. %s is campaigning and has not won yet.", leader,
+                 name_of(explain, candidate));
     else if (removed_leader(cluster))
         text_add(text,
                  "There is no working leader. %s was removed from the cluster but still sends "
@@ -335,7 +333,7 @@ void next_lines(const struct explain *explain, struct lines *lines)
         if (campaign->at_ns < at_ns)
             continue;
         text = lines_add(lines, "next");
-        text_add(text, "%s asks for %s at %s, %s term %" PRIu64 ".",
+        text_add(text, "%s will ask for %s at %s, %s term %" PRIu64 ".",
                  name_of(explain, campaign->node), campaign->prevote ? "pre-votes" : "votes",
                  short_at(campaign->at_ns).text, campaign->prevote ? "for" : "in", campaign->term);
     }
@@ -347,10 +345,10 @@ void next_lines(const struct explain *explain, struct lines *lines)
             hindsight_text(explain, i, &lines->items[0].text);
         text = text ? text : lines_add(lines, "next");
         if (episode->outcome == OUTCOME_OPEN)
-            text_add(text, " There is no working leader for the rest of the run.");
+            text_add(text, " There will be no working leader for the rest of the run.");
         else
-            text_add(text, " %s becomes a working leader at %s.", name_of(explain, episode->leader),
-                     short_at(episode->end_ns).text);
+            text_add(text, " %s will become a working leader at %s.",
+                     name_of(explain, episode->leader), short_at(episode->end_ns).text);
         return;
     }
 }

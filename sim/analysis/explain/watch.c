@@ -98,6 +98,23 @@ static void watch_process(struct watched_node *node, const struct record *record
     }
 }
 
+static void watch_stop(struct watch *watch, const struct cluster_state *cluster,
+                       const struct record *record)
+{
+    const struct campaign *campaigns;
+    const struct node_state *node = cluster->nodes[record->node];
+    uint32_t last = watch->nodes[record->node].last;
+    if (!last || (record->kind != RECORD_CRASHED && record->kind != RECORD_PAUSED))
+        return;
+    measures_campaigns(watch->run->measures, &campaigns);
+    if (campaigns[last - 1].ended && campaigns[last - 1].ended_ns < record->at_ns)
+        return;
+    watch->starts[last - 1].stop = record->kind == RECORD_CRASHED           ? STOP_DOWN
+                                   : node_is_paused(node)                   ? STOP_PAUSE
+                                   : node->disk.holds_node || node->blocked ? STOP_DISK
+                                                                            : STOP_SLOW;
+}
+
 static void watch_timer(struct watch *watch, const struct cluster_state *cluster,
                         const struct record *record)
 {
@@ -475,6 +492,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         end_write(watch, record);
         amend_lost_leader(watch, record);
         watch_process(&watch->nodes[record->node], record);
+        watch_stop(watch, cluster, record);
     }
     quorum_watch(watch, cluster, record);
     if (record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE)

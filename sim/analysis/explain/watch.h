@@ -42,6 +42,9 @@ struct watched_vote {
     uint64_t a, b;
 };
 
+/* What stopped a candidate during its campaign. */
+enum stop { STOP_NONE, STOP_DOWN, STOP_PAUSE, STOP_DISK, STOP_SLOW };
+
 /* The state in which a node began a campaign; at the position of the campaign in the measures. */
 struct campaign_start {
     uint32_t first, count;              /* its ballots */
@@ -59,6 +62,7 @@ struct campaign_start {
     uint64_t started_ns; /* its process */
     uint64_t blocked_from_ns,
         blocked_to_ns; /* when it was last blocked; 0: never; NONE_NS: still */
+    enum stop stop;
     uint64_t log_term, log_last;
     uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };

@@ -205,7 +205,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
         bool is_pair = deed->both && raft_set_count(&deed->from) + raft_set_count(&deed->to) == 2;
         nodes_text(explain, is_pair ? "between" : "from", &deed->from, text);
         nodes_text(explain, is_pair ? "and" : "to", &deed->to, text);
-        text_add(text, "%s", deed->both && !is_pair ? " and back" : "");
+        text_add(text, "%s", deed->both && !is_pair ? " in both directions" : "");
     }
     if (is_brief(explain) && action_does(deed->action, EFFECT(BLOCKS_DIALS)) && dial_obstacle(deed))
         text_add(text, ", because %s", obstacle_words(deed));

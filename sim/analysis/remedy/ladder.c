@@ -59,7 +59,7 @@ static void add_return(struct ladder *ladder, const struct trouble *trouble)
         text_add(text, "Fix the error that made the process exit. ");
     text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
     if (counts && needed - present < trouble->absent_count && trouble->is_simulated)
-        text_add(text, "%u of ", needed - present);
+        text_add(text, "at least %u of ", needed - present);
     text_add(text, "%s%s", trouble->absent, is_down ? " again" : "");
     if (!trouble->is_simulated)
         text_add(text, " with the existing data.");
@@ -228,7 +228,7 @@ static void add_members(struct ladder *ladder, const struct case_words *words)
     struct text *text = ladder_add(ladder, RUNG_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
     text_add(text, "Voters that are permanently gone still count towards the quorum size. Once "
-                   "there is a leader, remove them");
+                   "there is a leader, remove those voters");
     if (!says[HOW_REMOVE] && command)
         text_add(text, " with `%s`", command);
     text_add(text, ".");
@@ -269,14 +269,16 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
                  "that has none of the data.");
         return;
     }
-    text_add(ladder_add(ladder, RUNG_FORCE, "check"),
-             "Continue only if no member has a leader and too few voters can be recovered with "
-             "their data. Make sure that the missing members are stopped and stay stopped, or you "
-             "will have two clusters. Copy every remaining data directory.%s",
-             trouble->damaged ? " A damaged member counts as missing." : "");
+    text_add(
+        ladder_add(ladder, RUNG_FORCE, "check"),
+        "Continue only if no member has a leader and you cannot recover a majority of the voters "
+        "with their data. Make sure that the missing members are stopped and stay stopped, or you "
+        "will have two clusters. Copy every remaining data directory.%s",
+        trouble->damaged ? " A damaged member counts as missing." : "");
     add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), says[HOW_FORCE]);
-    warn(ladder,
-         "This can lose acknowledged writes that the surviving data does not record as committed.");
+    warn(
+        ladder,
+        "This can lose acknowledged writes if the survivors do not know that they were committed.");
     if (!says[HOW_RESTORE])
         return;
     text_add(ladder_add(ladder, RUNG_FORCE, "restore"),

@@ -38,12 +38,12 @@ void stall_words(const struct record *stall, struct text *text)
 {
     static const char *const reasons[] = {
         [STALL_NONE] = "",
-        [STALL_PACKET] = "behind a packet that was lost",
+        [STALL_PACKET] = "for TCP to resend a packet that was lost",
         [STALL_ACK] = "because TCP's acknowledgements were lost on the way back",
         [STALL_DIAL] = "for a connection attempt that got no answer",
         [STALL_BANDWIDTH] = "for bandwidth",
         [STALL_CALL] = "behind an earlier, unanswered RPC",
-        [STALL_BACKOFF] = "in the back-off after a failed connection",
+        [STALL_BACKOFF] = "for the next connection attempt",
     };
     static const char *const times[] = {"", " once", " twice", " three times", " four times"};
     text_add(text, "%s", reasons[stall->detail]);

@@ -435,8 +435,8 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
     if (timing.trip_ns >= timing.least_ns || timing.trip_ns >= timing.spread_ns)
         return queueing_ns(cluster, &all) * 2 > timing.trip_ns
                    ? "links among the voters have too little bandwidth for worst-case traffic"
-                   : "a round trip plus a disk write takes as long as the election timeout or its "
-                     "random range";
+                   : "the election timeouts are too short or too similar for this network and disk "
+                     "latency";
     if (outlasts_connections(cluster, &core))
         return "a round trip takes as long as the connection timeout";
     uint64_t patience = timing.trip_ns * 4 <= timing.spread_ns ? PATIENCE : LONG_PATIENCE;

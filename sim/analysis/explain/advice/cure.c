@@ -1,6 +1,7 @@
 /* The list of cures for a scenario: those that its users could apply, in their system's words. */
 #include "sim/analysis/explain/advice/cure.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,6 +25,12 @@ struct cure *cure_add(struct cures *cures, const struct cure_kind *kind)
     return cure;
 }
 
+void cure_reason_text(const char *colon, struct text *text)
+{
+    if (*colon)
+        text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
+}
+
 void cure_pair(struct cures *pairs, const struct cure *first, const struct cure *second)
 {
     struct cure *pair = cure_add(pairs, first->kind);
@@ -32,9 +39,12 @@ void cure_pair(struct cures *pairs, const struct cure *first, const struct cure 
     const struct cure *const both[] = {swaps ? second : first, swaps ? first : second};
     struct text does = {0};
     for (size_t i = 0; i < countof(both); i++) {
-        text_add(&does, "%s%s", i ? ". A second change is also needed. " : "", both[i]->does);
+        int length = (int)strcspn(both[i]->does, ":");
+        text_add(&does, "%s%.*s", i ? ". A second change is also needed. " : "", length,
+                 both[i]->does);
         if (*both[i]->own)
             text_add(&does, " (%s)", both[i]->own);
+        cure_reason_text(both[i]->does + length, &does);
 
         pair->traits |= both[i]->traits;
         pair->shortens |= both[i]->shortens;

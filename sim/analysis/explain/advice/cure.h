@@ -107,6 +107,8 @@ struct cure *cure_add(struct cures *cures, const struct cure_kind *kind);
 /* Adds PATH=VALUE; replaces a text. */
 #define cure_set(cure, ...) variant_set(&(cure)->variant, __VA_ARGS__)
 #define cure_say(cure, member, ...) snprintf((cure)->member, sizeof(cure)->member, __VA_ARGS__)
+/* What follows the colon of `does`, as a sentence of its own; nothing at the end of the text. */
+void cure_reason_text(const char *colon, struct text *text);
 /* `second` was listed for the scenario with `first`. */
 void cure_pair(struct cures *pairs, const struct cure *first, const struct cure *second);
 

@@ -31,7 +31,7 @@ static const struct cure_kind kinds[] = {
                       .does = "Use disks that report a write as durable only when it is: keep "
                               "fsync on, and avoid write caches that have no battery"},
     [CPU] = {EFFORT_MACHINES, MENDS,
-             .does = "Give the servers enough CPU and memory: they must not pause for garbage "
+             .does = "Give the servers enough CPU and memory: a server must not pause for garbage "
                      "collection or VM snapshots"},
     [STATE_MACHINES] = {EFFORT_MACHINES, MENDS,
                         .does = "Keep the state machine from stalling: defragment only followers "
@@ -47,7 +47,7 @@ static const struct cure_kind kinds[] = {
                .does = "Fix the network: all servers must reach each other in both directions, "
                        "without long delays"},
     [DISTANCE] = {EFFORT_SERVERS, MENDS, "Move the servers closer together",
-                  .price = "different sites or a faster network"},
+                  .price = "you need other sites or a faster network"},
 };
 
 static bool hits_only_clients(const struct item *item)
@@ -135,7 +135,7 @@ static void mend_disks(struct cures *cures)
     struct cure *cure = mend_items(cures, DISKS);
     if (cures->aim->of_partitions)
         cure_say(cure, does,
-                 "Use faster, healthy disks: a slow disk delays the node that writes to it");
+                 "Use faster, healthy disks: a node has to wait for its own disk writes");
     if (!is_slow(cures, fsync))
         return;
     uint64_t fast_ns = min_u64(least_election_ns(cures->options) / 10, FAST_WRITE_NS);

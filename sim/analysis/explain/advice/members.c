@@ -307,7 +307,7 @@ static void add_promotion(struct cures *cures)
     static const struct cure_kind promoted = {
         EFFORT_STEP, KEEPS_DATA,
         "Promote the non-voting servers to voters: the cluster then survives more failures",
-        "servers that are not voters", "a larger quorum for each commit"};
+        "servers that are up but cannot vote", "a larger quorum for each commit"};
     const struct scenario *scenario = cures->scenario;
     const struct fault_query adds = {.effects = EFFECT(ADDS_MEMBER)};
     struct shape shape = shape_of(scenario);

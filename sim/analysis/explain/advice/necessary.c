@@ -60,9 +60,10 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
     if (advice->trials.aim.harm == HARM_safety || advice->partly_known || count == 0 ||
         count == raft_set_count(&deed->hit))
         return;
-    text_add(text, ", where only ");
+    drop_last(text, ')');
+    text_add(text, "; only ");
     names_text(explain, &nodes, text);
-    text_add(text, count == 1 ? " matters" : " matter");
+    text_add(text, count == 1 ? " matters)" : " matter)");
 }
 
 void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,

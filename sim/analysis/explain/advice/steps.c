@@ -138,7 +138,7 @@ static void note_guess(const struct cures *cures, struct cure *cure, const struc
     const char *does = cure->kind->does;
     if (!is_guessed(cures, deed))
         return;
-    cure_say(cure, does, "If this was planned, %c%s", *does - 'A' + 'a', does + 1);
+    cure_say(cure, does, "If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
     *cure->condition = '\0';
 }
 
@@ -150,8 +150,8 @@ static void add_hand_over(struct cures *cures, bool transfers)
 {
     static const struct cure_kind kinds[] = {
         {EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
-         "Stop servers with SIGTERM and allow a grace period: they then transfer leadership before "
-         "they exit",
+         "Stop servers with SIGTERM and allow a grace period: a leader then transfers leadership "
+         "before it exits",
          .condition = "servers being killed without a graceful shutdown"},
         {EFFORT_STEP, MOVES_LEADER,
          .does = "Transfer leadership before you stop a leader: the followers then do not have to "
@@ -602,7 +602,7 @@ static void add_rescues(struct cures *cures)
         struct cure *cure = cure_add(cures, &stopped);
         pin(cures, cure, deed);
         append_action(cures, cure, deed->began_ns + alert_ns, "crash", id);
-        cure_say(cure, does, "Stop the faulty node, %s: the other nodes then continue without it",
+        cure_say(cure, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
                  cures->scenario->nodes[id].name);
         tried++;
     }

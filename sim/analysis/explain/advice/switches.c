@@ -42,7 +42,8 @@ static const struct switch_row {
               "the shortened first timeout after startup", "a cold start takes longer"}},
     {"stop_leaves", HOST(leaves), true, EFFECT(SHUTS_DOWN),
      .kind = {EFFORT_VERSION, KEEPS_DATA | MOVES_LEADER,
-              "Make a server leave the cluster when it is stopped: it rejoins when it starts",
+              "Make a server leave the cluster when it is stopped: the server rejoins when it "
+              "starts again",
               .price = "the cluster survives fewer failures while the server is away"}},
     {"stop_leaves", HOST(leaves), false, EFFECT(SHUTS_DOWN),
      .kind = {EFFORT_SETTING, KEEPS_DATA, "Keep a server in the cluster while it restarts",
@@ -111,7 +112,7 @@ static void add_host(struct cures *cures)
         .condition = "a bug in the loop that drives the Raft library"};
     static const struct cure_kind stopped = {
         EFFORT_STEP, MOVES_LEADER,
-        "Stop a server as soon as it is removed: it then cannot start elections",
+        "Stop a server as soon as it is removed: that server then cannot start elections",
         .condition = "a removed server that keeps running"};
     static const struct cure_kind any_leader = {EFFORT_SETTING, 0,
                                                 "Give all servers the same priority: voters then "
@@ -181,7 +182,7 @@ static void add_autopilot(struct cures *cures)
         .condition = "a leader that removes unresponsive voters no matter how few remain"};
     static const struct cure_kind removes = {
         EFFORT_VERSION, KEEPS_DATA,
-        "Let the leader remove dead servers: they then no longer count towards the quorum",
+        "Let the leader remove dead servers: those servers then no longer count towards the quorum",
         "dead servers that are still voters",
         "a server is also removed during a long temporary outage"};
     const struct scenario *scenario = cures->scenario;

@@ -109,7 +109,8 @@ static void add_longer(struct cures *cures)
 {
     static const struct cure_kind long_enough = {
         EFFORT_SETTING, TIMERS,
-        "Lengthen the election timeout: it is too short for this network and disk latency",
+        "Lengthen the election timeout: the current timeout is too short for this network and disk "
+        "latency",
         "an election timeout that is too short for the network and disk latency", TOO_LONG};
     static const struct cure_kind longer = {
         EFFORT_LONGER, TIMERS,

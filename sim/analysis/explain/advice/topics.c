@@ -51,7 +51,8 @@ static const struct time_row {
      1,
      3,
      {EFFORT_SHORTER, TIMERS | NEEDS_DELAYS,
-      "Remove a lagging follower from the ISR sooner: acknowledgements then no longer wait for it",
+      "Remove a lagging follower from the ISR sooner: acknowledgements then no longer wait for "
+      "that follower",
       .price = "a briefly slow follower is also removed, which leaves fewer in-sync replicas"}},
     {"replica_lag",
      "replica.lag.time.max.ms",
@@ -82,10 +83,11 @@ static void add_rules(struct cures *cures)
     static const struct cure_kind fixed = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
         "Track brokers with sessions, and elect the first live in-sync replica",
-        .condition = "the elector's rules"};
-    static const struct cure_kind kraft = {
-        EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
-        .does = "Use the rules of Kafka's controller: they add sessions, fencing and ISR updates"};
+        .condition = "the rules for electing partition leaders"};
+    static const struct cure_kind kraft = {EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
+                                           .does =
+                                               "Use the rules of Kafka's controller: those rules "
+                                               "add broker sessions, fencing and ISR updates"};
     static const struct cure_kind eligible = {
         EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
         .does = "Turn eligible leader replicas on: a replica that has all acknowledged records can "
@@ -134,7 +136,7 @@ static const struct topic_row {
     {REPLICAS,
      1,
      {EFFORT_SHAPE, KEEPS_DATA,
-      "Give each partition more replicas: it then survives more broker failures",
+      "Give each partition more replicas: a partition then survives more broker failures",
       .price = "more disk space, and acknowledgements wait for more replicas"}},
     {FLUSHES,
      1,
@@ -240,7 +242,8 @@ static void add_timeouts(struct cures *cures, bool longer)
          "Shorten the clients' request timeout: clients then look for the new leader sooner",
          "the clients' long request timeout", "a slow server receives duplicate requests"},
         {EFFORT_NUMBER, 0,
-         "Lengthen the clients' request timeout: it currently expires before the response arrives",
+         "Lengthen the clients' request timeout: the current timeout expires before the response "
+         "arrives",
          "the clients' short request timeout", "clients wait longer for a dead server"}};
     const uint64_t usual_ns = 5 * NS_PER_S;
     const struct scenario *scenario = cures->scenario;

@@ -21,14 +21,14 @@ void necessary_text(const struct advice *advice, struct text *text)
                                   (advice->at_floor || !advice->scenario.item_count)))
         return;
     if (advice->subject == SUBJECT_PROBED)
-        text_add(text, "Adding a client that waits for its writes reveals a problem that this run "
-                       "does not show. ");
+        text_add(text, "raftsim added a client that waits for its writes, and found a problem that "
+                       "this run does not show. ");
     if (advice->subject == SUBJECT_CALM) {
         calm_text(advice, text);
         text_add(text, ".%s", parts->count ? " " : "");
     }
     if (parts->count)
-        text_add(text, advice->partly_known ? "Cause (only partly tested): " : "Cause: ");
+        text_add(text, advice->partly_known ? "Likely cause (not fully tested): " : "Cause: ");
     for (uint32_t i = 0; i < parts->count; i++)
         text_add(text, "%s%s",
                  i == 0                  ? ""
@@ -37,10 +37,10 @@ void necessary_text(const struct advice *advice, struct text *text)
                                          : ", ",
                  text_of(&parts->items[i].text));
     if (parts->count)
-        text_add(text, ". If you remove %s, most or all of the problem disappears.",
-                 parts->count == 1   ? "it"
-                 : parts->count == 2 ? "either one"
-                                     : "any one of these");
+        text_add(text, ". Removing %s prevents most or all of the problem.",
+                 parts->count == 1   ? "this cause"
+                 : parts->count == 2 ? "either cause"
+                                     : "any one of these causes");
     else if (advice->partly_known)
         text_add(
             text,
@@ -78,7 +78,7 @@ static const char *amount_name(const struct aim *aim)
     if (aim->harm == HARM_apply_stalled)
         return "the number of stalls that block clients";
     if (aim->gauge == GAUGE_LATENCY)
-        return "the measured time";
+        return "the measured latency";
     if (aim->gauge == GAUGE_LEADERLESS || aim->harm == HARM_no_leader)
         return "the time without a leader";
     return aim->of_partitions ? "the longest write stall" : "the longest client wait";
@@ -116,10 +116,10 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
     const struct judgement *judgement = &cure->judgement;
     const struct trials *trials = &advice->trials;
     if (trials->aim.harm == HARM_safety)
-        text_add(
-            text,
-            " In %u other runs with the faults shifted by up to %s, violations go from %u to 0.",
-            trials->count - 1, short_span(trials->moved_ns).text, judgement->better);
+        text_add(text,
+                 " raftsim tried %u more runs with the faults shifted by up to %s. Safety was "
+                 "violated in %u of them without the change, and in none with it.",
+                 trials->count - 1, short_span(trials->moved_ns).text, judgement->better);
     else if (!judgement->seeds)
         text_add(text, " The problem did not occur with %s, so the improvement may be luck.",
                  short_counted(trials->count - 1, "other seed").text);
@@ -140,7 +140,7 @@ static void name_text(const struct advice *advice, const struct cure *cure, stru
         text_add(text, " (%s%s%s)", advice->scenario.preset ? advice->scenario.preset : "",
                  advice->scenario.preset ? ": " : "", cure->own);
     else if (cure->variant.count == 1 && strlen(cure->variant.sets[0]) < SHORT &&
-             !(cure->traits & MENDS))
+             !(cure->traits & MENDS) && !strstr(cure->variant.sets[0], "timeline["))
         text_add(text, " (%s)", cure->variant.sets[0]);
 }
 
@@ -150,8 +150,7 @@ static void cure_text(const struct advice *advice, const struct cure *cure, stru
     const char *why = cure->does + (cure->second ? strlen(cure->does) : strcspn(cure->does, ":"));
     text_bytes(text, cure->does, (size_t)(why - cure->does));
     name_text(advice, cure, text);
-    if (*why)
-        text_add(text, ". %c%s", toupper((unsigned char)why[2]), why + 3);
+    cure_reason_text(why, text);
     text_add(text, ".");
     effect_text(advice, cure, text);
 }
@@ -194,7 +193,7 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
             continue;
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, saves_data ? "Consider this only if data matters more than availability. "
-                                  : "Not advised: ");
+                                  : "raftsim does not advise the following change. ");
         cure_text(advice, cure, text);
         if (*cure->loss)
             text_add(text, " But across all seeds the result is worse: %s.", cure->loss);
@@ -252,10 +251,13 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
             told |= advice->cures.items[k].kind == cure->kind;
         if (told)
             continue;
+        const char *does = *cure->kind->does && strstr(cure->does, cure->kind->does + 1)
+                               ? cure->kind->does
+                               : cure->does; /* without an "If .., " */
         const char *before = text ? ";" : "These changes did not help:";
         text = text ? text : lines_add(lines, "no help");
-        text_add(text, "%s %c%.*s", before, tolower((unsigned char)*cure->does),
-                 (int)strcspn(cure->does + 1, ":"), cure->does + 1);
+        text_add(text, "%s %c%.*s", before, tolower((unsigned char)*does),
+                 (int)strcspn(does + 1, ":"), does + 1);
     }
     if (text)
         text_add(text, ".");
@@ -339,7 +341,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         none_line(advice, lines);
     else if (any && advice->at_floor)
         text_add(lines_add(lines, "ordinary"),
-                 "The impact was no worse than a normal failover, but you can avoid even that.");
+                 "The impact was no worse than a normal failover, but you can still reduce it.");
     bool brief = any && is_brief(explain);
     for (size_t i = 0; i < (brief ? 1 : advice->cures.count) && cures[i].helps; i++) {
         cure_lines(explain, advice, &cures[i], lines);
@@ -347,7 +349,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     }
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
-                 "After the change, the scenario may miss its own expectations.");
+                 "After such a change, the scenario's \"expect\" checks may fail.");
     if (advice->at_floor) {
         limits_line(explain, lines);
         return;

@@ -195,6 +195,8 @@ static void add_instant(struct explain *explain, struct watch *watch, cJSON *tre
     explain_episodes(explain);
     next_lines(explain, &lines);
     tree_add_ms(tree, "at_ms", explain->options->at_ns);
+    if (over)
+        tree_add_ms(tree, "run_ended_ms", explain->run->simulated_ns);
     add_lines(tree, "state", &lines);
 }
 

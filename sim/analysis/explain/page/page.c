@@ -76,13 +76,15 @@ static void untold_line(const struct explain *explain, uint32_t told)
         elected += !is_told(explain, i) && page->episodes[i].outcome == OUTCOME_ELECTED;
     count -= start;
     if (count == 1)
-        doc_print(page->doc,
-                  "\n  One other outage was no longer than these, and ended %s an election.\n",
-                  elected ? "in" : "without");
+        text_add(doc_paragraph(page->doc, "\n", 2),
+                 "There was one other outage, which ended %s an election. The longest outages are "
+                 "shown above.",
+                 elected ? "in" : "without");
     else if (count)
-        doc_print(page->doc,
-                  "\n  %s other outages were no longer than these; %s ended in an election.\n",
-                  short_count(count).text, short_count(elected).text);
+        text_add(doc_paragraph(page->doc, "\n", 2),
+                 "There were %s other outages, of which %s ended in an election. The longest "
+                 "outages are shown above.",
+                 short_count(count).text, short_count(elected).text);
 }
 
 static void episodes(const struct explain *explain)
@@ -291,9 +293,14 @@ static void one_instant(struct explain *explain, struct watch *watch)
     const struct page *page = &explain->page;
     bool over = watch_go(watch, explain->options->at_ns);
     explain_episodes(explain);
-    doc_print(page->doc, "%s, seed %" PRIu64 ", at %s%s\n", page->scenario->name,
-              page->report->run->seed, short_at(explain->options->at_ns).text,
-              over ? " (the run has ended)" : "");
+    doc_print(page->doc, "%s, seed %" PRIu64 ", at %s", page->scenario->name,
+              page->report->run->seed,
+              short_at(over ? explain->run->simulated_ns : explain->options->at_ns).text);
+    if (over && explain->run->simulated_ns < explain->options->at_ns)
+        doc_print(page->doc, " (the run ended before %s)\n",
+                  short_at(explain->options->at_ns).text);
+    else
+        doc_print(page->doc, "%s\n", over ? " (the end of the run)" : "");
     state_lines(explain, &lines);
     if (!over)
         watch_go(watch, NS_MAX);
