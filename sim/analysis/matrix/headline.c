@@ -362,11 +362,17 @@ static void add_extremes(const struct matrix *matrix, struct text *text)
         return;
     const struct row_outcome *outcome = &matrix->outcomes[extremes[0]];
     bool others_fail = outcome->verdict == VERDICT_PASS && matrix_verdict(matrix) != VERDICT_PASS;
+    struct lead lead;
+    find_lead(matrix, &lead);
+    bool defies_trend = lead.course->worse == WORSE_HIGHER &&
+                        figure_in(lead, extremes[0]).value > figure_in(lead, extremes[1]).value &&
+                        is_more_harmed(matrix, extremes[1], extremes[0]);
     if (add_extreme(matrix, extremes, false, others_fail ? "Best passing value" : "Best", text))
         text_add(text, "%s.",
                  outcome->verdict != VERDICT_PASS ? ", but it fails too"
                  : outcome->harms                 ? ", although harm occurs there too"
                  : outcome->vetoed                ? ", but that timeout is not advised"
+                 : defies_trend                   ? ", because fewer runs go wrong there"
                                                   : "");
     if (add_extreme(matrix, extremes, true, "Worst", text))
         text_add(text, ".");
