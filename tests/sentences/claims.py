@@ -669,10 +669,10 @@ def got_enough(page, got, voters):
     return len(voters) == got and got >= page.facts.quorum and " became " in page.paragraph
 
 
-@claim("^Of the {i} vote requests, ", "^Another {i} (?:was|were|went|arrived)")
-def answers_add_up(page, _count):
+@claim(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
+def answers_add_up(page):
     count, answers = re.search(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", page.paragraph).groups()
-    return int(count) == sum(map(int, re.findall(r"\d+", answers)))
+    return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
 
 
 @claim(r"(?:needed|votes?) \({ns}\)")

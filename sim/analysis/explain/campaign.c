@@ -134,7 +134,8 @@ void answers_text(const struct answers *answers, struct text *text)
             text_add(text, " Of the %s vote requests, %s", short_count(left).text,
                      short_count(count).text);
         else if (kinds > PER_SENTENCE)
-            text_add(text, ". Another %s", short_count(count).text);
+            text_add(text, count == 1 ? ". Another request" : ". Another %s requests",
+                     short_count(count).text);
         else
             text_add(text, ", %s%s", count == left ? "and " : "", short_count(count).text);
         phrase_text(answer_phrases[most].counted, count, text);

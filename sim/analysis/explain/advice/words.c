@@ -33,7 +33,7 @@ void necessary_text(const struct advice *advice, struct text *text)
         text_add(text, "%s%s",
                  i == 0                  ? ""
                  : i == 1                ? ", together with "
-                 : i + 1 == parts->count ? " and "
+                 : i + 1 == parts->count ? ", and "
                                          : ", ",
                  text_of(&parts->items[i].text));
     if (parts->count)
