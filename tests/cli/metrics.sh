@@ -98,7 +98,7 @@ page "$changes 13" "$started" "go_memstats_last_gc_time_seconds 1.7000036e+09" |
 holds "so does the last garbage collection" measured 12 3600s
 page "$changes 13" "$started" "go_memstats_last_gc_time_seconds 1.70000006e+09" | starter
 holds "  but not soon after the start" measured 12
-holds "  and new says that the time is unknown" grep -q "12 changes of leader, but not over what period" "$folder/err"
+holds "  and new says that the time is unknown" grep -q "12 leader changes, but not over what period" "$folder/err"
 { page "$changes 13 1700000000000"; page "$changes 20 1700000600000"; } | starter
 holds "two scrapes give their difference" measured 7 600s
 { page "$changes 13 1700000000000"; page "$changes 3 1700000600000"; } | starter

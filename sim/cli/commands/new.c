@@ -231,9 +231,9 @@ static void print_notes(const struct starter *given)
     if (given->changes.count && !given->changes.over_ns)
         fprintf(
             stderr,
-            "raftsim new: the metrics show %s, but not over what period.\n"
+            "raftsim new: the metrics show %s leader change%s, but not over what period.\n"
             "Save the whole page with `curl -si`, or set measured.over to the member's uptime.\n",
-            short_counted(given->changes.count, "leader change").text);
+            short_count(given->changes.count).text, given->changes.count == 1 ? "" : "s");
 }
 
 /* False: a scenario cannot have these values or names. */
