@@ -14,7 +14,7 @@ caught() # mistake, exit status, scenario, words in the first ten lines
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  and the first lines point to it" "$4"
 }
-caught no-epoch 3 broker-stays-down "in leader epoch 0, and so did"
+caught no-epoch 3 broker-stays-down "in leader epoch 0, in which"
 caught any-replica 3 only-a-lagging-replica-is-left "was not in sync when it was chosen"
 caught elects-dead 3 broker-stays-down "is fenced and still in the ISR"
 caught fenced-joins 3 fenced-broker-asked-into-isr "is fenced and still in the ISR"

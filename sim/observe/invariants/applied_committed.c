@@ -7,7 +7,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->index > record->value && record->index <= node->view->commit)
         return;
     cluster_break(cluster, invariant_applied_committed.name, record->node, 0,
-                  "%s applied entries up to %llu after %llu, while its commit index was %llu",
+                  "%s applied entries up to %llu after %llu; committed are those up to %llu",
                   node_name(cluster, record->node), (unsigned long long)record->index,
                   (unsigned long long)record->value, (unsigned long long)node->view->commit);
 }

@@ -5,7 +5,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     (void)state;
     if (record->index < record->value)
         cluster_break(cluster, invariant_commit_never_back.name, record->node, 0,
-                      "%s lowered its commit index from %llu to %llu",
+                      "%s took its commit index back from %llu to %llu",
                       node_name(cluster, record->node), (unsigned long long)record->value,
                       (unsigned long long)record->index);
 }

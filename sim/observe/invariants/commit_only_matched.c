@@ -61,8 +61,8 @@ static void on_reply(struct follower *follower, const struct cluster_state *clus
         follower->matched = max_u64(follower->matched, record->index);
     if (follower->commit > follower->matched)
         cluster_break(cluster, invariant_commit_only_matched.name, record->node, record->peer,
-                      "%s committed entry %llu in term %llu, but appends from %s have confirmed "
-                      "its log only up to %llu",
+                      "%s committed entry %llu in term %llu; the appends of %s have matched its "
+                      "log at most up to %llu",
                       node_name(cluster, record->node), (unsigned long long)follower->commit,
                       (unsigned long long)record->term, node_name(cluster, record->peer),
                       (unsigned long long)follower->matched);

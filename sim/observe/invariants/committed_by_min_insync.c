@@ -48,8 +48,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (holders < least)
         cluster_break(
             cluster, invariant_committed_by_min_insync.name, record->node, 0,
-            "%s raised the high watermark of %s to %llu in leader epoch %llu; min_insync_replicas "
-            "is %u, but the records are on only %u",
+            "%s raised the high watermark of %s to %llu in leader epoch %llu; "
+            "min_insync_replicas is %u, and %u hold the records",
             node_name(cluster, record->node), partition_name(cluster->scenario, partition).text,
             (unsigned long long)record->value, (unsigned long long)record->term, least, holders);
 }

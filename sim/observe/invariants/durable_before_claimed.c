@@ -60,8 +60,8 @@ static void judge(const struct cluster_state *cluster, const struct record *reco
                       (unsigned long long)record->term);
     else if (disk.term < record->term || disk.last < record->index)
         cluster_break(cluster, invariant_durable_before_claimed.name, record->node, record->peer,
-                      "%s acknowledged entry %llu to %s in term %llu, but its disk has only "
-                      "entries up to %llu and term %llu",
+                      "%s acknowledged entry %llu to %s in term %llu; its disk holds entries to "
+                      "%llu of term %llu",
                       node_name(cluster, record->node), (unsigned long long)record->index,
                       node_name(cluster, record->peer), (unsigned long long)record->term,
                       (unsigned long long)disk.last, (unsigned long long)disk.term);

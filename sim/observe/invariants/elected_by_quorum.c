@@ -50,7 +50,7 @@ static void on_election(struct electorate *electorate, const struct cluster_stat
         return;
     }
     cluster_break(cluster, invariant_elected_by_quorum.name, record->node, 0,
-                  "%s became leader of term %llu with %u vote%s, which is not a majority of %s",
+                  "%s became leader of term %llu with %u vote%s, no majority of %s",
                   node_name(cluster, record->node), (unsigned long long)record->term,
                   raft_set_count(&voters), raft_set_count(&voters) == 1 ? "" : "s",
                   members_joint(members) ? "both halves of its joint configuration"
@@ -62,11 +62,11 @@ static void on_followed(const struct electorate *electorate, const struct cluste
 {
     if (map_find(&electorate->awaited, record->peer, record->term) &&
         !has_voted(electorate, record->peer, record->term, record->peer))
-        cluster_break(cluster, invariant_elected_by_quorum.name, record->peer, record->node,
-                      "%s follows %s, which won term %llu by counting its own vote before that "
-                      "vote was on disk",
-                      node_name(cluster, record->node), node_name(cluster, record->peer),
-                      (unsigned long long)record->term);
+        cluster_break(
+            cluster, invariant_elected_by_quorum.name, record->peer, record->node,
+            "%s follows %s, elected in term %llu by its own vote, which is not on its disk",
+            node_name(cluster, record->node), node_name(cluster, record->peer),
+            (unsigned long long)record->term);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)

@@ -27,8 +27,8 @@ static void judge(const struct cluster_state *cluster, const struct record *reco
     uint64_t now = replica->high_watermark;
     if (now < before || now > replica->end)
         cluster_break(cluster, invariant_high_watermark_never_back.name, record->node, 0,
-                      "%s leads %s in epoch %llu and moved its high watermark from %llu to %llu; "
-                      "its log ends at %llu",
+                      "%s leads %s in epoch %llu and its high watermark was %llu and is %llu; its "
+                      "log ends at %llu",
                       node_name(cluster, record->node),
                       partition_name(cluster->scenario, partition).text,
                       (unsigned long long)record->term, (unsigned long long)before,

@@ -26,7 +26,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
             on_leading_on(cluster, record);
     } else if (record->term > node->term && node->term > 0) {
         cluster_break(cluster, invariant_higher_term_adopted.name, record->node, 0,
-                      "%s appended entry %llu of term %llu to its log, but stayed in term %llu",
+                      "%s took entry %llu of term %llu into its log, and stayed in term %llu",
                       node_name(cluster, record->node), (unsigned long long)record->value,
                       (unsigned long long)record->term, (unsigned long long)node->term);
     }

@@ -9,8 +9,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct metadata_partition *is = &metadata->partitions[partition];
     if (((is->isr | is->elr) & ~is->replicas) || (is->isr & is->elr))
         cluster_break(cluster, invariant_isr_within_replicas.name, record->node, 0,
-                      "%s in partition epoch %u has inconsistent replica sets: replicas %#x, ISR "
-                      "%#x, eligible leader replicas %#x (as bit masks)",
+                      "%s in partition epoch %u: of its replicas (bits %#x), in sync are %#x, and "
+                      "eligible besides %#x",
                       partition_name(cluster->scenario, partition).text, is->partition_epoch,
                       is->replicas, is->isr, is->elr);
 }

@@ -8,8 +8,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (cluster->nodes[record->node]->role != RAFT_LEADER || record->index > log->last_before)
         return;
     cluster_break(cluster, invariant_leader_append_only.name, record->node, 0,
-                  "%s, leader of term %llu, rewrote its log from entry %llu, although the log "
-                  "already reached entry %llu",
+                  "%s, leader of term %llu, changed its log from entry %llu on; it ended at %llu",
                   node_name(cluster, record->node),
                   (unsigned long long)cluster->nodes[record->node]->term,
                   (unsigned long long)record->index, (unsigned long long)log->last_before);

@@ -9,8 +9,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     const struct node_state *node = cluster->nodes[record->node];
     cluster_break(cluster, invariant_log_matching.name, record->node, 0,
-                  "entry %llu of term %llu is in the log of %s and in another log, but the two "
-                  "logs differ at or before that entry",
+                  "entry %llu of term %llu in the log of %s, or one before it, is not what another "
+                  "log has there",
                   (unsigned long long)index, (unsigned long long)node_entry(node, index).term,
                   node_name(cluster, record->node));
 }

@@ -10,7 +10,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         (record->value > log->last && record->value <= log->crashed_with))
         return;
     cluster_break(cluster, invariant_match_never_back.name, record->node, record->peer,
-                  "%s, leader of term %llu, lowered the match index of %s from %llu to %llu",
+                  "%s, leader of term %llu, took the match index of %s back from %llu to %llu",
                   node_name(cluster, record->node), (unsigned long long)record->term,
                   node_name(cluster, record->peer), (unsigned long long)record->value,
                   (unsigned long long)record->index);

@@ -24,7 +24,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         *agreed = (struct agreed){digest, record->node};
     if (agreed->digest != digest)
         cluster_break(cluster, invariant_metadata_agree.name, record->node, agreed->broker,
-                      "%s and %s have applied the log up to index %llu but have different metadata",
+                      "%s and %s have applied the log up to index %llu and know different metadata",
                       node_name(cluster, record->node), node_name(cluster, agreed->broker),
                       (unsigned long long)record->index);
 }

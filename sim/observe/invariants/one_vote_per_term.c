@@ -20,7 +20,7 @@ static void count(struct votes *votes, const struct cluster_state *cluster,
     uint64_t first = *map_put(&votes->given, record->node, record->term, record->peer);
     if (first != record->peer)
         cluster_break(cluster, invariant_one_vote_per_term.name, record->node, 0,
-                      "%s voted in term %llu for %s, although it had already voted for %s",
+                      "%s voted in term %llu for %s, and before that for %s",
                       node_name(cluster, record->node), (unsigned long long)record->term,
                       node_name(cluster, record->peer), node_name(cluster, (uint32_t)first));
 }

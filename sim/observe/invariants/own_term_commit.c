@@ -24,11 +24,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     uint64_t term = node_entry(node, record->index).term;
     if (term != node->term && !(node->backend.build && is_part_of_commit(cluster, record)))
-        cluster_break(
-            cluster, invariant_own_term_commit.name, record->node, 0,
-            "%s, leader of term %llu, committed entry %llu of term %llu by counting replicas",
-            node_name(cluster, record->node), (unsigned long long)node->term,
-            (unsigned long long)record->index, (unsigned long long)term);
+        cluster_break(cluster, invariant_own_term_commit.name, record->node, 0,
+                      "%s, leader of term %llu, committed entry %llu of term %llu by counting",
+                      node_name(cluster, record->node), (unsigned long long)node->term,
+                      (unsigned long long)record->index, (unsigned long long)term);
 }
 
 const struct invariant invariant_own_term_commit = {

@@ -32,8 +32,8 @@ static void compare(const struct cluster_state *cluster, struct epochs *before, 
     if (same &&
         (now.leader_epoch < before->leader_epoch || now.partition_epoch < before->partition_epoch))
         cluster_break(cluster, invariant_partition_epoch_never_back.name, node, 0,
-                      "%s: in the metadata of %s, leader epoch %u and partition epoch %u changed "
-                      "to %u and %u",
+                      "%s: in the metadata of %s, leader epoch %u and partition epoch %u become %u "
+                      "and %u",
                       partition_name(cluster->scenario, partition).text, node_name(cluster, node),
                       before->leader_epoch, before->partition_epoch, now.leader_epoch,
                       now.partition_epoch);

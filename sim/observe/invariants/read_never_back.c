@@ -8,12 +8,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct call *call = witness_call(cluster, record);
     const struct client_plan *plan = witness_plan(cluster, call);
     if (fault->went_back && plan->read.consistency != CONSISTENCY_EVENTUAL)
-        cluster_break(
-            cluster, invariant_read_never_back.name, record->peer, 0,
-            "%s answered client %u with %u command%s, but that client had already read %u",
-            node_name(cluster, record->peer), call->client, fault->shown,
-            fault->shown == 1 ? "" : "s",
-            history_call_at(&witness_of(cluster)->history, record->value)->own_read);
+        cluster_break(cluster, invariant_read_never_back.name, record->peer, 0,
+                      "%s answered client %u with %u command%s, which had read %u before",
+                      node_name(cluster, record->peer), call->client, fault->shown,
+                      fault->shown == 1 ? "" : "s",
+                      history_call_at(&witness_of(cluster)->history, record->value)->own_read);
 }
 
 const struct invariant invariant_read_never_back = {

@@ -34,8 +34,8 @@ static void tell(const struct cluster_state *cluster, uint32_t partition, uint32
 {
     const struct replica *replica = broker_replica(cluster, node, partition);
     cluster_break(cluster, invariant_read_never_lost.name, node, promise->node,
-                  "%s leads %s in epoch %u without the records before offset %llu that consumers "
-                  "could read from %s in epoch %u",
+                  "%s leads %s in epoch %u without the records before offset %llu that could be "
+                  "read at %s in epoch %u",
                   node_name(cluster, node), partition_name(cluster->scenario, partition).text,
                   replica->epoch, (unsigned long long)promise->end,
                   node_name(cluster, promise->node), promise->epoch);

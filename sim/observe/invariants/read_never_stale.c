@@ -8,11 +8,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct call *call = witness_call(cluster, record);
     const struct client_plan *plan = witness_plan(cluster, call);
     if (fault->stale && plan->read.consistency == CONSISTENCY_LINEARIZABLE)
-        cluster_break(cluster, invariant_read_never_stale.name, record->peer, 0,
-                      "%s answered client %u with %u command%s, but a client had seen %u before "
-                      "the read was sent",
-                      node_name(cluster, record->peer), call->client, fault->shown,
-                      fault->shown == 1 ? "" : "s", fault->wanted);
+        cluster_break(
+            cluster, invariant_read_never_stale.name, record->peer, 0,
+            "%s answered client %u with %u command%s; %u had been shown before the read was sent",
+            node_name(cluster, record->peer), call->client, fault->shown,
+            fault->shown == 1 ? "" : "s", fault->wanted);
 }
 
 const struct invariant invariant_read_never_stale = {

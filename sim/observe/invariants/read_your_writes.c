@@ -9,8 +9,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct client_plan *plan = witness_plan(cluster, call);
     if (fault->forgot_own && plan->read.consistency != CONSISTENCY_EVENTUAL)
         cluster_break(cluster, invariant_read_your_writes.name, record->peer, 0,
-                      "%s answered client %u with %u command%s, which omits that client's own "
-                      "acknowledged command at position %u",
+                      "%s answered client %u with %u command%s, without its own that was "
+                      "acknowledged at place %u",
                       node_name(cluster, record->peer), call->client, fault->shown,
                       fault->shown == 1 ? "" : "s",
                       history_call_at(&witness_of(cluster)->history, record->value)->own_written);

@@ -7,11 +7,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct history_fault *fault = &witness_of(cluster)->last;
     const struct call *call = witness_call(cluster, record);
     if (fault->disagrees)
-        cluster_break(cluster, invariant_reads_agree.name, record->peer, 0,
-                      "%s answered client %u with %u command%s in a different order than an "
-                      "earlier answer, starting at position %u",
-                      node_name(cluster, record->peer), call->client, fault->shown,
-                      fault->shown == 1 ? "" : "s", fault->wanted);
+        cluster_break(
+            cluster, invariant_reads_agree.name, record->peer, 0,
+            "%s answered client %u with %u command%s, in another order than an earlier answer: "
+            "they part at %u",
+            node_name(cluster, record->peer), call->client, fault->shown,
+            fault->shown == 1 ? "" : "s", fault->wanted);
 }
 
 const struct invariant invariant_reads_agree = {

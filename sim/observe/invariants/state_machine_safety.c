@@ -9,7 +9,7 @@ static void on_commit(const struct cluster_state *cluster, const struct record *
     if (index == 0 || chain_at(cluster, record->node, index) == committed_at(cluster, index).chain)
         return;
     cluster_break(cluster, invariant_state_machine_safety.name, record->node, 0,
-                  "%s committed entries up to index %llu that differ from those committed earlier",
+                  "%s committed other entries up to index %llu than were committed before",
                   node_name(cluster, record->node), (unsigned long long)index);
 }
 

@@ -35,11 +35,10 @@ __attribute__((noinline)) static void on_no_vote(const struct voter *voter,
                       "%s had voted in term %llu, and now has no vote in that term",
                       node_name(cluster, record->node), (unsigned long long)record->term);
     else if (record->kind == RECORD_DURABLE && voter->vote && record->term == voter->term)
-        cluster_break(
-            cluster, invariant_vote_never_back.name, record->node, 0,
-            "%s stored term %llu without a vote, which erased its vote for %s in that term",
-            node_name(cluster, record->node), (unsigned long long)record->term,
-            node_name(cluster, voter->vote));
+        cluster_break(cluster, invariant_vote_never_back.name, record->node, 0,
+                      "%s stored term %llu without a vote, over its vote for %s in that term",
+                      node_name(cluster, record->node), (unsigned long long)record->term,
+                      node_name(cluster, voter->vote));
 }
 
 /* A vote that changes to another candidate is left to one-vote-per-term: some libraries store the
