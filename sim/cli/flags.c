@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
@@ -11,6 +12,19 @@
 #include "sim/cli/command.h"
 
 enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
+
+bool take_text(void *field, const char *argument, struct error *error)
+{
+    if (!*argument)
+        return refuse(error, "the value must not be empty");
+    *(const char **)field = argument;
+    return true;
+}
+
+bool take_output(void *field, const char *argument, struct error *error)
+{
+    return take_text(field, argument, error);
+}
 
 static size_t flag_count(const struct flag *flags)
 {
@@ -175,6 +189,42 @@ static enum flags_end check_operands(const struct usage *usage, uint32_t given, 
     return wrong(usage, error.text);
 }
 
+static bool is_same_file(const char *a, const char *b)
+{
+    struct stat one, other;
+    return stat(a, &one) == 0 && S_ISREG(one.st_mode) && stat(b, &other) == 0 &&
+           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
+static bool is_input(const char *path, const struct given_flags *given, char **operands)
+{
+    for (; *operands; operands++)
+        if (is_same_file(path, *operands))
+            return true;
+    for (size_t i = 0; i < given->count; i++) {
+        const struct given_flag *other = &given->items[i];
+        if (other->flag->take != take_output && strcmp(other->flag->argument, "FILE") == 0 &&
+            is_same_file(path, other->argument))
+            return true;
+    }
+    return false;
+}
+
+static enum flags_end check_outputs(const struct usage *usage, const struct given_flags *given,
+                                    char **operands)
+{
+    for (size_t i = 0; i < given->count; i++) {
+        const struct given_flag *one = &given->items[i];
+        if (one->flag->take == take_output && is_input(one->argument, given, operands)) {
+            struct error error;
+            refuse(&error, "--%s would overwrite the input file %.200s", one->flag->name,
+                   one->argument);
+            return wrong(usage, error.text);
+        }
+    }
+    return FLAGS_GO;
+}
+
 /* One step of getopt_long. `choice`: what it returned. */
 static enum flags_end meet(const struct usage *usage, int choice, char **argv, void *into,
                            struct given_flags *given)
@@ -227,6 +277,8 @@ enum flags_end flags_read(const struct usage *usage, int argc, char **argv, void
     *operands = optind;
     if (end == FLAGS_GO)
         end = check_operands(usage, (uint32_t)(argc - optind), argv + optind);
+    if (end == FLAGS_GO)
+        end = check_outputs(usage, &given, argv + optind);
     if (end == FLAGS_GO)
         note_replaced(&given);
     free(given.items);

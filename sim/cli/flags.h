@@ -24,6 +24,11 @@ struct flag {
     enum flag_repeat repeat;
 };
 
+bool take_text(void *field, const char *argument, struct error *error); /* const char * */
+/* The same for a file that the command writes. flags_read refuses one that it also reads: an
+ * operand, or the argument of another flag that the help shows as FILE. */
+bool take_output(void *field, const char *argument, struct error *error);
+
 /* A row of the help's table of exit statuses. */
 struct exit_row {
     int status;

@@ -39,14 +39,6 @@ bool take_switch(void *field, const char *argument, struct error *error)
     return true;
 }
 
-bool take_text(void *field, const char *argument, struct error *error)
-{
-    if (!*argument)
-        return refuse(error, "the value must not be empty");
-    *(const char **)field = argument;
-    return true;
-}
-
 bool take_json(void *field, const char *argument, struct error *error)
 {
     *(bool *)field = strcmp(argument, "json") == 0;

@@ -69,7 +69,7 @@ struct settings_flag {
              at, REPEAT_REPLACES)
 #define FLAG_SUMMARY(at)                                                                           \
     FLAG_ROW("summary", "FILE", "also write a Markdown summary, for a pull request or CI page",    \
-             take_text, at, REPEAT_REPLACES)
+             take_output, at, REPEAT_REPLACES)
 #define FLAG_PAGE(at)                                                                              \
     FLAG_ROW("out", "DIR", "also write DIR/index.html, and its charts as SVG, PNG and PDF",        \
              take_text, at, REPEAT_REPLACES)
@@ -143,7 +143,6 @@ struct scenario_command {
 int scenario_command(const struct scenario_command *command, int argc, char **argv);
 
 bool take_switch(void *field, const char *argument, struct error *error);       /* bool */
-bool take_text(void *field, const char *argument, struct error *error);         /* const char * */
 bool take_sweep_format(void *field, const char *argument, struct error *error); /* its enum */
 bool take_colour(void *field, const char *argument, struct error *error); /* enum colour_mode */
 bool take_json(void *field, const char *argument, struct error *error);   /* bool: text or json */

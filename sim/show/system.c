@@ -75,11 +75,9 @@ static void add_sentence(struct text *text, size_t before, const char *sentence)
     text_add(text, "%s%s", text->count > before ? " " : "", sentence);
 }
 
-void system_caveat(const struct scenario *scenario, struct text *text)
+static void add_gaps(const struct scenario *scenario, size_t before, struct text *text)
 {
-    size_t before = text->count;
     const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
-    start_caveat(scenario, text);
     if (gap)
         add_sentence(text, before, gap);
     if (restarts_too_fast(scenario))
@@ -87,4 +85,16 @@ void system_caveat(const struct scenario *scenario, struct text *text)
                      "Brokers start instantly in this scenario. Real brokers take seconds, and a "
                      "rolling restart that does not wait for them stalls producers. Set "
                      "cluster.startup to simulate that.");
+}
+
+void model_caveat(const struct scenario *scenario, struct text *text)
+{
+    add_gaps(scenario, text->count, text);
+}
+
+void system_caveat(const struct scenario *scenario, struct text *text)
+{
+    size_t before = text->count;
+    start_caveat(scenario, text);
+    add_gaps(scenario, before, text);
 }

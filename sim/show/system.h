@@ -7,7 +7,9 @@
 
 /* One sentence if the system would not start with the options of some node; otherwise nothing. */
 void start_caveat(const struct scenario *scenario, struct text *text);
-/* That sentence, and those for what the simulation of this system leaves out; or nothing. */
+/* Sentences on what the simulation of this system leaves out; or nothing. */
+void model_caveat(const struct scenario *scenario, struct text *text);
+/* Both of these. */
 void system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

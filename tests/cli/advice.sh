@@ -124,7 +124,7 @@ incident etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"a
  {"at": "30s", "do": "crash", "node": "n4"}'
 tells "the cause is the faults without which there is no harm" "Cause: the crash of n2 and n3 (line 4), together with the crash of n4 (line 5), and dead servers"
 incident etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
-tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; only n1 matters)."
+tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 is the critical node)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
 incident etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"
 holds "a zone that fails in two items is no rolling restart, and its name may have a dot" advised 1 "Move a voter to a third site"
@@ -182,7 +182,7 @@ plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'
 "$program" explain -v "$folder/empty.json" --seeds 5 >"$folder/out"
 tells "the voter with the data starts before the empty ones" "Start the servers that still have their data"
-holds "a run that a broken rule stopped clears no node" lacks -E "; only .* matters?\)"
+holds "a run that a broken rule stopped clears no node" lacks "the critical node"
 "$program" explain -v kraft-zone-lost --seeds 3 --set invented_delays=true >"$folder/out"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain -v unclean-election --seeds 3 --format json >"$folder/out"

@@ -52,10 +52,39 @@ echo 'election_timeot: 5000' >"$folder/typo.yaml"
 expect "test does not pass a settings file that sets nothing" 2 "$program" test "$crash" --quick --settings "$folder/typo.yaml"
 tells "  and says why" "no setting of"
 refused "baseline does not either" "no setting of" baseline check "$crash" --settings "$folder/typo.yaml"
+refused "nor does explore" "no setting of" explore "$crash" --runs 1 --settings "$folder/typo.yaml"
+"$program" new --preset etcd-3.6 >"$folder/etcd.json"
+printf 'election-timeout: 2000\nheartbeat-intervall: 500\n' >"$folder/half.yaml"
+for command in run "sweep --runs 1" "explain --runs 1" "explore --runs 1" "test --quick" "compare --runs 1"; do
+    read -ra arguments <<<"$command"
+    "$program" "${arguments[@]}" "$folder/etcd.json" --settings "$folder/half.yaml" >"$folder/out"
+    tells "${arguments[0]} names a misspelled setting" "not used: heartbeat-intervall"
+done
+"$program" explain "$crash" --backend examples/own-raft/minimal.py --max-events 300 --runs 1 >"$folder/out"
+tells "explain names what the library ignores" "WITHOUT pre-vote"
+"$program" explain kraft-broker-crash --max-events 500 --runs 1 >"$folder/out"
+tells "explain says that a limit cut the run off" "incomplete and undecided: the limit of 500 events"
+holds "  and does not call it normal" lacks -E "Nothing is wrong|no worse than"
+plan paper '{"duration": "2s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}}'
+"$program" compare "$folder/paper.json" --backend examples/own-raft/minimal.py --runs 1 \
+    --matrix cluster.raft.preset=paper,etcd-3.5 >"$folder/out"
+tells "a study names what the library ignores in a later row" "the library runs without pre-vote"
+"$program" compare "$crash" --set cluster.raft.preset=tikv --runs 1 >"$folder/out"
+tells "compare says what the preset of either side leaves out" "hibernating regions are not simulated"
 refused "sweep cannot list accepted violations, so it has no --accept" "works with run, test and explore" \
     sweep "$crash" --accept term-never-back
 
-refused "--out does not replace the scenario" "overwrite the scenario" sweep "$folder/a.yaml" --out "$folder/./a.yaml"
+refused "--out does not replace the scenario" "overwrite the input file" sweep "$folder/a.yaml" --out "$folder/./a.yaml"
+for words in "run --out" "run --trace" "test --junit" "compare --summary"; do
+    refused "  nor does $words" "overwrite the input file" "${words% *}" "$folder/a.yaml" "${words#* }" "$folder/a.yaml"
+done
+refused "  or the settings file" "overwrite the input file" sweep "$crash" --settings "$folder/typo.yaml" --out "$folder/typo.yaml"
+for id in 1 2; do echo "2026-12-17 20:24:08.100 I | raft: $id became leader at term $id" >"$folder/n$id.log"; done
+for flag in --out --scenario; do
+    refused "diagnose $flag without its argument keeps the first log" "n1.log is a log" diagnose $flag "$folder"/n?.log
+done
+"$program" diagnose "$folder"/n?.log --out "$folder/page.html" >/dev/null
+expect "  but a page from an earlier call is replaced" 6 "$program" diagnose "$folder"/n?.log --out "$folder/page.html"
 cp "$folder/report/runs.db" "$folder/runs"
 refused "  or a results file of any name" "use --store" sweep "$folder/a.yaml" --out "$folder/runs"
 expect "the records are listed" 0 "$program" list records --format json

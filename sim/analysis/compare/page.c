@@ -55,10 +55,50 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     text_add(text, "%s", count > 1 ? "." : "");
 }
 
+/* "A's library runs without pre-vote." */
+static void add_ignored(const struct scenario *scenario, const char *subject, struct text *text)
+{
+    struct text options = {0};
+    const char *lacks = "";
+    for (uint32_t id = 1; id <= scenario->node_count && !*lacks; id++)
+        lacks = ignored_settings(scenario, id);
+    ignored_options_text(&scenario->ignored, *lacks ? " and ignores " : " ignores ", &options);
+    if (*lacks || options.count)
+        text_add(text, "%s%s%s%s.", subject, *lacks ? " runs without " : "", lacks,
+                 text_of(&options));
+    text_close(&options);
+}
+
+/* Adds the sentence unless the text already has it, and empties it. */
+static void add_once(struct text *sentence, struct text *text)
+{
+    if (!strstr(text_of(text), text_of(sentence)))
+        text_add(text, "%s%s", text->count ? " " : "", text_of(sentence));
+    text_clear(sentence);
+}
+
+/* What the libraries and the presets of all sides leave out. */
+static void add_left_out(const struct compare_report *report, struct text *text)
+{
+    struct text sentence = {0};
+    bool is_pair = report->runs->side_count == 2 && !report->axis_count;
+    for (uint32_t i = 0; i < report->runs->side_count; i++) {
+        const char *subject = !is_pair ? "In at least one row, the library"
+                              : i      ? "B's library"
+                                       : "A's library";
+        add_ignored(&report->variants[i].scenario, subject, &sentence);
+        add_once(&sentence, text);
+        model_caveat(&report->variants[i].scenario, &sentence);
+        add_once(&sentence, text);
+    }
+    text_close(&sentence);
+}
+
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
     add_unstarted(report, text);
+    add_left_out(report, text);
     until_caveat(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
@@ -384,23 +424,9 @@ void untested_text(const struct scenario *scenario, bool with_files, struct text
     text_close(&files);
 }
 
-static void add_ignored(const struct scenario *scenario, const char *side, struct text *text)
-{
-    struct text options = {0};
-    const char *lacks = ignored_settings(scenario, 1);
-    if (*lacks)
-        text_add(text, "%s's library runs without %s. ", side, lacks);
-    ignored_options_text(&scenario->ignored, "ignores ", &options);
-    if (options.count)
-        text_add(text, "%s's library %s. ", side, text_of(&options));
-    text_close(&options);
-}
-
 void compare_limits(const struct compare_report *report, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "\n", 0);
-    add_ignored(&report->variants[0].scenario, "A", text);
-    add_ignored(&report->variants[1].scenario, "B", text);
     const struct scenario *lossiest = &report->variants[0].scenario;
     for (uint32_t side = 1; report->axis_count && side < report->side_count; side++)
         if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)

@@ -422,3 +422,9 @@ void gist_text(const struct explain *explain, struct text *text)
     catch_up_gist(explain, text);
     lesser_harms_gist(explain, text);
 }
+
+void cut_off_text(const struct explain *explain, struct text *text)
+{
+    if (explain->run->end == RUN_LIMIT && explain->run->verdict == VERDICT_UNDECIDED)
+        text_add(text, "This run is incomplete and undecided: %s.", explain->run->why);
+}

@@ -17,4 +17,7 @@ bool catch_up_is_worst(const struct explain *explain);
 /* The longest episode after the start, else the start's: what the gist is about. */
 uint32_t longest_episode(const struct explain *explain);
 
+/* Says so if a limit stopped the run before its end; else adds nothing. */
+void cut_off_text(const struct explain *explain, struct text *text);
+
 #endif

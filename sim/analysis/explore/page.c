@@ -9,6 +9,7 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 #include "sim/show/notes.h"
+#include "sim/show/terminal/page.h"
 
 enum { SHOWN_MAX = 40, INDENT = 11 };
 
@@ -219,6 +220,8 @@ void explore_page(const struct explore_report *report, FILE *out)
         text_add(words, ": %s", report->searched);
     else
         text_add(words, " on random clusters");
+    if (report->scenario)
+        settings_caveat(report->scenario, doc_paragraph(&doc, "", 0));
     doc_print(&doc, "\n");
     print_found(report, &doc);
     if (!report->explore->name) { /* else one schedule is shown again */

@@ -344,7 +344,7 @@ static void describe(const struct shrink *shrink, cJSON *plan)
         size_t size = shrunk ? (size_t)(shrunk - old->valuestring) : strlen(old->valuestring);
         text_bytes(&text, old->valuestring, size);
         if (text.count > 0 && text.data[text.count - 1] != ' ')
-            text_add(&text, " ");
+            text_add(&text, strchr(".!?", text.data[text.count - 1]) ? " " : ". ");
     }
     add_sentence(shrink, &text);
     tree_insert(plan, "description", cJSON_CreateString(text_of(&text)),

@@ -87,6 +87,16 @@ void suite_harms(const struct suite_case *one, struct text *text)
         text_add(text, "%s%s", gap, one->harm[harms_take(&left, one->outweighed)].words);
 }
 
+/* What was read from each settings file, and which of its settings were not used. */
+static void add_deployed(const struct suite *suite, const char *before, struct text *text)
+{
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const char *deployed = suite->cases[i].refusal ? NULL : suite->cases[i].scenario.deployed;
+        if (deployed && !strstr(text_of(text), deployed))
+            text_add(text, "%sUsing settings from %s.", text->count ? " " : before, deployed);
+    }
+}
+
 void suite_ignored(const struct suite *suite, const char *before, struct text *text)
 {
     struct ignored_options all = {.bits = {0}};
@@ -100,6 +110,7 @@ void suite_ignored(const struct suite *suite, const char *before, struct text *t
         text_add(text, "%sNot tested, because the library ignores these options: %s.", before,
                  text_of(&names));
     text_close(&names);
+    add_deployed(suite, before, text);
 }
 
 void suite_unchecked(const struct suite *suite, const char *before, struct text *text)

@@ -25,7 +25,8 @@ uint32_t suite_line(const struct suite_case *one);
 const char *suite_plain_name(const struct suite_case *one);
 /* The same, followed by the file if another case has that name. */
 const char *suite_name(const struct suite_case *one);
-/* Adds, after `before`, a sentence on the options that scenarios set and the library ignores. */
+/* Adds, after `before`, sentences on the options that the library ignores, and on what was read
+ * from settings files. */
 void suite_ignored(const struct suite *suite, const char *before, struct text *text);
 /* Adds, after `before`, a sentence on the sweeps and baselines that --quick leaves out. */
 void suite_unchecked(const struct suite *suite, const char *before, struct text *text);

@@ -83,7 +83,8 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
     } else if (one->flaw == FLAW_REFUSED) {
         text_add(text, "%s would not start", tune->scenario->preset);
     } else if (one->flaw == FLAW_UNENDED) {
-        text_add(text, "some crashes leave no leader for %d timeouts", CRASH_TIMEOUTS);
+        text_add(text, "some crashes leave no leader for %d timeouts%s", CRASH_TIMEOUTS,
+                 tune->scenario->max_events ? ", or their runs were cut off by --max-events" : "");
     } else {
         text_add(text,
                  "a leader that pauses for %s is replaced (--stall). Garbage collection or a busy "

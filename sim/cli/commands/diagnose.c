@@ -1,4 +1,5 @@
 #include <stdio.h>
+#include <sys/stat.h>
 
 #include "sim/analysis/diagnose/dates.h"
 #include "sim/analysis/diagnose/diagnose.h"
@@ -35,11 +36,11 @@ static const struct flag flags[] = {
     {"until", "TIME", "ignore events after this time", take_time, .offset = AT(until)},
     {"gone", NULL, "give recovery advice assuming that unreachable members are permanently lost",
      take_switch, .offset = AT(gone)},
-    {"out", "FILE", "also write an HTML timeline of the incident", take_text, .offset = AT(page)},
-    {"page", "FILE", "same as --out", take_text, .offset = AT(page)},
+    {"out", "FILE", "also write an HTML timeline of the incident", take_output, .offset = AT(page)},
+    {"page", "FILE", "same as --out", take_output, .offset = AT(page)},
     {"scenario", "FILE",
      "also write a scenario that replays the incident, so that you can try other settings",
-     take_text, .offset = AT(scenario)},
+     take_output, .offset = AT(scenario)},
     {"runs", "N", "test each recommendation by simulating N seeds (default: 200)", take_count,
      .offset = AT(advice_seeds)},
     {"advice-seeds", "N", "same as --runs", take_count, .offset = AT(advice_seeds)},
@@ -190,6 +191,21 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     return status;
 }
 
+/* In `diagnose --out *.log` the first log is the flag's argument. It must not be overwritten. */
+static bool check_output(const char *path, struct error *error)
+{
+    struct stat file;
+    if (!path || stat(path, &file) != 0 || !S_ISREG(file.st_mode))
+        return true;
+    struct logs logs = {0};
+    struct log_reader *reader = log_reader_new(&logs);
+    log_reader_read(reader, path, error);
+    bool is_log = log_reader_end(reader, error);
+    logs_close(&logs);
+    return !is_log ||
+           refuse(error, "the output file %.200s is a log, and would be overwritten", path);
+}
+
 static int command(int argc, char **argv)
 {
     struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
@@ -197,8 +213,12 @@ static int command(int argc, char **argv)
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    struct logs logs = {.since = given.since, .until = given.until};
     struct error error;
+    if (!check_output(given.page, &error) || !check_output(given.scenario, &error)) {
+        fprintf(stderr, "raftsim diagnose: %s\n", error.text);
+        return STATUS_USAGE;
+    }
+    struct logs logs = {.since = given.since, .until = given.until};
     struct log_reader *reader = log_reader_new(&logs);
     bool read = true;
     for (int i = operands; read && i < argc; i++)

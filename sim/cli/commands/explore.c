@@ -14,6 +14,7 @@
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/scenario/deployed.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
@@ -156,6 +157,7 @@ static bool read_plan(const char *file, const struct settings *settings, struct 
                       struct json *json, struct error *error)
 {
     return scenario_read(scenario, file, settings, error) &&
+           deployed_check_found(scenario, error) &&
            json_open(json, file, scenario->text, strlen(scenario->text), error);
 }
 

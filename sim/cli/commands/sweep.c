@@ -63,7 +63,7 @@ static const struct flag flags[] = {
     FLAG_STRICT(AT(settings)),
     FLAG_UNTIL_FAILOVER(AT(settings)),
     FLAG_RUNS_FORMAT(AT(format)),
-    {"out", "FILE", "write the output to FILE instead of printing it", take_text,
+    {"out", "FILE", "write the output to FILE instead of printing it", take_output,
      .offset = AT(out)},
     FLAG_VERBOSE(AT(verbose)),
     FLAG_COLOR(AT(colour)),
@@ -143,15 +143,11 @@ static int run_with_store(const char *program, struct sweep_plan *plan,
     return store_close(plan->store, error) ? status : STATUS_OUTPUT;
 }
 
-/* --out must not replace the scenario or a results file with text. */
-static bool check_out(const struct scenario *scenario, const struct sweep_flags *given,
-                      struct error *error)
+/* --out must not replace a results file with text. */
+static bool check_out(const struct sweep_flags *given, struct error *error)
 {
-    struct stat out, in;
+    struct stat out;
     bool is_file = stat(given->out, &out) == 0 && S_ISREG(out.st_mode);
-    if (is_file && stat(scenario->file, &in) == 0 && in.st_dev == out.st_dev &&
-        in.st_ino == out.st_ino)
-        return refuse(error, "raftsim sweep: --out would overwrite the scenario");
     if ((is_file && store_file_exists(given->out)) || ends_with(given->out, ".db") ||
         (given->store && strcmp(given->store, given->out) == 0))
         return refuse(error, "raftsim sweep: --out writes text; use --store for a results file");
@@ -166,7 +162,7 @@ static int sweep_scenario(const char *program, const struct scenario *scenario,
                               .range = shard_of(scenario, given),
                               .jobs = (uint32_t)given->jobs,
                               .budget_s = (double)given->budget_ns / 1e9};
-    if ((given->out && !check_out(scenario, given, error)) || !sweep_can_run(&plan.range, error))
+    if ((given->out && !check_out(given, error)) || !sweep_can_run(&plan.range, error))
         return STATUS_USAGE;
     columns_open(&columns, scenario);
     /* Runs end in any order: a store, if only a temporary one, sorts the rows of CSV. */

@@ -66,7 +66,7 @@ static const struct flag flags[] = {
     FLAGS_VERDICT(AT(settings)),
     {"tolerance", "SHARE", "accept changes from a baseline up to this percentage (default: 5%)",
      take_tolerance, .offset = AT(tolerance)},
-    {"junit", "FILE", "also write a JUnit XML report", take_text, .offset = AT(junit)},
+    {"junit", "FILE", "also write a JUnit XML report", take_output, .offset = AT(junit)},
     FLAG_SUMMARY(AT(summary)),
     {"out", "DIR", "also write DIR/index.html, with plots of the failures", take_text,
      .offset = AT(folder)},

@@ -9,15 +9,16 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (fault->lost)
         cluster_break(
             cluster, invariant_write_never_lost.name, record->peer, 0,
-            "%s answered client %u with %u command%s, but the acknowledged command %llu is missing",
+            "%s answered client %u with %u command%s, and command %llu is not among them, which "
+            "was acknowledged",
             node_name(cluster, record->peer), call->client, fault->shown,
             fault->shown == 1 ? "" : "s", (unsigned long long)fault->lost);
 }
 
 const struct invariant invariant_write_never_lost = {
     .name = "write-never-lost",
-    .help =
-        "an acknowledged command appears in every later read that covers its position in the log",
+    .help = "a later read includes an acknowledged command if it covers that command's position in "
+            "the log",
     .source = "Raft paper, section 8",
     .of_reads = true,
     .needs = KNOWS_ANSWERS,

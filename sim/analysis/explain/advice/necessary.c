@@ -61,9 +61,9 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
         count == raft_set_count(&deed->hit))
         return;
     drop_last(text, ')');
-    text_add(text, "; only ");
+    text_add(text, "; ");
     names_text(explain, &nodes, text);
-    text_add(text, count == 1 ? " matters)" : " matter)");
+    text_add(text, count == 1 ? " is the critical node)" : " are the critical nodes)");
 }
 
 void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,

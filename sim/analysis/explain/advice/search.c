@@ -415,7 +415,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
     if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;
-        advice->at_floor = before->ordinary && !before->missed;
+        advice->at_floor = before->ordinary && before->decided && !before->missed;
         necessary_find(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {

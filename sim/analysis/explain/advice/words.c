@@ -297,6 +297,8 @@ static void none_line(const struct advice *advice, struct lines *lines)
                  system_has_timeouts(preset)
                      ? " Run `raftsim tune` to check whether shorter timeouts are safe."
                      : "");
+    else if (!advice->before.scores[0].decided)
+        text_add(text, "raftsim cannot tell, because the run did not reach its end.");
     else
         text_add(text,
                  "raftsim found no change that reduces this problem without causing another.");

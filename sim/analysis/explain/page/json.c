@@ -219,6 +219,12 @@ static void add_run(const struct explain *explain, cJSON *tree)
     gist_text(explain, &text);
     add_text(tree, "gist", &text);
     text_clear(&text);
+    cut_off_text(explain, &text);
+    tree_add_text(tree, "cut_off", text.count ? text_of(&text) : NULL);
+    text_clear(&text);
+    settings_caveat(explain->page.scenario, &text);
+    tree_add_text(tree, "settings", text.count ? text_of(&text) : NULL);
+    text_clear(&text);
     transport_caveat(explain->page.scenario, "--set", &text);
     tree_add_text(tree, "caveat", text.count ? text_of(&text) : NULL);
     text_close(&text);

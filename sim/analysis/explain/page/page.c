@@ -120,12 +120,14 @@ static void head(const struct explain *explain, const struct advice *advice)
     struct text *line = doc_paragraph(page->doc, "", 0);
     text_add(line, "%s, seed %" PRIu64 ": ", page->scenario->name, page->report->run->seed);
     headline_text(explain, line);
+    cut_off_text(explain, doc_paragraph(page->doc, "\n", 2));
     silent_node_print(silent_node_find(explain->run->silence, explain->cluster), page->doc);
     notes_print(page->scenario, NULL, page->doc);
     necessary_text(advice, doc_paragraph(page->doc, "\n", 2));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     gist_text(explain, doc_paragraph(page->doc, "\n", 2));
+    settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     protocol_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     transport_caveat(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
 }
