@@ -10,6 +10,7 @@
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
+#include "sim/scenario/scenario.h"
 
 enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
 
@@ -196,6 +197,19 @@ static bool is_same_file(const char *a, const char *b)
            one.st_dev == other.st_dev && one.st_ino == other.st_ino;
 }
 
+/* A scenario may also be read by its name or its folder, or follow a flag whose own argument was
+ * forgotten: `test --junit *.json`. */
+static bool is_scenario(const char *path)
+{
+    struct stat file;
+    struct scenario scenario;
+    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
+        return false;
+    bool valid = scenario_read(&scenario, path, NULL, &(struct error){""});
+    scenario_close(&scenario);
+    return valid;
+}
+
 static bool is_input(const char *path, const struct given_flags *given, char **operands)
 {
     for (; *operands; operands++)
@@ -215,7 +229,8 @@ static enum flags_end check_outputs(const struct usage *usage, const struct give
 {
     for (size_t i = 0; i < given->count; i++) {
         const struct given_flag *one = &given->items[i];
-        if (one->flag->take == take_output && is_input(one->argument, given, operands)) {
+        if (one->flag->take == take_output &&
+            (is_input(one->argument, given, operands) || is_scenario(one->argument))) {
             struct error error;
             refuse(&error, "--%s would overwrite the input file %.200s", one->flag->name,
                    one->argument);

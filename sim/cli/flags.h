@@ -25,8 +25,8 @@ struct flag {
 };
 
 bool take_text(void *field, const char *argument, struct error *error); /* const char * */
-/* The same for a file that the command writes. flags_read refuses one that it also reads: an
- * operand, or the argument of another flag that the help shows as FILE. */
+/* The same for a file that the command writes. flags_read refuses to overwrite an operand, the
+ * argument of another flag that the help shows as FILE, or any scenario. */
 bool take_output(void *field, const char *argument, struct error *error);
 
 /* A row of the help's table of exit statuses. */

@@ -18,6 +18,36 @@ static void nodes_without_zone(const struct scenario *scenario, struct text *tex
                  "nodes evenly.");
 }
 
+static bool hits_leader_zone(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct targets *subject = scenario->items[i].subject;
+        for (uint32_t k = 0; subject && k < subject->count; k++)
+            if (subject->items[k].kind == TARGET_LEADER_ZONE)
+                return true;
+    }
+    return false;
+}
+
+/* Runs whose leader is elsewhere spare that zone, and pass by chance. */
+static void zone_holds_quorum(const struct scenario *scenario, struct text *text)
+{
+    uint32_t all = raft_set_count(&scenario->members.voters);
+    for (uint32_t i = 0; i < scenario->zone_count && hits_leader_zone(scenario); i++) {
+        const struct zone *zone = &scenario->zones[i];
+        uint32_t voters = 0;
+        for (uint32_t id = 0; (id = raft_set_next(&zone->nodes, id));)
+            voters += raft_set_has(&scenario->members.voters, id);
+        if (2 * voters >= all) {
+            text_add(text,
+                     "Zone %s holds %u of the %u voters, so there is no quorum without it. "
+                     "A fault on zone:leader spares it in runs whose leader is in another zone.",
+                     zone->name, voters, all);
+            return;
+        }
+    }
+}
+
 static void topics_of_another_system(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? preset_group_unit(scenario->preset) : NULL;
@@ -52,6 +82,7 @@ static const struct note {
     void (*write)(const struct scenario *scenario, struct text *text);
 } notes[] = {
     {"nodes-without-zone", nodes_without_zone},
+    {"zone-holds-quorum", zone_holds_quorum},
     {"topics-not-of-system", topics_of_another_system},
     {"samples-left-out", samples_left_out},
     {"rules-accepted", rules_accepted}, /* stays last: see scenario_has_notes */

@@ -78,7 +78,13 @@ refused "--out does not replace the scenario" "overwrite the input file" sweep "
 for words in "run --out" "run --trace" "test --junit" "compare --summary"; do
     refused "  nor does $words" "overwrite the input file" "${words% *}" "$folder/a.yaml" "${words#* }" "$folder/a.yaml"
 done
-refused "  or the settings file" "overwrite the input file" sweep "$crash" --settings "$folder/typo.yaml" --out "$folder/typo.yaml"
+cp "$crash" "$folder/by-name.json"
+refused "  also if the scenario is given without its suffix" "overwrite the input file" \
+    sweep "$folder/by-name" --out "$folder/by-name.json"
+refused "  or follows a flag that lacks its argument" "overwrite the input file" test --junit "$folder/by-name.json" "$crash"
+"$program" run "$crash" --format json --out "$folder/result.json"
+expect "  but the output of an earlier run is replaced" 0 "$program" run "$crash" --format json --out "$folder/result.json"
+refused "--out does not replace the settings file" "overwrite the input file" sweep "$crash" --settings "$folder/typo.yaml" --out "$folder/typo.yaml"
 for id in 1 2; do echo "2026-12-17 20:24:08.100 I | raft: $id became leader at term $id" >"$folder/n$id.log"; done
 for flag in --out --scenario; do
     refused "diagnose $flag without its argument keeps the first log" "n1.log is a log" diagnose $flag "$folder"/n?.log

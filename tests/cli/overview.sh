@@ -43,7 +43,7 @@ holds "Markdown has the same rows" grep -q '^| slower | worse than baseline | wo
 
 holds "the page mentions its links" grep -q "underlined verdict" "$folder/page/index.html"
 expect "too few runs" 6 "$program" test scenarios/leader-crash.json --runs 3 --format json --out "$folder/few"
-tells "  are not called a failure" "1 of 1 scenarios is undecided because it needs more runs." "total_ms.p99 too few runs (<368)"
+tells "  are not called a failure" "1 of 1 scenarios is undecided because it needs more runs." "total_ms.p99 needs 368 runs"
 holds "  and a page without links mentions none" test "$(grep -c "underlined verdict" "$folder/few/index.html")" = 0
 
 expect "the CSV" 2 "$program" test "$folder/suite" --format csv

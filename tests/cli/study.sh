@@ -116,3 +116,10 @@ holds "  get a row each" python3 -c "
 import json
 rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
+"$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
+tells "a metric without values does not hide a slower failover" "no value for --metric" "Failover rises with"
+"$program" new --zones 3 --fault zone >"$folder/sizes.json"
+"$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"
+tells "a row with a harm does not tie with a clean one" "Best passing value: 3 nodes"
+holds "  so no harm is blamed on the clean one" lacks -E "3 nodes or|harm occurs there too"
+tells "a size at which one zone holds half of the voters gets a note" "Note on 4 nodes: Zone a holds 2 of the 4 voters"

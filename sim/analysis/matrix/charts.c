@@ -104,12 +104,14 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
 {
     const struct table_row *row = canvas->matrix->table.rows;
     struct extent extent = NO_EXTENT;
-    bool open = false, bounded = false, tails[2] = {false, false}; /* missing, known */
+    bool open = false, bounded = false, unbounded = false,
+         tails[2] = {false, false}; /* missing, known */
     for (size_t i = 0; i < canvas->matrix->table.count; i++)
         for (const struct table_figure *one = &course->figures[i][first];
              one <= &course->figures[i][last]; one++) {
             open |= one->at_least;
             bounded |= one->known && one->bounds.known;
+            unbounded |= one->known && !one->at_least && !one->bounds.known;
             if (one == &course->figures[i][FIGURE_TAIL] && one[-1].known)
                 tails[one->known] = true;
             widen(&extent, one->known ? one->value : (double)NAN);
@@ -117,8 +119,9 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
             widen(&extent, one->known && one->bounds.known ? one->bounds.high : (double)NAN);
         }
     if (bounded)
-        text_add(next_note(canvas), "%s are 95 %% confidence intervals",
-                 canvas->along == NO_AXIS ? "bars" : "bands");
+        text_add(next_note(canvas), "%s are 95 %% confidence intervals%s",
+                 canvas->along == NO_AXIS ? "bars" : "bands",
+                 unbounded ? ", where the runs suffice" : "");
     if (open)
         text_add(next_note(canvas), "triangles are lower bounds");
     if (tails[0] && tails[1])

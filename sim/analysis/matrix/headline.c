@@ -51,16 +51,22 @@ static const struct change_verdict *change_of(const struct matrix *matrix, uint3
     return matrix->report->judged && side > 0 ? &matrix->report->variants[side].change : NULL;
 }
 
-/* In `compare`, there is no trend unless some verdict says that a row differs from A. */
-static bool verdicts_allow_trend(const struct matrix *matrix)
+/* Verdicts are given only by `compare`, and with --metric only about the metrics named. */
+static bool is_judged(const struct matrix *matrix, struct lead lead)
 {
-    for (uint32_t side = 1; matrix->report->judged && side < matrix->report->side_count; side++) {
+    return matrix->report->judged && lead.course->named == matrix->has_named;
+}
+
+/* What was judged has no trend unless some verdict says that a row differs from A. */
+static bool verdicts_allow_trend(const struct matrix *matrix, struct lead lead)
+{
+    for (uint32_t side = 1; is_judged(matrix, lead) && side < matrix->report->side_count; side++) {
         const struct change_verdict *change = change_of(matrix, side);
         if ((change->of_criteria != WORTH_SAME && change->of_criteria != WORTH_UNSURE) ||
             change->worth == WORTH_WORSE || change->worth == WORTH_BETTER)
             return true;
     }
-    return !matrix->report->judged;
+    return !is_judged(matrix, lead);
 }
 
 /* In the order of the values, whatever the order in which they were given. */
@@ -94,7 +100,7 @@ static int trend_of(const struct matrix *matrix, struct lead lead, uint32_t axis
             if (follows(matrix, first, second, axis))
                 trend |= (is_above(lead, second, first) ? RISES : 0) |
                          (is_above(lead, first, second) ? FALLS : 0);
-    return verdicts_allow_trend(matrix) ? trend : 0;
+    return verdicts_allow_trend(matrix, lead) ? trend : 0;
 }
 
 /* The first statistic that changes with any parameter. The others do not stand in for the main one
@@ -171,12 +177,12 @@ static bool is_surely_worse(const struct matrix *matrix, struct lead lead, uint3
         return outcome > 0;
     if (matrix->outcomes[row].vetoed && !matrix->outcomes[other].vetoed)
         return true;
-    return lead.course->worse != WORSE_NEITHER && verdicts_allow_trend(matrix) &&
+    return lead.course->worse != WORSE_NEITHER && verdicts_allow_trend(matrix, lead) &&
            is_above(lead, rises ? row : other, rises ? other : row);
 }
 
 /* Orders the candidates. A row that fails is never preferred to one that passes, even if that could
- * be chance. `by_veto`: nor is a timeout that is not advised. */
+ * be chance. `by_veto`: nor is a timeout that is not advised, or a row with a harm. */
 static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32_t rows[2],
                      bool by_veto)
 {
@@ -191,6 +197,8 @@ static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32
         return outcome > 0;
     if (by_veto && one->vetoed != other->vetoed)
         return one->vetoed;
+    if (by_veto && (one->harms != 0) != (other->harms != 0))
+        return one->harms != 0;
     if (first.known != second.known || first.at_least != second.at_least)
         return first.known != second.known ? first.known : first.at_least;
     return lead.course->worse == WORSE_LOWER ? first.value < second.value
@@ -281,15 +289,16 @@ static void add_span(const struct matrix *matrix, struct lead lead, bool changes
     }
     bool falls = precedes(matrix, ends[1], ends[0]);
     bool apart = is_apart(figure_in(lead, ends[1]), figure_in(lead, ends[0]));
-    bool tolerated = matrix->report->judged ? compare_verdict(matrix->report) == WORTH_SAME : true;
+    bool tolerated = !is_judged(matrix, lead) || compare_verdict(matrix->report) == WORTH_SAME;
     text_add(text, "%s goes from ", lead.course->names[lead.figure]);
     add_figure(matrix, lead, ends[falls], text);
     text_add(text, " to ");
     add_figure(matrix, lead, ends[!falls], text);
     text_add(text, "%s.",
-             changes              ? ""
-             : apart && tolerated ? ", which is too small a change to count"
-                                  : ", which could be chance");
+             changes     ? ""
+             : !apart    ? ", which could be chance"
+             : tolerated ? ", which is too small a change to count"
+                         : ", but the comparison with A is undecided");
 }
 
 static void add_trend(const struct matrix *matrix, struct text *text)
@@ -324,6 +333,7 @@ static void add_trend(const struct matrix *matrix, struct text *text)
 static bool rivals_best(const struct matrix *matrix, struct lead lead, uint32_t row, uint32_t best)
 {
     return matrix->outcomes[row].verdict == matrix->outcomes[best].verdict &&
+           (matrix->outcomes[row].harms != 0) == (matrix->outcomes[best].harms != 0) &&
            !is_surely_worse(matrix, lead, row, best);
 }
 
@@ -439,6 +449,8 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
     if (!matrix->course_count)
         return;
     add_failure(matrix, text);
+    if (matrix->has_named && !matrix->courses[0].named)
+        text_add(text, "These runs have no value for --metric, so nothing was judged. ");
     add_trend(matrix, text);
     add_extremes(matrix, text);
     add_harm(matrix, text);

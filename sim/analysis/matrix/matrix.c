@@ -211,6 +211,7 @@ static void add_named(struct matrix *matrix, uint32_t printed)
         course->figures[side - report->first_row][FIGURE_TAIL] = figure_of(&samples, 99);
         free(samples.items);
     }
+    matrix->has_named = true;
     keep_if_known(matrix);
 }
 

@@ -42,6 +42,7 @@ struct matrix {
     uint32_t course_count;
     const double *curves[SIDES_MAX]; /* of each row's failover or cold start; or NULL */
     bool of_cold_starts;
+    bool has_named;   /* the user named a metric, which may have no values and so no course */
     struct text veto; /* the reason for the first vetoed row */
 };
 

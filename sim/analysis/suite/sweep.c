@@ -302,8 +302,9 @@ static void add_doubt(const struct suite *suite, struct suite_case *one,
     suite_command(suite, one, "sweep", suite_command_line("again", &doc));
     struct suite_failure *failure =
         suite_add_failure(one, SUITE_UNDECIDED, SUITE_OF_SWEEP, expectation->text);
-    if (finding->too_few)
-        snprintf(failure->needs.text, sizeof failure->needs.text, "%.36s", finding->got_text);
+    if (finding->runs_needed)
+        snprintf(failure->needs.text, sizeof failure->needs.text, "needs %.20s runs",
+                 short_count(finding->runs_needed).text);
     failure->line = expectation->place.line;
     failure->detail = doc_take(&doc);
 }

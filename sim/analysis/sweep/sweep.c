@@ -124,7 +124,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
         if (finding->held && needed) {
             snprintf(finding->got_text, sizeof finding->got_text, "too few runs (<%.20s)",
                      short_count(needed).text);
-            finding->too_few = true;
+            finding->runs_needed = needed;
             doubt(finding);
         } else if (!finding->held && sweep->cut_off &&
                    !miss_is_final(expectation, bound, answer->got)) {
@@ -160,7 +160,7 @@ int sweep_status(const struct sweep *sweep, const struct expectation_result *fin
     for (uint32_t i = 0; i < count; i++) {
         missed = missed || (!findings[i].held && !findings[i].in_doubt);
         /* An older store is amber already and takes no more runs: it keeps its exit status. */
-        bool excused = findings[i].too_few && sweep->harms_unknown;
+        bool excused = findings[i].runs_needed && sweep->harms_unknown;
         undecided = undecided || (findings[i].in_doubt && !excused);
     }
     for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)

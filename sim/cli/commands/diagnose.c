@@ -40,7 +40,7 @@ static const struct flag flags[] = {
     {"page", "FILE", "same as --out", take_output, .offset = AT(page)},
     {"scenario", "FILE",
      "also write a scenario that replays the incident, so that you can try other settings",
-     take_output, .offset = AT(scenario)},
+     take_text, .offset = AT(scenario)},
     {"runs", "N", "test each recommendation by simulating N seeds (default: 200)", take_count,
      .offset = AT(advice_seeds)},
     {"advice-seeds", "N", "same as --runs", take_count, .offset = AT(advice_seeds)},

@@ -59,16 +59,30 @@ static const struct flag flags[] = {
     {0},
 };
 
+static const struct exit_row exits[] = {
+    {0, "all runs and checks passed"},
+    {1, "a check failed or, with --strict, there was an unexpected harm"},
+    EXIT_INPUT,
+    EXIT_SAFETY,
+    EXIT_LIVENESS,
+    {6, "the result is undecided, for example because a check needs more runs"},
+    EXIT_BUG,
+    EXIT_OUTPUT,
+    {0},
+};
+
 static const struct usage usage = {
     .command = "report",
     .operands = "FILE",
     .help =
         "Writes an HTML page with charts of many runs. FILE is a scenario to run, or the results "
-        "file of an earlier sweep. If you run it again, only the missing seeds are simulated.",
+        "file of an earlier sweep. If you run it again, only the missing seeds are simulated. "
+        "The page is also written if a check fails.",
     .examples = "example: raftsim report scenarios/leader-crash.json --seeds 1..10000\n"
                 "         raftsim report scenarios/leader-crash.json --matrix network.loss=0..30%\n"
                 "         raftsim sweep FILE --set cluster.raft.pre_vote=false --store plain.db\n"
                 "         raftsim report FILE --with plain.db\n",
+    .exits = exits,
     .flags = flags,
     .least = 1,
     .most = 1,

@@ -33,10 +33,10 @@ struct expectation_result {
     bool unchecked; /* neither held nor missed: the driver cannot see it, or no more time would tell
                      */
     bool in_doubt;  /* the latter */
-    bool too_few;   /* in doubt, because a sweep has too few samples for its percentile */
     bool unended;   /* an episode that it is about has not ended */
     bool at_least;  /* `got` is of a time that has not ended */
-    char got_text[48]; /* "326.4 ms", "holds", "no failover happened" */
+    uint64_t runs_needed; /* not 0: in doubt, because its percentile needs this many runs */
+    char got_text[48];    /* "326.4 ms", "holds", "no failover happened" */
 };
 
 /* An expectation's metric, found by its name once a plan. */
