@@ -135,7 +135,7 @@ static void print_repeats(struct campaign_table *table)
         print_campaign(table, &table->repeated);
     else if (table->repeats)
         text_add(doc_paragraph(table->doc, "", AT_COLUMN),
-                 ".. %s more like it, the last for term %" PRIu64 " at %s",
+                 ".. %s more such campaigns, the last for term %" PRIu64 " at %s",
                  short_count(table->repeats).text, table->repeated.term, table->repeated.at.text);
     table->repeats = 0;
 }

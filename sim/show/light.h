@@ -26,10 +26,19 @@ static inline enum paint light_paint(enum light light)
     return light == LIGHT_GREEN ? PAINT_GOOD : light == LIGHT_AMBER ? PAINT_WARN : PAINT_BAD;
 }
 
+/* "no run", "3 of 20 runs", "all 20 runs": the subject of a harm's predicate. */
+struct short_text runs_subject(uint64_t runs, uint64_t all);
+
 /* What follows "PASS" in amber, before the harms. */
 static inline const char *amber_words(uint32_t unexpected_harms)
 {
-    return unexpected_harms ? ", but " : ", with expected harm: ";
+    return unexpected_harms ? ", but " : ". As the scenario expects, ";
+}
+
+/* What begins the sentence about each further harm. */
+static inline const char *further_harm_words(bool expected)
+{
+    return expected ? "Also as expected, " : "Also, ";
 }
 
 #endif

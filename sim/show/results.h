@@ -81,6 +81,7 @@ struct results {
     /* Failovers that the old leader ended and that exceed the bound of a check on total_ms, which
      * does not count them. */
     uint64_t unchecked_failovers;
+    uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
     struct result_count terms, failed_terms;
     /* Known only if every run lasted its whole duration, of at least a minute. */
     struct value terms_per_minute, leaderless_share;

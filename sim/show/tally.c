@@ -178,6 +178,7 @@ void results_add_episode(struct results_tally *tally, const struct tallied_episo
         add_failover(tally, &tally->raft, episode, episode->outcome == OUTCOME_OPEN);
     if (episode->outcome == OUTCOME_RESUMED)
         results->unchecked_failovers += episode->outage_ms > tally->total_bounds_ms[episode->cause];
+    results->resumed += episode->outcome == OUTCOME_RESUMED;
     if (episode->outcome != OUTCOME_ELECTED)
         return;
     struct first_terms *first = cold ? &results->cold_first_terms : &results->first_terms;

@@ -118,7 +118,7 @@ baseline "longer ones fail" 1 check "$folder/twice.json" --set 'cluster.raft.ele
 holds "as one finding, though the total, its phases and the outages all changed" \
     test "$(grep -cE '^    (worse|better) ' "$folder/out")" = 1
 holds "which names the failover and its phase" \
-    says_like "worse failover .* rises from .*\. The detect phase changed most: \+"
+    says_like "worse failover .* rises from .*\. The largest change is in the detect phase, which is .* longer"
 baseline "the same as JSON" 1 check "$folder/twice.json" --set 'cluster.raft.election_timeout=["1s", "2s"]' \
     --format json
 holds "keeps every change" python3 -c "

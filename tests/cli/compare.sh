@@ -81,7 +81,7 @@ expect "a full disk exits 74" 74 sh -c "'$program' compare '$plan' --set seed=1 
 compare_outages() { "$program" compare scenarios/deaf-leader.json --runs 100 --set "cluster.raft.check_quorum=$1" >"$folder/out"; }
 compare_outages true
 holds "a shorter outage is better, though a leader is deposed for it" \
-    says_like "B IS BETTER: long time without a leader .* Better: time without a working leader falls from (99|100)[.0-9]* s to [56][.0-9]* s"
+    says_like "B IS BETTER: [0-9]+ of 100 runs went a long time without a leader, compared with all 100 under A.* Better: time without a working leader falls from (99|100)[.0-9]* s to [56][.0-9]* s"
 expect "a leader that waits 5 s for its disk is an outage under any election timeout" 0 \
     "$program" compare scenarios/stalled-disk-leader.json --set cluster.raft.election_ticks=60 --seeds 1..20
 holds "so a longer one is worse" grep -q "^B IS WORSE" "$folder/out"
@@ -198,7 +198,7 @@ expect "a matrix" 0 "$program" compare "$folder/far.json" --runs 30 --matrix ele
 holds "  calls no vetoed setting better" says_like ' 500 ok .* vetoed .* 2000 '
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
-tells "  but the check objects" "ok, but" "A shorter timeout is not advised. The delays"
+tells "  but the check objects" "ok, with a warning" "A shorter timeout is not advised. The delays"
 expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 400 --set election-timeout=500 \
     --junit "$folder/far.xml" --summary "$folder/far.md"
 tells "  and objects in the same words" "PASS, but" "A shorter timeout is not advised. The delays" "passed, but not advised 1"

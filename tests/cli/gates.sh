@@ -125,7 +125,7 @@ done
 
 lose=(--set 'topics[0].flush_each_record=false')
 gate "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80 -v
-holds "  and the page opens with that" opens_with "^CANNOT TELL: acknowledged data lost"
+holds "  and the page opens with that" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 holds "  and calls nothing the same" lacks "THE SAME"
 "$program" baseline save "$folder/data-lost.json" --runs 80 >"$folder/out"
 expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.json" "${lose[@]}"
@@ -134,36 +134,36 @@ plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
 gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
     --metric term.last --summary "$folder/comment.md"
-holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: acknowledged data lost (expected)"
-holds "  also in the summary" opens_with "B IS WORSE: acknowledged data lost" "$folder/comment.md"
-tells "  with the expectation that B misses" "checks failed (produce.lost) in 20 of 20 runs (0 under A)"
+holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data (expected)"
+holds "  also in the summary" opens_with "B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data" "$folder/comment.md"
+tells "  with the expectation that B misses" "all 20 runs failed a check (produce.lost), compared with none under A"
 holds "  within 80 columns" fits
 never='{"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "leader"}'
 plan untested "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"timeline\": [$never], \"chaos\":
     [{\"every\": \"5s\", \"until\": \"6s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
 gate "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
 gate "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
-holds "  and the page says why" opens_with "^CANNOT TELL: acknowledged data lost"
+holds "  and the page says why" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 tells "  in these words" "A's runs stopped too early for a comparison"
 gate "a harm of both sides passes" 0 power --both "${lose[1]}"
-holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: acknowledged data lost"
+holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: [a-z0-9 ]* runs* lost acknowledged data"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
     --matrix 'topics[0].flush_each_record=true,false'
 tells "  before its tables" "Harm first appears at false: acknowledged data lost"
 "$program" baseline save "$folder/power.json" --set "${lose[1]}" >"$folder/out"
 expect "strict and expected_harms change nothing for a baseline" 0 "$program" baseline check "$folder/power.json" \
     "${lose[@]}" --set strict=true --set expected_harms=long-outage
-holds "  which names the harm that stays" said "^ok, but power  identical to the baseline"
+holds "  which names the harm that stays" said "^ok, with a warning  power  identical to the baseline"
 
 plan calm "{\"duration\": \"12s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"}, \"clients\": [{\"propose\":
     {\"every\": \"100ms\", \"one_at_a_time\": true}}], \"timeline\": [{\"at\": \"5s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
 gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
     --set network.latency=40ms --tolerance 90%
-holds "  and is named" opens_with "^B IS WORSE: checks failed (command.acked)"
+holds "  and is named" opens_with "^B IS WORSE: [a-z0-9 ]* runs failed a check (command.acked)"
 
 expect "a cure of the failure that a scenario expects" 0 "$program" compare scenarios/deaf-leader.json --runs 100 \
     --set cluster.raft.check_quorum=true
-holds "  is better, though it misses those expectations" opens_with "^B IS BETTER: long time without a leader"
+holds "  is better, though it misses those expectations" opens_with "^B IS BETTER: [0-9]* of 100 runs went a long time without a leader"
 
 # ---- limits that follow each side's timeouts ----
 
@@ -173,7 +173,7 @@ gate "a shorter timeout, by whose limit a shorter outage is long, is not worse" 
 holds "  though the harm is named" said "long time without a leader  *0  *30"
 gate "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
     --set cluster.raft.tick=400ms --metric leaders.count
-holds "  whatever the metric" opens_with "^B IS WORSE: long time without a leader in 0 of 30 runs"
+holds "  whatever the metric" opens_with "^B IS WORSE: no run went a long time without a leader"
 plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0\"},
     \"timeline\": [{\"at\": \"20s\", \"do\": \"delay\", \"kinds\": [\"append_reply\", \"heartbeat_reply\"], \"add\": \"1500ms\", \"for\": \"2s\"}]}"
 "$program" sweep "$folder/stall.json" --runs 20 --set cluster.raft.tick=500ms >"$folder/out"

@@ -14,7 +14,7 @@ $(in_step 'assert(node->state.term != 17);')"
 asserts=$folder/libasserts.so
 expect "test blames a crash on the library" 3 "$program" test storm-of-cuts --runs 30 --backend "$asserts"
 tells "  by name, with the assertion" 'LIBRARY FAILED' 'asserts.c:' 'node->state.term != 17'
-holds "  not as broken safety" lacks 'safety broken'
+holds "  not as broken safety" lacks -E 'safety broken|violated a safety rule'
 holds "  and marks no earlier record as the cause" lacks 'broken here'
 expect "so does a sweep" 3 "$program" sweep storm-of-cuts --runs 30 --jobs 2 --backend "$asserts"
 tells "  with the same words" 'LIBRARY FAILED in' 'node->state.term != 17'

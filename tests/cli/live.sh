@@ -135,13 +135,13 @@ expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]
 holds "the gravest comes first" json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
 holds "the run does not go on after its duration" json "'ran_on_ms' not in r"
 expect "an expected harm passes" 0 "$program" "${leaderless[@]}" --strict --set expected_harms=no-leader
-holds "in amber" words "PASS, with expected harm: there was no working leader"
+holds "in amber" words "PASS. As the scenario expects, there was no working leader"
 expect "--strict fails several runs too" 1 "$program" "${leaderless[@]}" --strict --runs 2 --format json
 holds "and counts those that have the harm" \
     json "r['light'] == 'red' and r['harms'][0]['name'] == 'no-leader' and r['harms'][0]['runs'] == 2"
 expect "real and simulated runs may agree in having no leader" 0 "$program" "${leaderless[@]}" --runs 20 \
     --set 'clients=[]' --set duration=50ms --out "$folder/chart"
-holds "but that is not green" words "AGREES, but no working leader at the end in all 20 runs"
+holds "but that is not green" words "AGREES, but all 20 runs ended without a working leader"
 
 # ---- a server ----
 

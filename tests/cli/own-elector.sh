@@ -19,9 +19,9 @@ caught any-replica 3 only-a-lagging-replica-is-left "was not in sync when it was
 caught elects-dead 3 broker-stays-down "is fenced and still in the ISR"
 caught fenced-joins 3 fenced-broker-asked-into-isr "is fenced and still in the ISR"
 caught stale-isr 3 late-isr-request "was a stale ISR request accepted"
-caught empty-isr 4 last-replica-returns "its ISR was emptied"
-caught no-return 4 last-replica-returns "is available but was not elected"
-caught no-sessions 4 controller-and-broker-down "is down but was not fenced"
+caught empty-isr 4 last-replica-returns "the ISR was emptied"
+caught no-return 4 last-replica-returns "was not elected"
+caught no-sessions 4 controller-and-broker-down "the controller did not fence"
 caught never-shrinks 1 follower-cannot-fetch "client.wait_ms"
 caught ignores-stops 1 broker-stops "partition.leader_changes"
 
@@ -31,14 +31,14 @@ lazy=$(with_mistake no-sessions)
 both=scenarios/elector/elector-controller-and-broker-down.json
 expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s
 expect "explain" 0 "$program" explain $both --elector "$lazy"
-tells "blames the elector" "is down but was not fenced"
+tells "blames the elector" "the controller did not fence"
 tells "and tries no other settings" "Fix the elector first"
 expect "no leader is required while no in-sync replica is healthy" 0 "$program" run $down --elector $example \
     --set 'timeline=[{"at": "15s", "do": "crash", "node": ["b1", "b2", "b3"]}]' --set 'expect={"safety": "holds"}'
 tells "but such a run is not called live" "Raft is live"
 expect "a built-in elector that leaves a partition without a leader keeps its exit status" 0 "$program" run $down \
     --set elector.rules=chronik-head --set 'expect={}' --set duration=3m --set 'clients=[]'
-tells "and is not called live either" "partitions not live"
+tells "and is not called live either" "should have had a leader by" "Raft is live"
 
 expect "nor does a sweep count it as live" 0 "$program" sweep scenarios/incidents/stale-elector.json --runs 3
 tells "  but only its Raft" "3 with Raft live"

@@ -159,13 +159,13 @@ holds "which counts no check that its file lacks" lacks -E "of 1 check"
 plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
 "$program" sweep "$folder/late.json" --runs 3 >"$folder/out"
 tells "a green sweep says that its runs ended during a failover" "PASS, and no harm was found" \
-    "3 runs ended during an election or a wait" "the cluster recovered"
+    "3 runs ended before the cluster had recovered" "It did recover"
 holds "and has the lengths of those failovers" lacks -E "unfinished|at least|did not converge"
 "$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
 holds "a cluster that stays down has not recovered" lacks -E recovered
 "$program" compare -v "$folder/late.json" --set 'timeline[0].at=2s' --set 'timeline[0].node=["n1", "n2"]' --runs 3 \
     --both 'clients=[{"propose": {"every": "100ms"}}]' --both duration=8s --metric client.outage_ms >"$folder/out"
-tells "compare marks a wait that had not ended" "lower bounds for 3 runs under B and 0 under A"
+tells "compare marks a wait that had not ended" "lower bounds, because 3 runs under B and 0 under A"
 holds "and names the runs that end without a leader so" said "^  ended without a leader  *0  *100"
 "$program" sweep "$folder/dead.json" --runs 100 >"$folder/out"
 holds "a wide result keeps its count on one line" said "(n = 100, 100 unfinished)"

@@ -127,7 +127,7 @@ tells "  and the others still run" "rename it to bad.scenario.yaml" "2 passed, 3
 expect "baseline save of that folder" 0 "$program" baseline save suite --runs 20
 holds "  names them too" complained "rename it to bad.scenario.yaml"
 expect "a quick test of it" 0 "$program" test suite --quick --set sweep.seeds=1..5 --junit suite.xml --summary suite.md
-unchecked='Not checked, because of --quick: 2 sweeps and 2 baselines.'
+unchecked='Because of --quick, raftsim skipped 2 sweeps and 2 baselines.'
 tells "  says what it left out" "$unchecked"
 holds "  also in both summaries" test "$(cat suite.xml suite.md | grep -cF "$unchecked")" -eq 2
 mkdir lone

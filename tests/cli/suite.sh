@@ -151,7 +151,7 @@ plan harms/late '{"duration": "9s", "cluster": {"nodes": 3},
 expect "a cluster that ends broken passes if nothing is expected of it" 0 \
     "$program" test harms --junit harms.xml --summary harms.md
 tells "but is listed without -v, with its harm and the number of runs" \
-    "ok 3 - silent PASS, but 4 seeds no working leader at the end in all 4 runs"
+    "ok 3 - silent PASS, but 4 seeds all 4 runs ended without a working leader"
 holds "an expected harm is counted, and not listed" eval '! said "- stated" && said "fails as expected  *1 "'
 holds "the totals count amber apart" eval 'said "^  passed  *1 " && said "passed, but with a harm  *2 "'
 tells "and name the gravest harm first" "scenarios no-leader 1 long-outage 1"
@@ -177,7 +177,7 @@ expect "the replay of a strict failure fails too" 1 sh -c "$(printed again)"
 expect "and its explanation works as printed" 0 sh -c "$why"
 expect "a missed expectation stays one under --strict" 1 \
     "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
-tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms no working leader at the end"
+tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms all 4 runs ended without a working leader"
 
 quorum_lost unjudged '"expect": {"liveness": "holds"}'
 expect "liveness that could not be judged is undecided" 6 "$program" test unjudged.json
@@ -198,7 +198,7 @@ for seed in $(seq 20); do
 done
 expect "a sweep in which only some runs are unjudged passes" 0 \
     "$program" test sometimes.json --set "seed=$healthy" --runs 20
-holds "in amber" says_like "PASS, but 20 seeds no working leader at the end in [0-9]+ of 20 runs"
+holds "in amber" says_like "PASS, but 20 seeds [0-9]+ of 20 runs ended without a working leader"
 expect "unless the scenario's own seed is one of them" 6 "$program" test sometimes.json --set "seed=$broken" --runs 20
 expect "a sweep of such runs alone is undecided, whatever the own seed does" 6 \
     "$program" test sometimes.json --set "seed=$healthy" --set "sweep.seeds=$broken..$broken"

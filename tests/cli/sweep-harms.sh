@@ -12,8 +12,8 @@ plan lost '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "network": {"latency": "1ms"}, "timeline": [{"at": "5s", "do": "crash", "node": ["n1", "n2"]}]}'
 expect "a sweep without a quorum passes if nothing is expected" 0 sweep lost --runs 4
 tells "but its headline names the harm, and no run is live" \
-    "PASS, but no working leader at the end in all 4 runs Convergence" "4 runs 4 safe 0 live" \
-    "Liveness was judged in 0 of 4 runs" "no-leader $program run" "--seed 1"
+    "PASS, but all 4 runs ended without a working leader. Convergence" "4 runs 4 safe 0 live" \
+    "4 runs ended in conditions that do not guarantee a leader" "no-leader $program run" "--seed 1"
 holds "a harm that follows from a graver one is not printed" sh -c "! grep -q 'long time' '$folder/out'"
 expect "the same as JSON" 0 sweep lost --seeds 3..6 --format json
 holds "is amber, and has all harms, the gravest first" json \
@@ -26,7 +26,7 @@ for key in expect sweep.expect; do
     tells "and the headline says so" "UNDECIDED" "could not be judged"
     expect "liveness in $key passes if the scenario expects that end" 0 \
         sweep lost --runs 4 --set "$key={\"liveness\": \"holds\"}" --set 'expected_harms=["no-leader"]' --strict
-    tells "whose harm is expected" "PASS, with expected harm: no working leader at the end"
+    tells "whose harm is expected" "PASS. As the scenario expects, all 4 runs ended without a working leader"
 done
 expect "its report is undecided too" 6 report "$folder/lost.json" --runs 4 --set 'expect={"liveness": "holds"}'
 holds "in red" shows '<p class="verdict missed"><strong>Undecided.</strong>'
@@ -55,17 +55,17 @@ plan power '{"duration": "50s", "cluster": {"nodes": 6, "controllers": 3, "raft"
 expect "a power failure with flushed records" 0 sweep power --runs 3 --set 'topics[0].flush_each_record=true'
 tells "is green" "PASS, and no harm was found" "3 runs 3 safe 3 live"
 expect "without flushes" 0 sweep power --runs 3 --store "$folder/power.db"
-tells "the loss comes first, and is counted beside the live runs" "PASS, but acknowledged data lost in all 3 runs" "3 live 3 lost data"
+tells "the loss comes first, and is counted beside the live runs" "PASS, but all 3 runs lost acknowledged data" "3 live 3 lost data"
 holds "the records are counted" said "^LOST  *[0-9,]* acknowledged records, up to [0-9]* per run"
 expect "its report" 0 report "$folder/power.db"
-tells "names the loss first" "Passed, but acknowledged data lost in all 3 runs. Lost: "
+tells "names the loss first" "Passed, but all 3 runs lost acknowledged data. Lost: "
 holds "in amber" shows '<p class="verdict warned">'
 holds "and links a run that lost records" grep -qE \
     '<li><a href="runs/[^"]*">seed 1</a>: [0-9]+ acknowledged records were lost' "$folder/page/index.html"
 expect "brokers that never return" 0 sweep power --runs 3 --set 'topics[0].flush_each_record=true' \
     --set 'timeline=[{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}]'
 tells "leave no run live, though the controller works" \
-    "partitions without a leader at the end in all 3 runs" "3 safe 0 live"
+    "all 3 runs ended with leaderless partitions" "3 safe 0 live"
 
 # ---- --strict ----
 
@@ -125,6 +125,6 @@ expect "an older store is reported" 0 report "$folder/quiet.db"
 tells "with what it lacks" "Passed, but harms are unknown in all 3 runs"
 holds "and not in green" shows '<p class="verdict warned">'
 expect "an older store with lost records is merged" 0 "$program" merge "$folder/power.db"
-tells "and shows the loss" "PASS, but acknowledged data lost in all 3 runs; other harms are unknown" "3 lost data"
+tells "and shows the loss" "PASS, but all 3 runs lost acknowledged data. Also, other harms are unknown" "3 lost data"
 expect "one without a leader is merged into a new store" 0 "$program" merge "$folder/lost.db" --store "$folder/all.db"
-tells "and shows that end" "no working leader at the end in all 3 runs" "Liveness was judged in 0 of 3"
+tells "and shows that end" "all 3 runs ended without a working leader" "3 runs ended in conditions that do not guarantee a leader"

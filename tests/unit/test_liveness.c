@@ -11,8 +11,8 @@ static const struct {
     {"'pre_vote': true, 'check_quorum': false",
      "{'at': '1ms', 'do': 'campaign', 'node': 'n3'}, {'at': '1s', 'do': 'cut', 'to': 'n3'}",
      "holds:outsiders",
-     "absent: there was no working leader from 1.000 s to 60.000 s, although a healthy quorum was "
-     "connected (some voters were outside it)"},
+     "absent: a healthy quorum (not necessarily all voters) was connected but had no working "
+     "leader from 1.000 s to 60.000 s"},
     {"'pre_vote': true, 'check_quorum': true",
      "{'at': '1ms', 'do': 'campaign', 'node': 'n3'}, {'at': '1s', 'do': 'cut', 'to': 'n3'}",
      "holds:outsiders", "holds"},
@@ -37,7 +37,7 @@ static const struct {
     {"'preset': 'paper'",
      "{'at': '1ms', 'do': 'campaign', 'node': 'n1'}, {'at': '1s', 'do': 'cut', 'to': 'n1'},"
      "{'at': '1100ms', 'do': 'remove-node', 'node': 'n1'}",
-     "holds", "not required: a faulty voter can still send messages to the healthy ones"},
+     "holds", "not required: a faulty voter can still disrupt the healthy ones"},
     /* Candidates that tie draw again from a range that is narrower than a vote takes. */
     {"'election_timeout': ['150ms', '300ms'], 'heartbeat': '50ms',"
      " 'candidate_timeout': ['150ms', '150ms']",

@@ -19,8 +19,9 @@ static void add_phase(const struct comparison *c, struct text *text)
             most = phase;
     double mean_ms = c->all.phases[most] / (double)c->all.pairs;
     if (mean_ms != 0)
-        text_add(text, " The %s phase changed most: %s%s on average.", phase_words(most),
-                 mean_ms < 0 ? "-" : "+", short_span_ms(fabs(mean_ms)).text);
+        text_add(text, " The largest change is in the %s phase, which is %s %s on average.",
+                 phase_words(most), short_span_ms(fabs(mean_ms)).text,
+                 mean_ms < 0 ? "shorter" : "longer");
 }
 
 /* The failover's phases also explain a wait of clients that moved with it. */

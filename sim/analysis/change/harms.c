@@ -5,6 +5,7 @@
 
 #include "sim/observe/measure/metric.h"
 #include "sim/show/json/tree.h"
+#include "sim/show/light.h"
 
 /* Tails of the sign test. With the same seeds, 10 seeds against B and none against A are enough,
  * and 7 are a reason for doubt. With other seeds on each side, all rows together take chance for a
@@ -326,14 +327,16 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
 {
     const struct harm_change *change = &comparison->rows[row];
     int worse = change->worth != WORTH_BETTER;
-    text_add(text, "%s", harm_row_title(row));
+    text_add(text, "%s %s", runs_subject(change->runs[1], comparison->seeds).text,
+             row == ROW_MISSED ? "failed a check" : harm_at(row)->predicate);
     if (row == ROW_MISSED)
         add_missed(comparison, text);
     else if (change->runs[1] && !change->unexpected)
         text_add(text, " (expected)");
-    text_add(text, " in %s of %s (%s %s)", short_count(change->runs[1]).text,
-             short_counted(comparison->seeds, "run").text, short_count(change->runs[0]).text,
-             before);
+    text_add(text, ", %s %s%s %s",
+             change->runs[0] && change->runs[0] == change->runs[1] ? "as did" : "compared with",
+             change->runs[0] == comparison->seeds && change->runs[0] > 1 ? "all " : "",
+             change->runs[0] ? short_count(change->runs[0]).text : "none", before);
     if (change->worth == WORTH_SAME ||
         change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
         return;

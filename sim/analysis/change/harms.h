@@ -54,7 +54,8 @@ uint32_t harms_row_at(const struct harm_comparison *comparison, uint32_t place);
 /* The row to name in a headline: the most serious one whose result equals the verdict. If the
  * verdict is SAME, the most serious harm that B has. HARM_ROWS: there is no such row. */
 uint32_t harms_leading_row(const struct harm_comparison *comparison);
-/* Adds "acknowledged data lost in 16 of 200 runs, under A in none"; `before` is "under A". */
+/* Adds "16 of 200 runs lost acknowledged data, compared with none under A"; `before` is "under A".
+ */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text);
 /* One row as JSON. The caller owns it. */

@@ -310,8 +310,8 @@ static void add_notes(struct text *text, const struct comparison *c)
     uint64_t open[2] = {count_unended(c, 0), count_unended(c, 1)};
     if (open[0] + open[1])
         text_add(text,
-                 " The values are lower bounds for %s under B and %s under A, which ended before "
-                 "recovery.",
+                 " Some values are only lower bounds, because %s under B and %s under A ended "
+                 "before the cluster recovered.",
                  short_counted(open[1], "run").text, short_count(open[0]).text);
     if (c->tolerance.of_cold_start && c->outage.name && c->outage.a.number == 0 &&
         c->outage.b.number == 0)

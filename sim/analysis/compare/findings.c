@@ -138,9 +138,9 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
     uint64_t a = side_failure(report->runs, 0, VERDICT_EXPECTATION).runs;
     uint64_t b = side_failure(report->runs, side, VERDICT_EXPECTATION).runs;
     if (a || b)
-        text_add(text, " %s failed in %s of %s (%s under A).", b ? "But checks" : "Checks",
-                 short_count(b).text, short_counted(report->runs->done, "run").text,
-                 short_count(a).text);
+        text_add(text, " %s%s failed a check, compared with %s under A.", b ? "But " : "",
+                 b ? runs_subject(b, report->runs->done).text : "No run",
+                 a ? short_count(a).text : "none");
 }
 
 static void add_harms(const struct variant *variant, struct text *text)
@@ -151,19 +151,25 @@ static void add_harms(const struct variant *variant, struct text *text)
         text_add(text, "Harm occurred only under A, but the difference is not significant.");
         return;
     }
-    text_add(text, "%s: ", harms_headline(variant, row));
+    /* Beside a certain verdict, a doubt is no second verdict. */
+    if (harms->verdict == WORTH_UNSURE && variant->change.worth == WORTH_WORSE)
+        text_add(text, "Also, ");
+    else
+        text_add(text, "%s: ", harms_headline(variant, row));
     harm_change_text(harms, row, "under A", text);
     if (harms->verdict == WORTH_UNSURE)
         text_add(text, harms->rows[row].unseen ? ". A's runs stopped too early for a comparison"
                                                : ". This could be chance, so run more seeds");
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
     bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
-    if (other != HARM_COUNT && (comes_first || harms->verdict == WORTH_BETTER)) {
-        text_add(text, ". Also under B: ");
+    bool contrasts = harms->verdict == WORTH_BETTER;
+    if (other != HARM_COUNT && (comes_first || contrasts)) {
+        text_add(text, contrasts ? ". However, " : ". Also, ");
         harm_change_text(harms, other, "under A", text);
+        contrasts = false;
     }
     if (row != ROW_MISSED && has_failed_checks(harms)) {
-        text_add(text, "; ");
+        text_add(text, contrasts && harms->rows[ROW_MISSED].runs[1] ? ". However, " : ". Also, ");
         harm_change_text(harms, ROW_MISSED, "under A", text);
     }
     text_add(text, ".");

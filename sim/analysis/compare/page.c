@@ -273,9 +273,14 @@ static void print_movers(const struct comparison *c, const struct movers *movers
     struct text *text = doc_paragraph(doc, "", 2);
     if (movers->pairs == 0)
         return;
-    text_add(text, "In %s %% of the pairs, B is %s by %s on average",
-             short_number(share_of(c, movers, others), 1).text,
-             movers->sum < 0 ? "lower" : "higher",
+    text_add(text, "B is %s in ",
+             c->has_phases ? (movers->sum < 0 ? "faster" : "slower")
+                           : (movers->sum < 0 ? "lower" : "higher"));
+    if (movers->pairs == c->pairs)
+        text_add(text, "every pair");
+    else
+        text_add(text, "%s %% of the pairs", short_number(share_of(c, movers, others), 1).text);
+    text_add(text, ", by %s on average",
              metric_amount(metric, fabs(movers->sum) / (double)movers->pairs).text);
     add_reason(text, c, movers);
     text_add(text, ".");

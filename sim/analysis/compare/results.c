@@ -74,6 +74,12 @@ static void convergence_rows(struct beside *table, bool partitions)
         bool unlike = !partitions && !both_cold && table->sides[side]->only_cold_starts;
         times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
     }
+    if (!partitions && table->sides[0]->resumed + table->sides[1]->resumed) {
+        begin_row(table, "outages left out");
+        for (int side = 0; side < 2; side++)
+            text_add(doc_cell(table->doc, short_count(table->sides[side]->resumed).text), "%s",
+                     table->sides[side]->resumed ? " (no election)" : "");
+    }
     if (sides[0]->unconverged + sides[1]->unconverged == 0)
         return;
     begin_row(table, "did not converge");

@@ -124,7 +124,7 @@ void suite_unchecked(const struct suite *suite, const char *before, struct text 
         baselines += !one->swarm && baseline_exists(one->scenario.file);
     }
     if (sweeps || baselines)
-        text_add(text, "%sNot checked, because of --quick: ", before);
+        text_add(text, "%sBecause of --quick, raftsim skipped ", before);
     if (sweeps)
         text_add(text, "%s%s", short_counted(sweeps, "sweep").text, baselines ? " and " : ".");
     if (baselines)

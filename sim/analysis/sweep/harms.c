@@ -79,14 +79,43 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 {
     const struct harm_runs *harm = &sweep->news[id];
     bool library = id == HARM_safety && sweep_only_library_failed(sweep);
-    const char *failed =
-        only_elector_is_own(sweep->scenario) ? "the elector failed" : "the library failed";
-    text_add(text, "%s", library ? failed : harm_at(id)->title);
-    sweep_runs_text(sweep, harm->runs, text);
+    text_add(text, "%s ", runs_subject(harm->runs, sweep->runs).text);
+    if (library)
+        text_add(text, "stopped because the %s failed",
+                 only_elector_is_own(sweep->scenario) ? "elector" : "library");
+    else
+        text_add(text, "%s", harm_at(id)->predicate);
     if (harm->unexpected == 0 && !all_are_expected(sweep))
-        text_add(text, " (expected)");
+        text_add(text, ", as expected");
     else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
-        text_add(text, " (expected in %s)", short_count(harm->runs - harm->unexpected).text);
+        text_add(text, " (expected in %s of them)",
+                 short_count(harm->runs - harm->unexpected).text);
+}
+
+static void add_unknown(const struct sweep *sweep, struct text *text)
+{
+    text_add(text, "%sharms are unknown", sweep_news(sweep) ? "other " : "");
+    sweep_runs_text(sweep, sweep->harms_unknown, text);
+    text_add(text,
+             " (an older raftsim did not record them; repeat the sweep with a new --store file)");
+}
+
+void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
+                          enum paint paint, struct doc *doc)
+{
+    const char *further = further_harm_words(all_are_expected(sweep));
+    for (bool unknown = sweep->harms_unknown; harms || unknown; opening = NULL) {
+        struct text *text = doc_paragraph(doc, "", 0);
+        text_add(text, "%s", opening ? opening : further);
+        if (harms) {
+            sweep_harm_text(sweep, harms_take(&harms, sweep->outweighed), text);
+        } else {
+            add_unknown(sweep, text);
+            unknown = false;
+        }
+        text_add(text, ".");
+        doc_paint(doc, paint);
+    }
 }
 
 void sweep_harms_text(const struct sweep *sweep, struct text *text)
@@ -100,26 +129,24 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     }
     if (!sweep->harms_unknown)
         return;
-    text_add(text, "%s%sharms are unknown", gap, *gap ? "other " : "");
-    sweep_runs_text(sweep, sweep->harms_unknown, text);
-    text_add(text,
-             " (an older raftsim did not record them; repeat the sweep with a new --store file)");
+    text_add(text, "%s", gap);
+    add_unknown(sweep, text);
 }
 
 void sweep_judged_text(const struct sweep *sweep, struct text *text)
 {
     if (sweep->recovered_late)
         text_add(text,
-                 "%s%s ended during an election or a wait, but the cluster recovered when raftsim "
-                 "kept simulating.",
+                 "%s%s ended before the cluster had recovered. It did recover when raftsim "
+                 "simulated further.",
                  text->count ? " " : "", short_counted(sweep->recovered_late, "run").text);
     if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
         return;
-    text_add(text,
-             "%sLiveness was judged in %s of %s run%s. %s ended under conditions in which raftsim "
-             "does not require a leader.",
-             text->count ? " " : "", short_count(sweep->judged).text, short_count(sweep->runs).text,
-             sweep->runs == 1 ? "" : "s", sweep->judged ? "The others" : "Every run");
+    text_add(
+        text,
+        "%s%s ended in conditions that do not guarantee a leader, so raftsim did not require one.",
+        text->count ? " " : "",
+        short_counted(sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED], "run").text);
 }
 
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)

@@ -129,20 +129,25 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     const struct sweep *sweep = report->sweep;
     int status = sweep_status(sweep, report->findings, report->finding_count);
     enum light light = sweep_light(sweep, status);
-    struct text harms = {0};
-    sweep_harms_text(sweep, &harms);
-    struct text *text = doc_paragraph(doc, "", 0);
-    if (light == LIGHT_GREEN) {
-        text_add(text, "PASS, and no harm was found");
-    } else if (light == LIGHT_AMBER) {
-        text_add(text, "PASS%s%s", sweep_amber_words(sweep), text_of(&harms));
-    } else {
-        add_failure(report, status, text);
-        if (harms.count)
-            text_add(text, ". Harms: %s", text_of(&harms));
+    uint32_t harms = sweep_news(sweep);
+    struct text words = {0};
+    if (light == LIGHT_GREEN)
+        text_add(&words, "PASS, and no harm was found");
+    else if (light == LIGHT_AMBER)
+        text_add(&words, "PASS%s%s", sweep_amber_words(sweep),
+                 sweep->runs ? "" : "there are no runs");
+    else
+        add_failure(report, status, &words);
+    bool opens = light == LIGHT_AMBER && sweep->runs;
+    if (!opens) {
+        text_add(doc_paragraph(doc, "", 0), "%s", text_of(&words));
+        doc_paint(doc, light_paint(light));
     }
-    doc_paint(doc, light_paint(light));
-    text_close(&harms);
+    if (status == verdict_status(VERDICT_SAFETY) &&
+        sweep->news[HARM_safety].runs == sweep->verdicts[VERDICT_SAFETY])
+        harms &= ~HARM_BIT(safety); /* the headline has said it */
+    sweep_harm_sentences(sweep, harms, opens ? text_of(&words) : NULL, light_paint(light), doc);
+    text_close(&words);
 }
 
 const char *sweep_safe_word(const struct sweep *sweep)

@@ -157,7 +157,7 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 uint64_t sweep_failed_by_harm(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
-/* What follows "PASS" in amber, before sweep_harms_text: ", but " or ", with expected ..". */
+/* What follows "PASS" in amber, before sweep_harms_text: ", but " or ". As the ..". */
 const char *sweep_amber_words(const struct sweep *sweep);
 /* Is each of the unsafe runs one in which the library failed, and no rule broke before? */
 bool sweep_only_library_failed(const struct sweep *sweep);
@@ -165,6 +165,10 @@ bool sweep_only_library_failed(const struct sweep *sweep);
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
 /* Adds that for all of them, the gravest first, and what an older store lacks; or nothing. */
 void sweep_harms_text(const struct sweep *sweep, struct text *text);
+/* The same for these harms, each as a sentence on its own line. `opening` begins the first, unless
+ * it is NULL. */
+void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
+                          enum paint paint, struct doc *doc);
 /* Adds a sentence on the runs whose liveness was judged, unless that is all of them. */
 void sweep_judged_text(const struct sweep *sweep, struct text *text);
 /* Adds " in 3 of 40 runs" or " in all 40 runs". */

@@ -204,11 +204,9 @@ static void add_left_out(const struct tune *tune, struct text *text)
     if (stays)
         text_add(text, " Slowdowns from \"chaos\" are included.");
     if (timeline || goes)
-        text_add(
-            text,
-            " The scenario's %s%s%s served only to check that the setting causes no new problems.",
-            timeline ? "timeline" : "", timeline && goes ? " and the " : "",
-            goes ? "chaos faults that stop nodes or cut links" : "");
+        text_add(text, " raftsim used the scenario's %s%s%s only to check for new problems.",
+                 timeline ? "timeline" : "", timeline && goes ? " and the " : "",
+                 goes ? "chaos faults that stop nodes or cut links" : "");
 }
 
 /* Does the latency between voters vary? */

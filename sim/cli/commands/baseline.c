@@ -63,7 +63,8 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
-    {6, "the check is undecided: the simulator has changed since the baseline was saved, the "
+    {6, "the check could not decide, because the simulator has changed since the baseline was "
+        "saved, the "
         "results are mixed, there are too few runs, or no run was affected by a changed setting"},
     {0},
 };
@@ -197,7 +198,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 {
     const char *name = job->scenario.name;
     const struct change_verdict *change = &check->change;
-    const char *ok = change_has_caveat(change) ? "ok, but" : "ok     ";
+    const char *ok = change_has_caveat(change) ? "ok, with a warning " : "ok     ";
     if (check->verdict == VERDICT_UNDECIDED)
         printf("undecided  %s  %s\n", name, check->why);
     else if (is_broken(check->verdict))

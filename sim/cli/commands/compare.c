@@ -86,7 +86,7 @@ static const struct flag flags[] = {
      "read B's Raft settings from your system's configuration file. If you give two files, A uses "
      "the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
-    {"strict", NULL, "exit with 1 if B is worse, and with 6 if the result is mixed or undecided",
+    {"strict", NULL, "exit with 1 if B is worse, and with 6 if the result is mixed or inconclusive",
      take_switch, .offset = AT(strict)},
     {"both", "PATH=VALUE", "change a key for both A and B", take_setting, .offset = AT(both),
      .repeat = REPEAT_BY_KEY},

@@ -44,7 +44,8 @@ static const struct flag flags[] = {
      "also try faults and options that break Raft's assumptions, such as disk-lie, wipe and "
      "persist_after_send",
      take_switch, .offset = AT(hosts)},
-    {"strict", NULL, "fail if an unexpected harm remains after the faults end", take_switch,
+    {"strict", NULL,
+     "fail if an unexpected problem, such as an outage, remains after the faults end", take_switch,
      .offset = AT(strict)},
     {"seeds", "A..B",
      "run the schedules with these seeds. By default, the search ends after 30s or 10,000 "
@@ -71,7 +72,7 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
-    {6, "a run reached the event limit, or liveness could not be checked in any run"},
+    {6, "a run reached the event limit, or no run could show whether the cluster recovers"},
     EXIT_BUG,
     {0},
 };
@@ -79,12 +80,13 @@ static const struct exit_row exits[] = {
 static const struct usage usage = {
     .command = "explore",
     .operands = "[FILE]",
-    .help = "Injects random faults into the cluster in FILE, or into random clusters. The file's "
-            "own faults and expectations are ignored. Each seed produces one sequence of faults, "
-            "called a schedule, after which a majority of the nodes is restored. The output lists "
-            "the faults that broke a safety rule, kept that majority from electing a leader, or "
-            "caused a lasting problem. Each seed also produces a second run, called a storm, in "
-            "which faults repeat many times.",
+    .help =
+        "Injects random faults into the cluster in FILE, or into random clusters. The file's "
+        "own faults and expectations are ignored. Each seed produces one sequence of faults, "
+        "called a schedule. At its end, raftsim restores a majority of the nodes. The output lists "
+        "the faults that broke a safety rule, kept that majority from electing a leader, or "
+        "caused a lasting problem. Each seed also produces a second run, called a storm, in "
+        "which faults repeat many times.",
     .examples = "example: raftsim explore mine.json --budget 5m --out found\n",
     .exits = exits,
     .flags = flags,

@@ -73,7 +73,7 @@ static const struct usage usage = {
     .examples =
         "example: raftsim live leader-crash\n"
         "         raftsim live leader-crash --server etcd --runs 30\n\n"
-        "A single run has the same exit statuses as `run`. The table below is for --runs.\n",
+        "A single run has the same exit statuses as `run`. The statuses below apply with --runs.\n",
     .exits = exits,
     .flags = flags,
     .least = 1,

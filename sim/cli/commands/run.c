@@ -40,12 +40,12 @@ static const struct flag flags[] = {
 
 static const struct exit_row exits[] = {
     {0, "the run passed"},
-    {1, "a check failed or, with --strict, there was an unexpected harm"},
+    {1, "a check failed or, with --strict, there was an unexpected harm such as lost data"},
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
     EXIT_DETERMINISM,
-    {6, "the run is undecided, for example because a fault never fired"},
+    {6, "the run could not be judged, for example because a fault never fired"},
     EXIT_BUG,
     EXIT_OUTPUT,
     {0},

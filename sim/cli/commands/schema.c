@@ -9,7 +9,8 @@ static const struct usage usage = {
     .command = "schema",
     .operands = "",
     .help = "Prints the JSON Schema (draft 2020-12) of scenarios, for editors and other programs. "
-            "raftsim itself checks more than a schema can express.",
+            "A file that matches the schema can still be invalid, because raftsim makes further "
+            "checks.",
     .flags = flags,
 };
 

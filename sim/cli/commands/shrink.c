@@ -31,7 +31,8 @@ struct shrink_flags {
 static const struct flag flags[] = {
     FLAG_SEED(AT(seed)),
     {"rule", "NAME",
-     "keep a violation of this safety rule, even if another rule is violated first (see the "
+     "reduce the run to a violation of this safety rule, even if another rule is violated first "
+     "(see the "
      "scenario key continue_after)",
      take_text, .offset = AT(rule)},
     {"out", "MIN.json", "write the reduced scenario to this file", take_text, .offset = AT(out)},
@@ -56,7 +57,8 @@ static const struct usage usage = {
     .operands = "FILE",
     .help =
         "Reduces a failing run to the smallest scenario that still fails in the same way. The "
-        "reduced scenario expects that failure, so it passes until the cause is fixed. If the run "
+        "reduced scenario lists that failure as expected, so it passes as long as the bug exists. "
+        "If the run "
         "passes but has a problem such as a long outage, the reduced scenario keeps that problem.",
     .examples = "example: raftsim shrink scenarios/random-faults.json --seed 7 \\\n"
                 "             --set 'expect={\"split_votes\": \"== 0\"}' --out min.json\n",

@@ -85,7 +85,7 @@ static const struct exit_row exits[] = {
     EXIT_SAFETY,
     EXIT_LIVENESS,
     EXIT_DETERMINISM,
-    {6, "a scenario is undecided"},
+    {6, "a scenario could not be judged, for example because it had too few runs"},
     EXIT_BUG,
     {0},
 };
@@ -99,12 +99,13 @@ static const struct usage usage = {
             "the output gives the reason and a command to replay it. It also lists scenarios that "
             "pass despite a problem such as a long outage (see raftsim list harms). To test your "
             "own Raft implementation on built-in and random scenarios, use `raftsim test library "
-            "--backend FILE`. The word `library` is optional if there is no scenarios/ folder. "
+            "--backend FILE`. This is also the default with --backend if there is no scenarios/ "
+            "folder. "
             "Scenarios are skipped if they need a feature that your library lacks.",
     .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
                 "         raftsim test library --backend ./libmine.so\n\n"
-                "If several scenarios fail, the exit status is that of the most serious failure,\n"
-                "in the order 2, 70, 5, 3, 4, 1, 6.\n",
+                "If several scenarios fail, the most serious failure sets the exit status.\n"
+                "From most to least serious, the statuses are 2, 70, 5, 3, 4, 1 and 6.\n",
     .exits = exits,
     .flags = flags,
     .most = UINT32_MAX,

@@ -36,7 +36,7 @@ static const struct flag flags[] = {
      "accept at most one needless election in this time (default: 720h, a month)", take_duration,
      .offset = AT(once_in_ns)},
     {"stall", "TIME",
-     "the longest pause, such as a garbage collection, that must not cost a leader its role "
+     "the longest pause that a leader must survive, such as a garbage collection "
      "(default: 100ms)",
      take_duration, .offset = AT(stall_ns)},
     {"needless", NULL,
@@ -57,9 +57,9 @@ static const struct flag flags[] = {
 };
 
 static const struct exit_row exits[] = {
-    {0, "a setting is recommended; with --needless, the rate is within the limit"},
-    {1, "no timeout was found that meets the requirements; with --needless, the rate is above the "
-        "limit or raftsim cannot tell"},
+    {0, "a setting is recommended; with --needless, needless elections are rare enough"},
+    {1, "no timeout was found that meets the requirements; with --needless, needless elections are "
+        "too frequent or raftsim cannot tell"},
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_BUG,
@@ -71,13 +71,15 @@ static const struct usage usage = {
     .operands = "FILE",
     .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
             "disks. For each timeout that it tries, it measures the failover time and the rate of "
-            "needless elections, which replace a healthy leader. A setting qualifies if that rate "
-            "is within --spurious and the leader survives a pause as long as --stall. Settings "
-            "whose failover p99 is within 25 % of the best count as equally good. Among them, "
-            "raftsim prefers the current setting, and otherwise the longest timeout. It never "
+            "needless elections, which replace a healthy leader. A setting qualifies if needless "
+            "elections are as rare as --spurious requires, and the leader survives the pause given "
+            "by --stall. Settings "
+            "whose failover p99 is within 25 % of the best count as equally good. If the current "
+            "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
+            "timeout. It never "
             "recommends a setting that causes a new problem or is below the system's minimum. It "
-            "recommends a shorter timeout only if the scenario's delays were measured and that "
-            "timeout causes at most one needless election per month.",
+            "recommends a shorter timeout only if you have measured the scenario's delays. That "
+            "timeout must also cause at most one needless election per month.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n",
     .exits = exits,

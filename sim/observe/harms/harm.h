@@ -56,10 +56,11 @@ struct admissions {
 };
 
 struct harm {
-    const char *name;   /* in scenarios, JSON and stores: "no-leader" */
-    const char *title;  /* "no working leader at the end" */
-    const char *help;   /* its definition, with its limit */
-    const char *metric; /* how much of it a run had; the metric says which way is worse */
+    const char *name;      /* in scenarios, JSON and stores: "no-leader" */
+    const char *title;     /* "no working leader at the end" */
+    const char *predicate; /* after "3 runs": "ended without a working leader" */
+    const char *help;      /* its definition, with its limit */
+    const char *metric;    /* how much of it a run had; the metric says which way is worse */
     enum harm_kind kind;
     uint32_t needs;         /* enum knowledge: without it, the harm is not looked for */
     uint32_t needs_for_all; /* the same: without it, only some cases of the harm are found */

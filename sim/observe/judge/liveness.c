@@ -425,10 +425,10 @@ static const char *objection(const struct cluster_state *cluster, uint64_t *with
         return "a voter's state machine is stalled";
     if (!all_linked(cluster, &core))
         return cluster->tcp || cluster->scenario->any_bandwidth
-                   ? "links among the voters are down, lossy, slow or cannot be dialed"
+                   ? "links among the voters are down, lossy, slow or unable to connect"
                    : "links among the voters are down, lossy or delayed";
     if (!bears_outsiders(cluster->scenario) && !is_alone(cluster, &core))
-        return "a faulty voter can still send messages to the healthy ones";
+        return "a faulty voter can still disrupt the healthy ones";
     if (!bears_them(cluster, &core, &all))
         return "some messages from a faulty voter to the healthy ones are lost or late";
     struct timing timing = measure(cluster, &all);
@@ -608,11 +608,10 @@ static void judgement_text(const struct liveness *liveness, const struct cluster
     }
     if (liveness->absent) {
         snprintf(text, size,
-                 "absent: there was no working leader from %s to %s, although a healthy quorum was "
-                 "connected%s",
+                 "absent: a healthy quorum%s was connected but had no working leader from %s to %s",
+                 bears_outsiders(cluster->scenario) ? " (not necessarily all voters)" : "",
                  short_at(liveness->absent_from_ns).text,
-                 short_at(until_ns == NS_MAX ? cluster->now_ns : until_ns).text,
-                 bears_outsiders(cluster->scenario) ? " (some voters were outside it)" : "");
+                 short_at(until_ns == NS_MAX ? cluster->now_ns : until_ns).text);
         return;
     }
     bool served = liveness_holds(liveness, cluster);

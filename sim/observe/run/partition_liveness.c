@@ -97,9 +97,9 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
     const char *name = node_name(cluster, replica), *leader = node_name(cluster, is->leader);
     bool sessions = cluster->brokers->rules->liveness == ELECTOR_BY_HEARTBEAT;
     if (is->leader && !is_heard(cluster, is->leader, controller))
-        text_add(text, "its leader %s is %s but was not %s", leader,
-                 broker_runs(cluster, is->leader) ? "cut off" : "down",
-                 sessions && !metadata->brokers[is->leader].fenced ? "fenced" : "replaced");
+        text_add(text, "the controller did not %s %s, which was %s",
+                 sessions && !metadata->brokers[is->leader].fenced ? "fence" : "replace", leader,
+                 broker_runs(cluster, is->leader) ? "cut off" : "down");
     else if (sessions &&
              (!known->epoch || known->incarnation != cluster->nodes[replica]->incarnation))
         text_add(text, "%s was not registered%s", name, known->epoch ? " after its restart" : "");
@@ -108,16 +108,17 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
     else if (!is->assigned)
         text_add(text, "the partition was never created");
     else if (is->leader)
-        text_add(text, "its leader %s is fenced, or has not registered since its restart", leader);
+        text_add(text, "the old leader %s was fenced, or had not registered since its restart",
+                 leader);
     else if (is->has_isr && !(is->isr | is->elr))
-        text_add(text, "its ISR was emptied");
+        text_add(text, "the ISR was emptied");
     else
-        text_add(text, "%s is available but was not elected", name);
+        text_add(text, "%s was not elected", name);
 }
 
 /* A leader that the controller still hears need not be replaced, whatever else is wrong with it. */
 static bool is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
-                     uint32_t partition, uint64_t since_ns)
+                     uint32_t partition)
 {
     uint32_t leader = partition_leader(cluster, partition);
     if (leader && is_heard(cluster, leader, health_of(cluster)->serving))
@@ -126,9 +127,9 @@ static bool is_stuck(struct partition_liveness *state, const struct cluster_stat
     if (!replica)
         return false;
     struct text text = {0};
-    text_add(&text, "%s had no leader for %s from %s, although %s was in sync and healthy: ",
-             partition_name(cluster->scenario, partition).text,
-             short_span(cluster->now_ns - since_ns).text, short_at(since_ns).text,
+    text_add(&text,
+             "%s should have had a leader by %s, because %s was in sync and healthy. However, ",
+             partition_name(cluster->scenario, partition).text, short_at(cluster->now_ns).text,
              node_name(cluster, replica));
     add_reason(cluster, partition, replica, &text);
     snprintf(state->stuck, sizeof state->stuck, "%s", text_of(&text));
@@ -144,11 +145,11 @@ static bool any_is_stuck(struct partition_liveness *state, const struct cluster_
     const struct partition_episode *episodes;
     for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++)
         if (gaps[i].to_ns == NS_MAX && !gaps[i].waits && gaps[i].from_ns <= before_ns &&
-            is_stuck(state, cluster, gaps[i].partition, gaps[i].from_ns))
+            is_stuck(state, cluster, gaps[i].partition))
             return true;
     for (uint32_t i = 0, count = measures_partitions(measures, &episodes); i < count; i++)
         if (episodes[i].cause == PARTITION_LOST_START && episodes[i].outcome == PARTITION_OPEN &&
-            is_stuck(state, cluster, episodes[i].partition, 0))
+            is_stuck(state, cluster, episodes[i].partition))
             return true;
     return false;
 }

@@ -1,3 +1,4 @@
+#include <ctype.h>
 #include <string.h>
 
 #include "sim/observe/judge/health.h"
@@ -96,27 +97,24 @@ void run_outages_text(const struct run *run, struct text *text)
     text_close(&leaderless);
 }
 
-/* "safe, live, 4 of 4 checks passed", after what the text has. */
+/* "safe, live, 4 of 4 checks passed" */
 static void add_checks(const struct run *run, struct text *text)
 {
     size_t rules = invariants_judging(run->scenario), checked = invariants_checking(run->cluster);
     bool broken = run->cluster->stream->judge.broken;
     const struct expectation_result *strict = NULL;
     uint32_t passed = 0;
-    text_add(text, "%s", text->count ? "; " : "");
     if (!broken && run->cluster->stream->accepted_count)
         text_add(text, "safe except for accepted rules, ");
     else if (!broken && checked < rules)
         text_add(text, "safe (%zu of %zu rules could be checked), ", checked, rules);
     else if (!broken || library_failed(run))
         text_add(text, "safe, ");
-    if (run->liveness_holds && run_stuck_partition(run))
-        text_add(text, "partitions not live (%s)", run_stuck_partition(run));
-    else if (run->liveness_holds)
+    if (run->liveness_holds)
         text_add(text,
-                 harms_have(run->account.harms, HARM_partitions_down) ? "Raft is live" : "live");
-    else
-        text_add(text, "liveness %s", run_liveness(run).text);
+                 run_stuck_partition(run) || harms_have(run->account.harms, HARM_partitions_down)
+                     ? "Raft is live, "
+                     : "live, ");
     for (uint32_t i = 0; i < run->finding_count; i++) {
         passed += run->findings[i].held;
         if (expectation_is_strict(run->findings[i].expectation))
@@ -125,21 +123,39 @@ static void add_checks(const struct run *run, struct text *text)
     /* Who asked for a strict run wrote no check, so its failure is told and not counted. */
     bool told = strict && (!strict->held || run->finding_count == 1);
     uint32_t checks = run->finding_count - told;
-    const char *gap = run->liveness_holds ? "," : ";"; /* a reason may have commas of its own */
     if (checks)
-        text_add(text, "%s %u of %s passed", gap, passed, short_counted(checks, "check").text);
+        text_add(text, "%u of %s passed", passed, short_counted(checks, "check").text);
     if (told && strict->held)
-        text_add(text, "%s no unexpected harm", gap);
+        text_add(text, "%sno unexpected harm", checks ? ", " : "");
     else if (told)
-        text_add(text, "; strict mode fails on any unexpected harm");
+        text_add(text, "%sstrict mode fails on any unexpected harm", checks ? ", " : "");
     else if (!checks)
-        text_add(text, "%s no other checks", gap);
+        text_add(text, "no other checks");
+}
+
+/* A sentence on why the run is not called live; nothing if it is. */
+static void add_liveness(const struct run *run, struct text *text)
+{
+    const struct liveness_words words = run_liveness(run);
+    const char *stuck = run_stuck_partition(run), *colon = strstr(words.text, ": ");
+    const char *reason = colon ? colon + 2 : words.text;
+    if (run->liveness_holds && stuck)
+        text_add(text, "%s.", stuck);
+    else if (run->liveness_absent && stuck && strncmp(reason, stuck, strlen(stuck)) == 0)
+        text_add(text, "%s.", reason); /* it begins with a partition's name */
+    else if (run->liveness_absent)
+        text_add(text, "%c%s.", toupper((unsigned char)*reason), reason + 1);
+    else if (!run->liveness_holds)
+        text_add(text, "raftsim does not require a leader at the end, because %s.", reason);
 }
 
 void verdict_text(const struct run *run, struct text *text)
 {
     run_outages_text(run, text);
+    text_add(text, "%s", text->count ? "; " : "");
     add_checks(run, text);
+    text_add(text, "%s", !run->liveness_holds || run_stuck_partition(run) ? ". " : "");
+    add_liveness(run, text);
 }
 
 enum light run_light(const struct run *run)
@@ -152,26 +168,41 @@ const char *verdict_joint(const struct run *run)
     return run_light(run) != LIGHT_AMBER ? "" : amber_words(account_unexpected(&run->account));
 }
 
-/* The harms of an amber run are part of its headline, and have its colour. */
+/* The first line has the most serious harm, or else the checks. Everything else gets a line of its
+ * own. The harms of an amber run have its colour. */
 static void print_headline(const struct page *page)
 {
     const struct run *run = page->report->run;
+    const struct account *account = &run->account;
+    struct doc *doc = page->doc;
     bool amber = run_light(run) == LIGHT_AMBER;
-    struct text words = {0};
-    account_text(run, &words);
-    add_checks(run, &words);
-    if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
-        text_add(&words, ", two runs were identical");
-    if (amber) {
-        text_add(doc_paragraph(page->doc, "", 0), "%s%s%s", verdict_headline(run),
-                 verdict_joint(run), text_of(&words));
-        doc_paint(page->doc, PAINT_WARN);
-    } else {
-        doc_print(page->doc, "%s%s%s", doc_colour(page->doc, light_paint(run_light(run))),
-                  verdict_headline(run), doc_colour(page->doc, PAINT_NONE));
-        text_add(doc_paragraph(page->doc, "   ", 0), "%s", text_of(&words));
+    uint32_t harms = account->harms & ~harms_implied(account->harms);
+    if (!amber)
+        doc_print(doc, "%s%s%s", doc_colour(doc, light_paint(run_light(run))),
+                  verdict_headline(run), doc_colour(doc, PAINT_NONE));
+    struct text *text = doc_paragraph(doc, amber ? "" : "   ", 0);
+    if (amber)
+        text_add(text, "%s%s", verdict_headline(run), verdict_joint(run));
+    for (uint32_t left = harms; left;) {
+        bool first = left == harms;
+        enum harm_id id = harms_take(&left, account->outweighed);
+        text_add(text, "%s",
+                 first ? "" : further_harm_words(amber && !account_unexpected(account)));
+        account_harm_text(run, id, text);
+        text_add(text, ".");
+        if (amber)
+            doc_paint(doc, PAINT_WARN);
+        text = doc_paragraph(doc, "", 0);
     }
-    text_close(&words);
+    if (harms) {
+        add_liveness(run, text);
+        text = doc_paragraph(doc, "Result: ", 0);
+    }
+    add_checks(run, text);
+    if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)
+        text_add(text, ", two runs were identical");
+    if (!harms)
+        add_liveness(run, doc_paragraph(doc, "", 0));
 }
 
 void page_verdict(const struct page *page)

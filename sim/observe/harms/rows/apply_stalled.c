@@ -24,6 +24,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_apply_stalled = {
     .name = "apply-stalled",
     .title = "state machine stalled",
+    .predicate = "had a stalled state machine",
     .help = "a node applied no entries for more than 1 s while it was the leader or had a client "
             "request pending",
     .metric = "apply.stall_ms",

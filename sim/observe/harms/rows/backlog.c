@@ -18,7 +18,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     const struct backlog *backlog = &measures_service(view->measures)->backlog;
     text_add(text, "requests %s ", backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
     flow_text(view->cluster->scenario, backlog->flow, text);
-    text_add(text, " were slow for %s and took up to %s",
+    text_add(text, " queued up for %s, and the slowest took %s",
              short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
              short_span(sign->length_ns).text);
 }
@@ -30,6 +30,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_backlog = {
     .name = "backlog",
     .title = "requests queued up",
+    .predicate = "had a backlog of requests",
     .help = "most successful requests from a client or to a partition took over 1 s, and this "
             "lasted longer than an ordinary failover",
     .metric = "client.slowest_ms",

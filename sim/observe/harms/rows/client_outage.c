@@ -161,6 +161,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_client_outage = {
     .name = "client-outage",
     .title = "long time without service",
+    .predicate = "left clients without service for a long time",
     .help = "a client or partition went without service for longer than an ordinary failover, or "
             "shorter outages took more than a tenth of the time",
     .metric = "client.unserved_ms",

@@ -102,6 +102,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_clients_unserved = {
     .name = "clients-unserved",
     .title = "clients not served",
+    .predicate = "ended with clients still waiting for service",
     .help = "the run ends with a client whose commands or reads all fail, or with a partition that "
             "cannot acknowledge writes",
     .metric = "clients.unserved",

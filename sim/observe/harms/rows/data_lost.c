@@ -121,6 +121,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_data_lost = {
     .name = "data-lost",
     .title = "acknowledged data lost",
+    .predicate = "lost acknowledged data",
     .help = "a later leader lacks acknowledged records, or the only copies of acknowledged data "
             "are on permanently failed nodes or lost disks",
     .metric = "data.lost",

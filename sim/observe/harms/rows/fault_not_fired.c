@@ -200,6 +200,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_fault_not_fired = {
     .name = "fault-not-fired",
     .title = "a fault never fired",
+    .predicate = "had a fault that never fired",
     .help =
         "a fault or operation in the scenario never started or had nothing to act on, so the run "
         "did not test it. Optional actions, and random faults that miss by chance, do not count",

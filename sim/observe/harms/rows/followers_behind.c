@@ -79,6 +79,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_followers_behind = {
     .name = "followers-behind",
     .title = "followers that do not catch up or apply",
+    .predicate = "had followers that did not catch up or apply entries",
     .help = "at the end of the run, a member is connected to the leader but has not caught up. It "
             "still needs a snapshot, or receives or applies committed entries more than an "
             "election timeout late",

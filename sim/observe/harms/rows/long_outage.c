@@ -60,6 +60,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_long_outage = {
     .name = "long-outage",
     .title = "long time without a leader",
+    .predicate = "went a long time without a leader",
     .help = "the cluster or a partition had no leader for longer than an ordinary failover, or "
             "many short outages added up to a third of the run",
     .metric = "outage.longest_ms",

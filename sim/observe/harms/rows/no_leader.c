@@ -40,6 +40,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_no_leader = {
     .name = "no-leader",
     .title = "no working leader at the end",
+    .predicate = "ended without a working leader",
     .help = "the run ends without a working leader or controller",
     .metric = "outage.open_ms",
     .kind = HARM_STATE,

@@ -50,6 +50,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_partitions_down = {
     .name = "partitions-down",
     .title = "partitions without a leader at the end",
+    .predicate = "ended with leaderless partitions",
     .help = "the run ends with a partition whose leader is down, is cut off or cannot write",
     .metric = "partition.leaderless",
     .kind = HARM_STATE,

@@ -40,6 +40,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_requests_failed = {
     .name = "requests-failed",
     .title = "many requests failed",
+    .predicate = "had many failed requests",
     .help = "more than 1 in 20 of a client's requests failed intermittently, and this lasted "
             "longer than an ordinary failover",
     .metric = "client.failed_share",

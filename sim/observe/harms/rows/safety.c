@@ -23,6 +23,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_safety = {
     .name = "safety",
     .title = "safety broken",
+    .predicate = "violated a safety rule",
     .help = "a safety rule was violated, or the library under test failed",
     .metric = "rules.broken",
     .kind = HARM_EVENT,

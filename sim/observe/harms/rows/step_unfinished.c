@@ -76,10 +76,7 @@ static struct harm_sign find(const struct harm_view *view)
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct deed *deed = &view->cluster->deeds[sign->subject];
-    if (sign->count > 1)
-        text_add(text, "%s steps are unfinished: ", short_count(sign->count).text);
-    text_add(text, "the %s at %s ", deed->action->name,
-             view->cluster->scenario->items[deed->item].place.path);
+    text_add(text, "the %s at %s ", deed->action->name, short_at(deed->began_ns).text);
     if (action_does(deed->action, EFFECT(SHUTS_DOWN)))
         text_add(text, "timed out before %s had handed over leadership",
                  node_name(view->cluster, raft_set_next(&deed->hit, 0)));
@@ -87,11 +84,15 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
         text_add(text, "was abandoned after %s", short_span(deed->ended_ns - deed->began_ns).text);
     else
         text_add(text, "had not completed after %s", short_span(sign->length_ns).text);
+    if (sign->count > 1)
+        text_add(text, ", and %s did not finish either",
+                 short_counted(sign->count - 1, "other step").text);
 }
 
 const struct harm harm_step_unfinished = {
     .name = "step-unfinished",
     .title = "an operator's step never completed",
+    .predicate = "had an operator action that never completed",
     .help = "a reassignment, membership change, leadership transfer or requested election in the "
             "timeline never completed, or a stopped node exited before handing over leadership",
     .metric = "steps.unfinished",

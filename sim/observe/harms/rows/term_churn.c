@@ -84,6 +84,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 const struct harm harm_term_churn = {
     .name = "term-churn",
     .title = "term churn",
+    .predicate = "had term churn",
     .help = "4 unplanned elections happened within an hour, or 10 terms began within 30 election "
             "timeouts. The first term after startup or after a leader fault does not count",
     .metric = "terms.begun",
