@@ -265,7 +265,9 @@ START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
         mesh_send(sender->mesh, &(struct mesh_message){2, large, FRAME_PAYLOAD_MAX});
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(sender->failure, DISCONNECT_TIMEOUT);
-    ck_assert_uint_eq(sender->lost_with_connection, 2);
+    /* The queue held two, but the kernel may have grown its buffer and taken one of them. */
+    ck_assert_uint_ge(sender->lost_with_connection, 1);
+    ck_assert_uint_le(sender->lost_with_connection, 2);
     free(large);
 }
 END_TEST
