@@ -63,7 +63,7 @@ holds "a starved server gets more CPU" advised 1 "enough CPU"
 incident etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
 holds "a timeout that outlasts pauses is named, but not advised" says "does not advise the following change. Lengthen" "prevents the elections, but clients wait"
 incident nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
-holds "a follower that returns and deposes calls for a version with pre-vote" advised 1 "upgrade to Nomad 1.9"
+holds "a follower that returns and deposes calls for a version with pre-vote" advised 1 "with pre-vote (Nomad 1.9"
 holds "and then for a mended link" advised 2 "Fix the network"
 incident etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
 holds "so does a term that climbs while the leader serves" advised 1 "pre-vote = true"
@@ -122,9 +122,9 @@ incident etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": fal
 tells "a restart that was an accident gets none" "Nothing is wrong"
 incident etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"at": "20s", "do": "crash", "node": ["n2", "n3"]},
  {"at": "30s", "do": "crash", "node": "n4"}'
-tells "the cause is the faults without which there is no harm" "Cause: the crash of n2 and n3 (line 4), together with the crash of n4 (line 5), and dead servers"
+tells "the cause is the faults without which there is no harm" "Cause: the crash of n2 and n3 (line 4), together with the crash of n4 (line 5) and dead servers"
 incident etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
-tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 is the critical node)."
+tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 matters most)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
 incident etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"
 holds "a zone that fails in two items is no rolling restart, and its name may have a dot" advised 1 "Move a voter to a third site"
@@ -173,7 +173,7 @@ kafka "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2
     --set 'clients[0].produce.acks="1"' --set 'expect={"produce.lost": "> 9999"}'
 holds "replicated records are not said to be on one broker only" eval 'says "lost the records from its page cache" && lacks "only on"'
 holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" && lacks "disks of all"'
-holds "advice is not blamed for an expectation that is already missed" lacks "checks may fail"
+holds "advice is not blamed for an expectation that is already missed" lacks "update the scenario's checks"
 kafka "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
 holds "stopping a slow broker is not dismissed by the longest wait alone" eval 'says "no help" && lacks "stop the faulty node"'
 kafka "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
@@ -182,7 +182,7 @@ plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'
 "$program" explain -v "$folder/empty.json" --seeds 5 >"$folder/out"
 tells "the voter with the data starts before the empty ones" "Start the servers that still have their data"
-holds "a run that a broken rule stopped clears no node" lacks "the critical node"
+holds "a run that a broken rule stopped clears no node" lacks -E "matters? most"
 "$program" explain -v kraft-zone-lost --seeds 3 --set invented_delays=true >"$folder/out"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain -v unclean-election --seeds 3 --format json >"$folder/out"

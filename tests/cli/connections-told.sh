@@ -19,7 +19,7 @@ into_leader='{"at": "5s", "do": "cut", "from": "others", "to": "leader", "for": 
 "$program" new --preset etcd-3.4 --nodes 3 --fault partition >"$folder/it.json"
 ask explain -v --runs 1
 tells "a campaign is not explained by a request of an earlier term" \
-    "never got the request. Messages from n3 to n1 had been waiting since 6.461 s for TCP to resend"
+    "never got the request. Messages from n3 to n1 had been held up since 6.461 s because a TCP packet was lost"
 
 "$program" explain scenarios/kraft-stretch-cluster.json --seed 14 --runs 1 >"$folder/out"
 tells "a producer that asks a dead broker for the leader waits for a second timeout" \
@@ -28,10 +28,10 @@ tells "a producer that asks a dead broker for the leader waits for a second time
 scenario etcd "$tcp" "$out_of_leader"
 ask explain -v
 holds "the first lines name the lost packet that held up the heartbeat" \
-    first_lines 'The heartbeat that n. sent to n. at 5\.0.. s waited 3\.[0-9]+ s for TCP to resend a packet that was lost four times'
+    first_lines 'The heartbeat that n. sent to n. at 5\.0.. s was held up for 3\.[0-9]+ s because a TCP packet was lost 4 times'
 holds "the explanation fits 80 columns" fits <(grep -vF "$folder" "$folder/out")
 ask explain --at 6s
-holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* waited at least 9.. ms for TCP to resend'
+holds "--at says what is held up at that instant" says_like 'held up The heartbeat .* was held up for at least 9.. ms because a TCP packet was lost'
 ask explain --format json
 holds "JSON has the wait of a campaign as fields" \
     json '[(c["held_up"]["why"], c["held_up"]["end"]) for c in it["episodes"][1]["campaigns"][:1]] == [("packet lost", "arrived")]'
@@ -46,7 +46,7 @@ holds "the replies that the leader lacked are told" says_like 'held up The heart
 
 scenario etcd "$tcp"' "bandwidth": "1Mbit/s",' '{"at": "5s", "do": "propose", "node": "leader", "size": "400kB"}'
 ask explain --at 8s
-holds "a large command waits for bandwidth" says_like 'The append that .* for bandwidth\.'
+holds "a large command waits for bandwidth" says_like 'The append that .* because of limited bandwidth\.'
 ask run -v
 holds "run names the connections and the bandwidth" says_like 'tcp \(connections like etcd\), bandwidth 1 Mbit/s'
 ask run --format json
@@ -59,7 +59,7 @@ holds "KRaft's follower waits for its own fetch" says_like 'The metadata fetch t
 
 scenario paper "$tcp"' "connections": {"like": "kafka"},' "$into_leader"
 ask explain -v
-holds "a message that a cut loses in the end never arrived" says_like 'on the way back\. The [a-z ]+ never arrived'
+holds "a message that a cut loses in the end never arrived" says_like 'acknowledgements were lost\. The [a-z ]+ never arrived'
 
 scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
 ask explain --at 5.3s
@@ -88,8 +88,8 @@ holds "a new address is not called a crash" first_lines 'restarted with a new ad
 
 scenario paper "$tcp" '{"at": "5s", "do": "reset-connection"}'
 ask explain -v
-holds "a reset is told" says_like 'lost a connection to .* \(connection reset\), starting at 5\.000 s'
-holds "and the back-off after it" says_like 'for the next connection attempt'
+holds "a reset is told" says_like 'lost (a connection|connections) to .* \(connection reset\), starting at 5\.000 s'
+holds "and the back-off after it" says_like 'the next connection attempt was not yet due'
 
 plan it '{"duration": "20s", "network": {"transport": "tcp"}, "elector": {"rules": "kraft"},
     "cluster": {"nodes": ["b1", "b2", "c1"], "brokers": ["b1", "b2"], "raft": {"preset": "kraft"}},

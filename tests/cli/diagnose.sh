@@ -307,7 +307,7 @@ while IFS='|' read -r error words remedy; do
         "There is no leader at the end of these logs (20:24:05): m1, m2 and m3 $verb each other, because $words" "$remedy"
 done <<'END'
 dial tcp: lookup m.example on 10.0.0.53:53: read udp: i/o timeout|the host name does not resolve|getent hosts
-Get "http://10.0.0.2:2381/raft": dial tcp 10.0.0.2:2381: connect: connection refused|connections are refused on port 2381; the peers are running|--listen-peer-urls
+Get "http://10.0.0.2:2381/raft": dial tcp 10.0.0.2:2381: connect: connection refused|connections are refused on port 2381. The peers are running|--listen-peer-urls
 dial tcp 10.0.0.2:2380: connect: network is unreachable|there is no route to the host|firewall
 dial tcp 10.0.0.2:2380: i/o timeout|connections time out|firewall
 x509: certificate has expired or is not yet valid|a TLS certificate is rejected|--peer-trusted-ca-file
@@ -328,7 +328,7 @@ logged m2 20:24:00.200000 "$b switched to configuration voters=(2459565876494606
 logged m1 20:24:02.000000 "$a became pre-candidate at term 1"
 logged m2 20:24:02.000000 "$b became pre-candidate at term 1"
 diagnose "$folder"/m[12].log
-tells "members that believe in other voters are told" "different voter lists" "it lists these voters: m2, 333333"
+tells "members that believe in other voters are told" "different voter lists" "its voter list is m2, 333333"
 
 m1_leads
 ends "a leader that nobody doubts is the leader at the end" '.has_leader and .leader == "m1"' "$folder"/m[123].log

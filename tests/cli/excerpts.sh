@@ -67,7 +67,7 @@ etcd 11.000 "$a stepped down to follower since quorum is not active"
 claim "a step-down alone is a lost leader" "111111, the leader at the time, stepped down" "No leader was lost"
 etcd 11.000 "$a became follower at term 4"
 etcd 15.000 "raft.node: $a elected leader $b at term 5"
-claim "it stays one beside a successor, and its slow disk may be the cause" "a slow disk or" "No leader was lost"
+claim "it stays one beside a successor, and its slow disk may be the cause" "a slow disk, or" "No leader was lost"
 afresh
 etcd 10.000 "raft.node: $c lost leader $a at term 5"
 etcd 10.100 "raft.node: $c elected leader $b at term 5"
@@ -132,7 +132,7 @@ claim "an error outranks the shutdown that it causes" "its port is in use" "was 
 afresh
 echo "[2026-12-17 09:20:01,000] ERROR Request OutboundRequest(destinationId=2) failed due to authentication error" >"$log"
 echo "org.apache.kafka.common.errors.SslAuthenticationException: SSL handshake failed" >>"$log"
-claim "Kafka's exception of TLS is read without a line of its Raft client" "a TLS certificate is rejected"
+claim "Kafka's exception of TLS is read without a line of its Raft client" "because of a TLS certificate error"
 
 # ---- terms that begin again ----
 

@@ -28,7 +28,7 @@ holds "its table has the split vote and the winner" says_like "CAMPAIGNS .* the 
 tells "the caveat is kept" "like=etcd-no-timeout"
 holds "connections are left out" lacks CONNECTIONS
 explain mine.json --seed 6 -v
-tells "-v has them, the table and the voters" CONNECTIONS "node round votes result" "won with 3 votes ("
+tells "-v has them, the table and the voters" CONNECTIONS "node round votes result" "won with 3 of 5 ("
 
 explain "$PWD/scenarios/incidents/i6-persist-after-send.json"
 tells "a broken rule keeps its evidence" "SAFETY BROKEN" "<- broken here"

@@ -81,7 +81,7 @@ explain "$folder/replaced.json"
 tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
     " 1 Remove each voter that is permanently down" "raft/peers.json"
 explain scenarios/migration-pauses.json
-tells "how often random faults hit the leader is luck: all seeds count" "other seeds (median"
+tells "how often random faults hit the leader is luck: all seeds count" "other seeds: the"
 cat >"$folder/stale.json" <<'END'
 {"seed": 1, "duration": "60s", "network": {"rtt": "1ms"},
  "cluster": {"nodes": 3, "zones": {"a": ["n1"], "b": ["n2", "n3"]}, "raft": {"flavor": "paper",
@@ -278,7 +278,7 @@ cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"
 explain "$folder/back.json" --seeds 1
 tells "voters that came back but reach no other are to be reconnected, not started" \
     "From 28.000 s on, no two voters could reach each other, although all were up" \
-    "n1, n2 and n3 were cut off from each other because of a network partition (line 5)." "Reconnect at least 1 of n2 and n3"
+    "n1, n2 and n3 were cut off from each other because of a network partition (line 5)." "Reconnect n2 or n3."
 cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"},
  {"at": "12s", "do": "hold", "from": "n1", "to": "n2", "for": "1500ms"}'
 explain "$folder/hasty.json" --seeds 1

@@ -12,7 +12,7 @@ report() # what was reported, scenario, cause, words of the cure ...
 report "an etcd member that returns costs the cluster its leader" back-from-the-cut "n2 had started term 3 at 102.363 s, so it no longer accepted the leader of term 1." \
     " 1 Turn pre-vote on (etcd-3.4: pre-vote = true)"
 report "NATS servers come back under new names" servers-renamed "The quorum grew from 2 to 4 when n4, n5 and n6 joined." \
-    "Start at least 1 of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
+    "Start n1, n2 or n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
 report "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are learners and cannot vote." \
     " 1 Promote the non-voting servers to voters"
 report "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter at 45.004 s" "Otherwise, 3 of 5 voters would have formed a quorum." \
@@ -26,21 +26,21 @@ report "NATS groups queue for the disk to vote" votes-wait-for-disk "Disk writes
 holds "candidates that wait for their disks did not go down" eval 'says "because the candidate was blocked by its disk" && lacks "candidate went down"'
 report "a dead peer holds up what is sent to the others" peer-black-holed "the simulated bug \`shared_send_queue\` (" \
     " 1 Fix the loop that drives the Raft library (cluster.raft.shared_send_queue=false)"
-report "Redpanda servers are short of CPU" cpu-stalls "of the outages, the leader was paused" \
+report "Redpanda servers are short of CPU" cpu-stalls "In every outage, the leader was paused" \
     " 1 Give the servers enough CPU" " 2 Lengthen the election timeout (redpanda: election_timeout_ms = 3000 ms)"
 report "the disk of a hashicorp/raft leader hangs" leader-disk-hangs "stalled all commits. The cluster never had a working leader again. n1 kept sending heartbeats, so no follower campaigned." \
     "Stop the faulty node, n1"
 report "etcd's syncs take seconds" reported/syncs-of-seconds "a slow disk write blocked the leader, for up to 2." \
     " 1 Give the Raft log a dedicated, faster disk"
-report "Consul servers are starved" reported/starved-servers "of the outages, the leader was paused" \
+report "Consul servers are starved" reported/starved-servers "In every outage, the leader was paused" \
     " 1 Give the servers enough CPU" "Lengthen the election timeout"
 report "dead Consul servers stay voters" reported/replaced-never-removed "The quorum grew from 2 to 3 when n4 joined." \
     " 1 Remove each voter that is permanently down (consul-1.19: consul operator raft remove-peer)"
 report "a restarted follower hears no leader" reported/dead-pooled-connection "Cause: the link failure from n1 to n3" \
     " 1 Fix the network"
-report "a database is busy for seconds" reported/busy-database "of the outages, the leader was paused" \
+report "a database is busy for seconds" reported/busy-database "In every outage, the leader was paused" \
     " 1 Give the servers enough CPU" "prevents the elections"
-report "each new leader blocks" reported/each-leader-blocks "of the outages, the leader was paused" \
+report "each new leader blocks" reported/each-leader-blocks "In every outage, the leader was paused" \
     " 1 Give the servers enough CPU"
 report "an upgrade stops the leader" reported/upgrade-kills-leader "was shut down" \
     " 1 Transfer leadership before you stop a leader (hashicorp-1.6: LeadershipTransfer())"

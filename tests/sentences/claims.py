@@ -122,9 +122,9 @@ def is_called(fault, words):
     return fits and words.startswith("power loss" if item.get("power") else NOUNS[item["do"]])
 
 
-@claim(r"(?:likely cause was|coincided with|scenario included|affected by|because of) .*\(line")
+@claim(r"(?:likely cause was|coincided with|the time of|affected by|because of) .*\(line")
 def faults_are_named(page):
-    named = re.findall(r"(?:(?:was|with|included|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
+    named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
                        r"(?:, (?:from|at) ([\d.]+ s))?", page.sentences[-1])
     return named and all(is_called(fault := fault_on(page, int(line)), words) and (not at or instant(at).has(fault.begin))
                          for words, line, at in named)
@@ -483,10 +483,11 @@ def panicked(page, nodes):
     return all(any("panic" in one["why"] for one in page.facts.find("crashed", node=node)) for node in nodes)
 
 
-@claim("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}")
-def to_return(page, nodes):
+@claim("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}(?: or {n})?")
+def to_return(page, nodes, other):
     """Without a leader at the end, this is about the end."""
     state, verb = page.facts.state(page.facts.end), page.sentences[-1].split()[0]
+    nodes |= {other} if other else set()
     if page.facts.records["serving"] and page.facts.records["serving"][-1]["node"]:
         return True
     return not page.facts.connected(state) and {"Start": not nodes & state.up, "Reconnect": nodes <= state.running(),
@@ -659,14 +660,14 @@ def asks(page, at, node, what):
     return page.name_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
 
 
-@claim(r" and got {i} of the {i} needed \((?:{ns}|its own)\)")
-def got_too_few(page, got, needed, voters):
-    return len(voters or {page.node}) == got < needed == page.facts.quorum and " became " not in page.paragraph
+@claim(r" and got only {i} of {i} \((?:{ns}|its own)\)")
+def got_too_few(page, got, size, voters):
+    return len(voters or {page.node}) == got < size // 2 + 1 == page.facts.quorum and " became " not in page.paragraph
 
 
-@claim(r" and won with {i} votes? \({ns}\)")
-def got_enough(page, got, voters):
-    return len(voters) == got and got >= page.facts.quorum and " became " in page.paragraph
+@claim(r" and won with {i} of {i} \({ns}\)")
+def got_enough(page, got, size, voters):
+    return len(voters) == got >= page.facts.quorum == size // 2 + 1 and " became " in page.paragraph
 
 
 @claim(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
@@ -675,7 +676,7 @@ def answers_add_up(page):
     return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
 
 
-@claim(r"(?:needed|votes?) \({ns}\)")
+@claim(r"(?:\d of \d+|votes?) \({ns}\)")
 def got_votes(page, voters):
     voters -= {page.node}
     return voters <= {one["from"] for one in messages(page, "delivered", "vote_reply", node=page.node, reject=False)}
@@ -684,6 +685,11 @@ def got_votes(page, voters):
 @claim("^{n} became leader at {t}")
 def becomes_leader(page, node, at):
     return node == page.node and page.facts.find("became_leader", *at, node=page.node, term=page.campaign["term"])
+
+
+@claim("^As a result, {n} and {n} timed out")
+def timed_out_together(page, one, other):
+    return all(page.facts.find("campaign", 0, page.end, node=node) for node in (one, other))
 
 
 @claim("^n. became a candidate")
@@ -817,7 +823,7 @@ def term_was_reached(page, term):
     return page.facts.find("campaign", term=term, prevote=False)
 
 
-@claim("{n} had campaigned {x} without success, starting at {t}")
+@claim("{n} had campaigned {x} without success, (?:starting )?at {t}")
 def campaigned_before(page, node, count, since):
     return page.name_campaign(node, since) and count <= len(page.facts.find("campaign", since.low, page.begin, node=node))
 
@@ -832,9 +838,9 @@ def campaigned_in_vain(page, node, count, since):
     return page.facts.find("campaign", *since, node=node) and count <= len(page.facts.find("campaign", since.low, node=node))
 
 
-@claim("^{n} campaigned {x} without success and never had more than {i} of the {i} votes")
-def never_enough(page, node, count, most, needed):
-    return most < needed and count <= len(page.facts.find("campaign", node=node))
+@claim("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
+def never_enough(page, node, count, most, size):
+    return most <= size // 2 and count <= len(page.facts.find("campaign", node=node))
 
 
 # ---- the end, and where the time went ----
@@ -935,7 +941,7 @@ def terms_failed(page, count=1):
     return count <= len(begun - {one["term"] for one in page.facts.records["became_leader"]})
 
 
-@claim("^The .* that {n} sent to {n} at {t} waited", "^Messages from {n} to {n} had been waiting since {t}")
+@claim("^The .* that {n} sent to {n} at {t} was held up", "^Messages from {n} to {n} had been held up since {t}")
 def message_waited(page, sender, receiver, at):
     """A campaign is explained only by a message of its own, or by a stall that is said to be older."""
     if page.label.startswith(("term ", "pre ")) and page.sentences[-1].startswith("The") and at.high < page.campaign["at_ns"]:
@@ -959,7 +965,7 @@ class Instant(Page):
         self.during = Range(at, at)
 
 
-@claim("^(?:It was|n. is) a (?=follower|precandidate|candidate|leader){w} in term {i}(?: and follows {n})?")
+@claim("^(?:It was|n. is) (?:a|the) (?=follower|precandidate|candidate|leader){w} in term {i}(?: and follows {n})?")
 def role_and_term(page, role, term, leader):
     page.node, page.campaign = page.label, {"at_ns": page.end}
     roles = [(one["at_ns"], kind.partition("_")[2] or "follower")

@@ -199,7 +199,7 @@ def all_down(page, node, at):
             and not page.facts.state(first["at_ns"] - 1).up & set(BROKERS))
 
 
-@claim("^The .* that {n} sent to {n} at {t} waited")
+@claim("^The .* that {n} sent to {n} at {t} was held up")
 def message_waited(page, sender, receiver, at):
     return page.facts.find("sent", *at, node=sender, to=receiver)
 

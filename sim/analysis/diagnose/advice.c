@@ -85,7 +85,7 @@ static bool helps(const struct attempt *attempt)
 
 static void add_figures(const struct attempt *attempt, struct text *text)
 {
-    text_add(text, "the cluster had no working leader for %s instead of %s (mean of %u seeds).",
+    text_add(text, "the cluster had no working leader for %s instead of %s (mean of %u runs).",
              short_span(attempt->after_ns / attempt->seeds).text,
              short_span(attempt->before_ns / attempt->seeds).text, attempt->seeds);
 }

@@ -219,7 +219,7 @@ static void print_member(struct doc *doc, const struct incident *incident,
     add_stance(incident, standing, text);
     if (standing->voter_count && standing->stance != STANCE_DOWN &&
         (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
-        const char *separator = "; it lists these voters:";
+        const char *separator = "; its voter list is";
         for (size_t i = 0; i < logs->member_count; i++)
             for (uint32_t j = 0; j < standing->voter_count; j++)
                 if (standing->voters[j] == logs->members[i].id) {

@@ -195,9 +195,9 @@ static void add_guess(const struct broken_link *link, struct text *text)
         return;
     uint64_t apart_ns = (link->last_ns - link->first->low_ns) / (link->count - 1);
     if (apart_ns < 3 * NS_PER_S / 2)
-        text_add(text, "; attempts fail immediately, so probably nothing listens on that port");
+        text_add(text, ". Attempts fail immediately, so probably nothing listens on that port");
     else if (apart_ns < 4 * NS_PER_S)
-        text_add(text, "; each attempt takes seconds, so the host is probably unreachable");
+        text_add(text, ". Each attempt takes seconds, so the host is probably unreachable");
 }
 
 /* "a cannot reach b and c", "a and b cannot reach each other or c" */
@@ -251,7 +251,7 @@ static void add_links(const struct incident *incident, const struct fact *failur
     text_add(text, ", because ");
     reason_text(logs, failure, text);
     if (all_run && failure->reason == REASON_REFUSED)
-        text_add(text, "; the %s running, but nothing listens on that port",
+        text_add(text, ". The %s running, but nothing listens on that port",
                  peers.count > 1 ? "peers are" : "peer is");
     if (shown && failure->reason == REASON_FAILED)
         add_guess(shown, text);
@@ -274,14 +274,16 @@ static bool were_all_stopped(const struct incident *incident)
 static void add_down(const struct incident *incident, const struct fact *fatal, struct text *text)
 {
     size_t down = stance_names_text(incident, STANCE_DOWN, text);
-    text_add(text, down > 1 ? " are down" : " is down");
-    if (fatal && fatal->reason != REASON_OTHER) {
+    bool has_reason = fatal && fatal->reason != REASON_OTHER;
+    if (!has_reason && were_all_stopped(incident))
+        text_add(text, down > 1 ? " have been shut down" : " has been shut down");
+    else
+        text_add(text, down > 1 ? " are down" : " is down");
+    if (has_reason) {
         text_add(text, " (%s exited because ",
                  down > 1 ? name_text(incident->logs, fatal->node).text : "it");
         reason_text(incident->logs, fatal, text);
         text_add(text, ")");
-    } else if (were_all_stopped(incident)) {
-        text_add(text, down > 1 ? " (they were shut down)" : " (it was shut down)");
     }
     if (incident->voters_known && lacks_quorum(incident))
         text_add(text, ", and a quorum needs %u of the %u voters", incident->voters / 2 + 1,
@@ -304,7 +306,10 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
                  obstacle->fact->peer ? name_text(incident->logs, obstacle->fact->peer).text
                  : obstacle->fact->reason == REASON_FORBIDDEN ? "requests"
                                                               : "connections");
-        reason_text(incident->logs, obstacle->fact, text);
+        if (obstacle->fact->reason == REASON_CERTIFICATE)
+            text_add(text, "of a TLS certificate error");
+        else
+            reason_text(incident->logs, obstacle->fact, text);
         break;
     case OBSTACLE_VOTERS:
         text_add(text, "the members have different voter lists");

@@ -125,8 +125,8 @@ void logs_text(const struct incident *incident, bool verbose, struct text *text)
         text_add(text, " This diagnosis covers Raft group (region) %" PRIu64 ".", logs->group);
     add_clocks(logs, text);
     if (logs->format->hides_votes && logs->source_count > 1)
-        text_add(text, " raftsim cannot check for clock skew, because that needs votes, which "
-                       "these logs do not record.");
+        text_add(text,
+                 " raftsim cannot check for clock skew, because these logs do not record votes.");
     if (logs->forgotten_ns)
         text_add(
             text, " There are too many elections, so those before %s are omitted.",

@@ -445,9 +445,10 @@ void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
     if (!kinds)
         return;
     struct text *text = doc_paragraph(doc, "", 2);
-    text_add(text, "%s %s%s not shown", short_count(lines).text,
-             kinds < logs->unread_count ? "more " : "", lines == 1 ? "line is" : "lines are");
-    if (errors)
+    text_add(text, "%s %s%s%s not shown", short_count(lines).text,
+             kinds < logs->unread_count ? "more " : "", errors == lines ? "error" : "line",
+             lines == 1 ? " is" : "s are");
+    if (errors && errors != lines)
         text_add(text, " (%s)", short_counted(errors, "error").text);
     text_add(text, "; see %s--format json.", quoting <= QUOTE_SERIOUS ? "-v or " : "");
 }

@@ -230,7 +230,12 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
 
 static void add_listed(struct text *text, const char *item, uint32_t position, uint32_t count)
 {
-    text_add(text, "%s%s", position == 0 ? "" : position + 1 == count ? " or " : ", ", item);
+    text_add(text, "%s%s",
+             position == 0          ? ""
+             : position + 1 < count ? ", "
+             : strstr(item, " or ") ? ", or "
+                                    : " or ",
+             item);
 }
 
 const char *certainty_name(const struct logged_outage *outage)
@@ -242,6 +247,7 @@ const char *certainty_name(const struct logged_outage *outage)
 
 void certainty_text(const struct logged_outage *outage, struct text *text)
 {
+    enum { LISTED_MAX = 6 };
     uint32_t count = 0, position = 0;
     if (outage->unseen) {
         text_add(text, "unknown: these logs do not cover the time when the leader was lost.");
@@ -253,7 +259,11 @@ void certainty_text(const struct logged_outage *outage, struct text *text)
     }
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         count += outage->possible >> cause & 1;
-    text_add(text, "unknown: it could be ");
+    if (count > LISTED_MAX) {
+        text_add(text, "unknown: these logs are consistent with many different causes.");
+        return;
+    }
+    text_add(text, "unknown: the cause may be ");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
             add_listed(text, lost_noun(cause), position++, count);

@@ -438,7 +438,7 @@ const char *failure_words(enum failure failure)
         [FAILURE_LOG] = "the candidate's log was behind",
         [FAILURE_UNREACHABLE] = "too few voters answered in time",
         [FAILURE_OVERTAKEN] = "a higher term had started",
-        [FAILURE_STOPPED] = "the candidate was blocked or went down",
+        [FAILURE_STOPPED] = "the candidate stalled or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
         [FAILURE_ANOTHER] = "another candidate won",
     };
@@ -479,10 +479,13 @@ static void votes_text(const struct explain *explain, uint32_t at, struct text *
     bool is_simple = (count >= needed) == campaign->won;
     if (!is_simple && campaign->won)
         return;
-    if (campaign->won)
-        text_add(text, " and won with %s", short_counted(count, "vote").text);
-    else if (is_simple)
-        text_add(text, " and got %u of the %u needed", count, needed);
+    if (campaign->won && campaign->voters == 1) {
+        text_add(text, " and won, as the only voter");
+        return;
+    }
+    if (is_simple)
+        text_add(text, " and %s %u of %u", campaign->won ? "won with" : "got only", count,
+                 campaign->voters);
     else
         text_add(text, " and got %s", short_counted(count, "vote").text);
     if (!count)

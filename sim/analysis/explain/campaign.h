@@ -21,7 +21,7 @@
       "had a higher priority")                                                                     \
     X(STALE, "ignored: in a higher term", "went to a node in a higher term",                       \
       "had already entered a higher term")                                                         \
-    X(REFUSED, "refused", "~ rejected", "rejected the request")                                    \
+    X(REFUSED, "refused", "~ rejected with no reason given", "rejected the request")               \
     X(ASKED_LATE, "arrived too late", "arrived too late", "got the request too late")              \
     X(DOWN, "lost: voter down", "went to a node that was down", "~ down and missed the request")   \
     X(CUT, "lost: link down", "~ lost on a broken link",                                           \
@@ -38,7 +38,7 @@
       "never got the request")                                                                     \
     X(UNSENT, "dropped by the sender", "~ dropped by the sender",                                  \
       "never got the request because the sender dropped it")                                       \
-    X(REPLY_LOST, "granted, but the answer was lost", "~ granted in a reply that was lost",        \
+    X(REPLY_LOST, "granted, but the answer was lost", "~ granted but the reply was lost",          \
       "granted the vote, but the reply was lost")                                                  \
     X(HELD, "voter stood still", "went to an unresponsive node", "~ unresponsive")                 \
     X(DISK, "answer waited for a disk", "~ waiting for the voter's disk",                          \

@@ -431,7 +431,10 @@ void causes_text(const struct explain *explain, struct text *text)
     }
     if (counts[most] < MANY)
         return;
-    text_add(text, "In %s of the outages, ", short_count(counts[most]).text);
+    if (counts[most] == explain->page.episode_count - 1)
+        text_add(text, "In every outage, ");
+    else
+        text_add(text, "In %s of the outages, ", short_count(counts[most]).text);
     text_add(text, "%s", most == CAUSE_CRASH ? "the leader " : cause_info(most)->clause);
     if (most == CAUSE_CRASH)
         endings_text(leader_endings(explain->run), text);

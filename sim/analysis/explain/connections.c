@@ -5,6 +5,8 @@
 #include "sim/observe/judge/holdup.h"
 
 enum { WAITS_TOLD = 4 };
+/* TCP's least retransmission timeout, which doubles with each loss. */
+#define FIRST_RETRY_NS (200 * NS_PER_MS)
 
 /* ---- one wait ---- */
 
@@ -25,18 +27,37 @@ static uint32_t dialed_of(const struct message_wait *wait)
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
+/* A record names only the worst stall of a message, so a far longer wait had other reasons too. */
+static void stall_reason_text(const struct record *stall, struct text *text)
+{
+    static const char *const reasons[] = {
+        [STALL_NONE] = "",
+        [STALL_PACKET] = "a TCP packet was lost",
+        [STALL_ACK] = "the receiver's TCP acknowledgements were lost",
+        [STALL_DIAL] = "a connection attempt got no answer",
+        [STALL_BANDWIDTH] = "of limited bandwidth",
+        [STALL_CALL] = "an earlier RPC was still unanswered",
+        [STALL_BACKOFF] = "the next connection attempt was not yet due",
+    };
+    bool resent = stall->detail == STALL_PACKET;
+    bool partly = resent && stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1);
+    text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
+    if (resent && stall->index > 1)
+        text_add(text, " %s", short_times(stall->index).text);
+}
+
 void wait_predicate(const struct explain *explain, const struct message_wait *wait,
                     struct text *text)
 {
     const struct record *stall = &wait->stall;
     if (stall->detail != STALL_NONE) {
-        text_add(text, "waited %s%s ", wait->end == WAIT_OPEN ? "at least " : "",
+        text_add(text, "was held up for %s%s", wait->end == WAIT_OPEN ? "at least " : "",
                  short_span(stall->value).text);
-        stall_words(stall, text);
+        stall_reason_text(stall, text);
     }
     if (stall->detail == STALL_PACKET &&
         bandwidth_is_limited(explain->cluster, stall->node, stall->peer))
-        text_add(text, ", on a link with limited bandwidth");
+        text_add(text, " on a link with limited bandwidth");
     if (stall->detail == STALL_NONE)
         text_add(text, "was lost at %s", short_at(stall->at_ns).text);
     else if (wait->end == WAIT_LOST)
@@ -131,10 +152,10 @@ void ballot_wait_text(const struct explain *explain, uint32_t campaign,
         wait_text(explain, wait, text);
         return;
     }
-    text_add(text, " Messages from %s to %s had been waiting since %s ",
+    text_add(text, " Messages from %s to %s had been held up since %s",
              name_of(explain, wait->stall.node), name_of(explain, wait->stall.peer),
              short_at(wait_sent_ns(wait)).text);
-    stall_words(&wait->stall, text);
+    stall_reason_text(&wait->stall, text);
     text_add(text, ".");
 }
 
@@ -286,7 +307,9 @@ static void failure_text(const struct explain *explain, const struct record *fir
             waits->disconnects[i].detail == first->detail)
             raft_set_add(&peers, waits->disconnects[i].peer);
     text_add(text, "%s %s ", name_of(explain, first->node),
-             dials ? "could not dial" : "lost a connection to");
+             dials                        ? "could not dial"
+             : raft_set_count(&peers) > 1 ? "lost connections to"
+                                          : "lost a connection to");
     names_text(explain, &peers, text);
     text_add(text, " (%s), starting at %s.", record_detail_name(first),
              short_at(first->at_ns).text);

@@ -170,13 +170,13 @@ static void faults_line(const struct explain *explain, uint32_t at, struct lines
                         (deed_is_lasting(deed) || deed->began_ns >= episode->begin_ns);
         if (!overlaps || deed->item + 1 == episode->item || count++ >= TOLD)
             continue;
-        text_add(&said, "%s", count > 1 ? "; " : "");
+        text_add(&said, "%s", count > 1 ? " and " : "");
         deed_timed_words(explain, deed, &query, &said);
     }
     if (count > TOLD)
-        text_add(&said, "; and %u more", count - TOLD);
+        text_add(&said, ", and %s", short_others(count - TOLD, "fault").text);
     if (count)
-        text_add(lines_add(lines, "faults"), "Around that time, the scenario included %s.",
+        text_add(lines_add(lines, "faults"), "This happened around the time of %s.",
                  text_of(&said));
     text_close(&said);
 }
@@ -232,10 +232,10 @@ static void earlier_line(const struct explain *explain, uint32_t at, struct line
         return;
     const struct campaign *campaign = &explain->page.campaigns[first];
     struct text *text = lines_add(lines, "before");
-    text_add(
-        text,
-        "While the leader was still working, %s had campaigned %s without success, starting at %s",
-        name_of(explain, node), short_times(count).text, short_at(campaign->at_ns).text);
+    text_add(text,
+             "While the leader was still working, %s had campaigned %s without success, %sat %s",
+             name_of(explain, node), short_times(count).text, count > 1 ? "starting " : "",
+             short_at(campaign->at_ns).text);
     if (!campaign->prevote && count > 1)
         text_add(text, ", each time in a higher term");
     text_add(text, ".");
@@ -408,7 +408,7 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
     uint32_t told = 0;
     for (uint32_t id = 1; id <= explain->page.scenario->node_count && told < TOLD_NODES; id++) {
         struct answers answers = {{0}, 0};
-        uint32_t campaigns = 0, most = 0, needed = 0;
+        uint32_t campaigns = 0, most = 0, size = 0;
         for (uint32_t i = first; i < first + count; i++) {
             const struct campaign *campaign = &explain->page.campaigns[i];
             if (campaign->node != id || campaign->won)
@@ -416,7 +416,7 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
             struct raft_set voters = votes_of(explain, i);
             uint32_t votes = raft_set_count(&voters);
             most = votes > most ? votes : most;
-            needed = campaign->voters / 2 + 1;
+            size = campaign->voters;
             campaigns++;
             answers_add(explain, i, &answers);
         }
@@ -425,8 +425,8 @@ static void missing_lines(const struct explain *explain, uint32_t first, uint32_
         struct text *text = lines_add(lines, told++ ? "" : "missing");
         text_add(text, "%s campaigned %s without success", name_of(explain, id),
                  short_times(campaigns).text);
-        if (most < needed)
-            text_add(text, " and never had more than %u of the %u votes needed", most, needed);
+        if (most <= size / 2)
+            text_add(text, " and never got more than %u of %u votes", most, size);
         text_add(text, ".");
         answers_text(&answers, text);
     }

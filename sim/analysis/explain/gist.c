@@ -160,8 +160,9 @@ static void failures_text(const struct explain *explain, uint32_t at, struct tex
         text_add(text, " %s elections failed, each time because %s.", short_count(failed).text,
                  failure_words((enum failure)most));
     else
-        text_add(text, " %s elections failed. In %s of them, %s.", short_count(failed).text,
-                 short_count(failures[most]).text, failure_words((enum failure)most));
+        text_add(text, " %s elections failed, %s of them because %s.", short_count(failed).text,
+                 failures[most] == 1 ? "one" : short_count(failures[most]).text,
+                 failure_words((enum failure)most));
 }
 
 /* The campaign that ended the detection: NO_CAMPAIGN if the phase is a sum of several times. */
@@ -359,7 +360,7 @@ static void liveness_reason_text(const struct run *run, struct text *text)
     const char *colon = strstr(words.text, ": ");
     text_add(text,
              run->liveness_absent ? "Liveness was violated: %s. "
-                                  : " This does not count as a liveness failure, because %s.",
+                                  : " raftsim does not require a leader in this run, because %s.",
              colon ? colon + 2 : words.text);
 }
 
@@ -391,8 +392,12 @@ void gist_text(const struct explain *explain, struct text *text)
     bool skips_start = is_brief(explain) && told != UINT32_MAX && !count;
     if (told != UINT32_MAX && !skips_start)
         text_add(text, " ");
+    const struct episode *longest = &explain->page.episodes[at];
+    bool handed_over = longest->cause == CAUSE_TRANSFER && longest->outcome == OUTCOME_ELECTED &&
+                       longest->leader != longest->lost;
     if (count == 1)
-        text_add(text, "The %s was lost once: ", office ? "controller" : "leader");
+        text_add(text, "The %s %s once: ", office ? "controller" : "leader",
+                 handed_over ? "changed" : "was lost");
     else if (count) {
         text_add(text, "The cluster lost its %s %s, for a total of %s%s in a run of %s. ",
                  office ? "controller" : "leader", short_times(count).text,

@@ -127,13 +127,12 @@ static void reason_text(const struct explain *explain, const struct records_lost
                  name_of(explain, cache->broker), short_at(cache->at_ns).text);
     else if (change && metadata_reason_unclean(change->reason))
         text_add(text, "%s was elected although it was not in sync.", to);
-    else if (acknowledges_early(explain->page.scenario, lost->partition))
-        text_add(text,
-                 "With acks=1 a leader acknowledges a record before any follower has it. %s "
-                 "had not yet replicated these records.",
-                 from);
     else
-        text_add(text, "%s had not replicated the records to %s.", from, to);
+        text_add(text, "%sThe old leader, %s, had not yet replicated these records to %s.",
+                 acknowledges_early(explain->page.scenario, lost->partition)
+                     ? "With acks=1, a leader acknowledges a record before any follower has it. "
+                     : "",
+                 from, lost->from == lost->to ? "its followers" : to);
 }
 
 uint64_t records_lost_gist(const struct explain *explain, struct text *text)

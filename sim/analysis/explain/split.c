@@ -48,13 +48,13 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
     text_add(
         text,
         "The fetch timeout is not randomized, and the leader answers all pending fetches at once. "
-        "So %s and %s timed out ",
+        "As a result, %s and %s timed out ",
         name_of(explain, rivals[0]->node), name_of(explain, rivals[1]->node));
     if (apart_ns < NS_PER_MS / 10)
         text_add(text, "at the same time");
     else
         text_add(text, "only %s apart", short_span(apart_ns).text);
-    text_add(text, "%s and each voted for itself before the other's request arrived.",
-             campaigns[one].prevote ? ", both won their pre-votes," : ",");
+    text_add(text, ". %s voted for itself before the other's request arrived.",
+             campaigns[one].prevote ? "Both won their pre-votes, and each" : "Each");
     return true;
 }

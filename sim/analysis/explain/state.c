@@ -116,7 +116,8 @@ static void node_text(const struct explain *explain, uint32_t id, struct text *t
                      node->view->term);
         return;
     }
-    text_add(text, "is a %s in term %" PRIu64, raft_role_name(node->view->role), node->view->term);
+    text_add(text, "is %s %s in term %" PRIu64, node->view->role == RAFT_LEADER ? "the" : "a",
+             raft_role_name(node->view->role), node->view->term);
     if (node->view->role == RAFT_FOLLOWER)
         follower_text(explain, id, text);
     else

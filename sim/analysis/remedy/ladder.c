@@ -58,9 +58,16 @@ static void add_return(struct ladder *ladder, const struct trouble *trouble)
     if (trouble->absence == ABSENT_FAILED)
         text_add(text, "Fix the error that made the process exit. ");
     text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
-    if (counts && needed - present < trouble->absent_count && trouble->is_simulated)
-        text_add(text, "at least %u of ", needed - present);
-    text_add(text, "%s%s", trouble->absent, is_down ? " again" : "");
+    bool some = counts && needed - present < trouble->absent_count && trouble->is_simulated;
+    const char *last = strstr(trouble->absent, " and ");
+    if (some && needed - present == 1 && last)
+        text_add(text, "%.*s or %s", (int)(last - trouble->absent), trouble->absent,
+                 last + strlen(" and "));
+    else if (some)
+        text_add(text, "at least %u of %s", needed - present, trouble->absent);
+    else
+        text_add(text, "%s", trouble->absent);
+    text_add(text, "%s", is_down ? " again" : "");
     if (!trouble->is_simulated)
         text_add(text, " with the existing data.");
     else if (trouble->voters == 1)
@@ -276,13 +283,11 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
     add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), says[HOW_FORCE]);
-    warn(
-        ladder,
-        "This can lose acknowledged writes if the survivors do not know that they were committed.");
+    warn(ladder, "This can lose acknowledged writes, especially the most recent ones.");
     if (!says[HOW_RESTORE])
         return;
     text_add(ladder_add(ladder, RUNG_FORCE, "restore"),
-             "Restore a snapshot instead only if no member's data is intact: %s",
+             "Restore a snapshot only if no member's data is intact. To do so, %s",
              says[HOW_RESTORE]);
     warn(ladder, "This loses all writes since the snapshot.");
 }

@@ -30,7 +30,7 @@
     X(STARTER, "starter", "start of", "stepped down because @ campaigned right after its start",   \
       "a member that campaigned right after its start")                                            \
     X(DISK, "disk", "disk of", "was blocked by its disk", "a slow disk")                           \
-    X(PAUSE, "pause", "pause of", "was paused, or so busy that it sent no heartbeats",             \
+    X(PAUSE, "pause", "pause of", "was paused or too busy to send heartbeats",                     \
       "a paused or overloaded process")
 
 #define X(id, name, row, sentence, noun) LOST_##id,

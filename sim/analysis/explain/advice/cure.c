@@ -40,8 +40,9 @@ void cure_pair(struct cures *pairs, const struct cure *first, const struct cure 
     struct text does = {0};
     for (size_t i = 0; i < countof(both); i++) {
         int length = (int)strcspn(both[i]->does, ":");
-        text_add(&does, "%s%.*s", i ? ". A second change is also needed. " : "", length,
-                 both[i]->does);
+        text_add(&does, "%s%c%.*s", i ? ". In addition, " : "",
+                 i ? tolower((unsigned char)*both[i]->does) : *both[i]->does, length - 1,
+                 both[i]->does + 1);
         if (*both[i]->own)
             text_add(&does, " (%s)", both[i]->own);
         cure_reason_text(both[i]->does + length, &does);

@@ -25,14 +25,14 @@ static const struct cure_kind kinds[] = {
     [DISKS] =
         {EFFORT_DISKS, MENDS,
          "Use faster, healthy disks: every write must finish well within the election timeout",
-         .price = "new disks, or less concurrent I/O"},
+         .price = "you may need new disks, or to move other I/O elsewhere"},
     [DISK_SPACE] = {EFFORT_DISKS, MENDS, .does = "Keep the disks from filling up"},
     [HONEST_DISKS] = {EFFORT_DISKS, MENDS | KEEPS_SAFE | KEEPS_DATA,
                       .does = "Use disks that report a write as durable only when it is: keep "
                               "fsync on, and avoid write caches that have no battery"},
     [CPU] = {EFFORT_MACHINES, MENDS,
-             .does = "Give the servers enough CPU and memory: a server must not pause for garbage "
-                     "collection or VM snapshots"},
+             .does = "Give the servers enough CPU and memory: avoid long pauses, such as those "
+                     "caused by garbage collection or VM snapshots"},
     [STATE_MACHINES] = {EFFORT_MACHINES, MENDS,
                         .does = "Keep the state machine from stalling: defragment only followers "
                                 "that serve no clients, and split large requests"},
@@ -134,8 +134,7 @@ static void mend_disks(struct cures *cures)
     const struct distribution *fsync = &cures->scenario->fsync;
     struct cure *cure = mend_items(cures, DISKS);
     if (cures->aim->of_partitions)
-        cure_say(cure, does,
-                 "Use faster, healthy disks: a node has to wait for its own disk writes");
+        cure_say(cure, does, "Use faster, healthy disks: a slow or stalled disk holds up its node");
     if (!is_slow(cures, fsync))
         return;
     uint64_t fast_ns = min_u64(least_election_ns(cures->options) / 10, FAST_WRITE_NS);
@@ -195,7 +194,7 @@ static void mend_network(struct cures *cures)
         EFFORT_NETWORK, MENDS,
         "Provide more bandwidth, or send less at once: heartbeats and snapshots must not queue "
         "behind other data",
-        .condition = "too little bandwidth"};
+        .condition = "limited bandwidth"};
     const struct scenario *scenario = cures->scenario;
     const struct distribution *slowest = &scenario->classes[0].latency;
     uint64_t loss = 0;

@@ -63,7 +63,7 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
     drop_last(text, ')');
     text_add(text, "; ");
     names_text(explain, &nodes, text);
-    text_add(text, count == 1 ? " is the critical node)" : " are the critical nodes)");
+    text_add(text, count == 1 ? " matters most)" : " matter most)");
 }
 
 void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,

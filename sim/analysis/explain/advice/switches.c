@@ -31,12 +31,12 @@ static const struct switch_row {
     {"pre_vote", RAFT(pre_vote), true,
      .kind = {EFFORT_SETTING, KEEPS_SAFE,
               "Turn pre-vote on: a node then campaigns only if a majority would vote for it",
-              .condition = "pre-vote being off"}},
+              .condition = "the lack of pre-vote"}},
     {"check_quorum", RAFT(check_quorum), true,
      .kind = {EFFORT_SETTING, KEEPS_SAFE | MOVES_LEADER,
               "Turn check-quorum on: a leader then steps down when it loses its quorum, and "
               "followers do not vote while they hear from a leader",
-              .condition = "check-quorum being off"}},
+              .condition = "the lack of check-quorum"}},
     {"skip_first_ticks", HOST(skip_first_ticks), false, EFFECTS_ENDING_PROCESS,
      .kind = {EFFORT_SETTING, TIMERS, "Make a node wait a full election timeout after it starts",
               "the shortened first timeout after startup", "a cold start takes longer"}},
@@ -100,7 +100,7 @@ static void add_switch(struct cures *cures, const struct switch_row *row)
     cure_set(cure, "cluster.raft.preset=%s", preset->pre_vote_preset);
     if (json_member(json_member(json_member(cures->tree, "cluster"), "raft"), row->key))
         set_everywhere(cures, cure, row->key, "true");
-    cure_say(cure, own, "upgrade to %s or later", preset->pre_vote_since);
+    cure_say(cure, own, "%s or later", preset->pre_vote_since);
 }
 
 /* ---- the program around Raft ---- */

@@ -53,7 +53,7 @@ static const struct time_row {
      {EFFORT_SHORTER, TIMERS | NEEDS_DELAYS,
       "Remove a lagging follower from the ISR sooner: acknowledgements then no longer wait for "
       "that follower",
-      .price = "a briefly slow follower is also removed, which leaves fewer in-sync replicas"}},
+      .price = "a follower that is slow only briefly also drops out of the ISR"}},
     {"replica_lag",
      "replica.lag.time.max.ms",
      ELECTOR(lag_ns),
@@ -82,12 +82,12 @@ static void add_rules(struct cures *cures)
 {
     static const struct cure_kind fixed = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
-        "Track brokers with sessions, and elect the first live in-sync replica",
-        .condition = "the rules for electing partition leaders"};
-    static const struct cure_kind kraft = {EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
-                                           .does =
-                                               "Use the rules of Kafka's controller: those rules "
-                                               "add broker sessions, fencing and ISR updates"};
+        "Detect failed brokers by session timeout, and elect a live in-sync replica",
+        .condition = "a flaw in how partition leaders are elected"};
+    static const struct cure_kind kraft = {
+        EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
+        .does = "Elect partition leaders the way Kafka does: Kafka fences brokers whose sessions "
+                "expire, and keeps the ISR up to date"};
     static const struct cure_kind eligible = {
         EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
         .does = "Turn eligible leader replicas on: a replica that has all acknowledged records can "
@@ -126,7 +126,7 @@ static const struct topic_row {
      {EFFORT_SETTING, KEEPS_DATA,
       "Turn unclean elections off: only a replica that has all acknowledged records can then "
       "become leader",
-      "unclean elections being on", "the partition stays offline until such a replica returns"}},
+      "unclean leader election", "the partition stays offline until such a replica returns"}},
     {IN_SYNC,
      1,
      {EFFORT_SETTING, KEEPS_DATA,
@@ -240,7 +240,7 @@ static void add_timeouts(struct cures *cures, bool longer)
     static const struct cure_kind kinds[] = {
         {EFFORT_NUMBER, 0,
          "Shorten the clients' request timeout: clients then look for the new leader sooner",
-         "the clients' long request timeout", "a slow server receives duplicate requests"},
+         "the clients' long request timeout", "a slow server may receive duplicate requests"},
         {EFFORT_NUMBER, 0,
          "Lengthen the clients' request timeout: the current timeout expires before the response "
          "arrives",

@@ -33,14 +33,14 @@ void necessary_text(const struct advice *advice, struct text *text)
         text_add(text, "%s%s",
                  i == 0                  ? ""
                  : i == 1                ? ", together with "
-                 : i + 1 == parts->count ? ", and "
+                 : i + 1 == parts->count ? " and "
                                          : ", ",
                  text_of(&parts->items[i].text));
-    if (parts->count)
-        text_add(text, ". Removing %s prevents most or all of the problem.",
-                 parts->count == 1   ? "this cause"
-                 : parts->count == 2 ? "either cause"
-                                     : "any one of these causes");
+    if (parts->count == 1)
+        text_add(text, ".");
+    else if (parts->count)
+        text_add(text, ". Avoiding %s would have largely prevented the problem.",
+                 parts->count == 2 ? "either one" : "any one of them");
     else if (advice->partly_known)
         text_add(
             text,
@@ -84,6 +84,35 @@ static const char *amount_name(const struct aim *aim)
     return aim->of_partitions ? "the longest write stall" : "the longest client wait";
 }
 
+/* "Most runs .." */
+static void harm_predicate(enum harm_id harm, struct text *text)
+{
+    static const char *const predicates[HARM_COUNT] = {
+        [HARM_safety] = "violate a safety rule",
+        [HARM_data_lost] = "lose acknowledged data",
+        [HARM_no_leader] = "end without a working leader",
+        [HARM_partitions_down] = "end with offline partitions",
+        [HARM_clients_unserved] = "leave clients without service",
+        [HARM_long_outage] = "go a long time without a leader",
+        [HARM_client_outage] = "keep clients waiting for a long time",
+        [HARM_term_churn] = "have too many elections",
+        [HARM_apply_stalled] = "have a stalled state machine",
+        [HARM_followers_behind] = "have followers that do not catch up",
+        [HARM_requests_failed] = "have many failed requests",
+        [HARM_step_unfinished] = "leave an operator's step unfinished",
+        [HARM_backlog] = "build up a backlog of requests",
+    };
+    if (predicates[harm])
+        text_add(text, "%s.", predicates[harm]);
+    else
+        text_add(text, "have another problem (%s).", harm_at(harm)->title);
+}
+
+static const char *change_words(const struct cure *cure)
+{
+    return cure->second ? "both changes" : "this change";
+}
+
 static void score_text(const struct aim *aim, const struct score *score, struct text *text)
 {
     bool open = aim->harm != HARM_COUNT && harm_at(aim->harm)->kind == HARM_STATE &&
@@ -97,7 +126,7 @@ static void effect_text(const struct advice *advice, const struct cure *cure, st
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
     const struct aim *aim = &advice->trials.aim;
     if (is_broken(after) || is_broken(before) || aim->harm == HARM_safety) {
-        text_add(text, " With this change, the run %s a safety rule.",
+        text_add(text, " With %s, the run %s a safety rule.", change_words(cure),
                  is_broken(after) ? "violates" : "no longer violates");
         return;
     }
@@ -115,28 +144,40 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
 {
     const struct judgement *judgement = &cure->judgement;
     const struct trials *trials = &advice->trials;
+    const struct short_text before = amount_text(&trials->aim, judgement->median_before),
+                            after = amount_text(&trials->aim, judgement->median);
     if (trials->aim.harm == HARM_safety)
         text_add(text,
                  " raftsim tried %u more runs with the faults shifted by up to %s. Safety was "
-                 "violated in %u of them without the change, and in none with it.",
-                 trials->count - 1, short_span(trials->moved_ns).text, judgement->better);
+                 "violated in %s of them before the fix, and in none after it.",
+                 trials->count - 1, short_span(trials->moved_ns).text,
+                 judgement->better == trials->count - 1 ? "all"
+                 : judgement->better                    ? short_count(judgement->better).text
+                                                        : "none");
     else if (!judgement->seeds)
         text_add(text, " The problem did not occur with %s, so the improvement may be luck.",
                  short_counted(trials->count - 1, "other seed").text);
+    else if (judgement->seeds == 1)
+        text_add(text, " With one other seed, it goes from %s to %s.", before.text, after.text);
+    else if (judgement->better == judgement->seeds)
+        text_add(text, " The fix helps with %u other seeds: their median goes from %s to %s.",
+                 judgement->seeds, before.text, after.text);
     else
-        text_add(text, " The change helps in %u of %s (median %s before, %s after).",
-                 judgement->better, short_counted(judgement->seeds, "other seed").text,
-                 amount_text(&trials->aim, judgement->median_before).text,
-                 amount_text(&trials->aim, judgement->median).text);
-    if (judgement->left != HARM_COUNT)
-        text_add(text, " Remaining problem: %s.", harm_at(judgement->left)->title);
+        text_add(text, " The fix helps with %u of %u other seeds: the median goes from %s to %s.",
+                 judgement->better, judgement->seeds, before.text, after.text);
+    if (judgement->left == HARM_COUNT)
+        return;
+    text_add(text, " Even with %s, most runs ", change_words(cure));
+    harm_predicate(judgement->left, text);
 }
 
 /* The system's words if it has any, else a change that is short enough to read. */
 static void name_text(const struct advice *advice, const struct cure *cure, struct text *text)
 {
     enum { SHORT = 60 };
-    if (*cure->own)
+    if (cure->kind->effort == EFFORT_VERSION && *cure->own && strchr(cure->own, '=') == NULL)
+        text_add(text, " (%s)", cure->own);
+    else if (*cure->own)
         text_add(text, " (%s%s%s)", advice->scenario.preset ? advice->scenario.preset : "",
                  advice->scenario.preset ? ": " : "", cure->own);
     else if (cure->variant.count == 1 && strlen(cure->variant.sets[0]) < SHORT &&
@@ -200,10 +241,10 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
         else if (judgement->single_voter)
             text_add(text,
                      " But the cluster then has a single voter and cannot survive any failure.");
-        else if (gains && trades)
-            text_add(text, " But the change causes a less serious problem: %s.",
-                     harm_at(judgement->added)->title);
-        else
+        else if (gains && trades) {
+            text_add(text, " But the change causes a less serious problem: more runs ");
+            harm_predicate(judgement->added, text);
+        } else
             text_add(
                 text,
                 " The change prevents the elections, but clients wait for the old leader instead.");
@@ -243,7 +284,8 @@ static bool may_help(const struct advice *advice, const struct cure *cure)
 static void tried_line(const struct advice *advice, const struct cure_kind *traded,
                        struct lines *lines)
 {
-    struct text *text = NULL;
+    enum { PER_SENTENCE = 3 };
+    struct lines tried = {0};
     for (size_t i = 0; i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
         bool told = cure->second || cure->kind == traded || may_help(advice, cure);
@@ -254,13 +296,19 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
         const char *does = *cure->kind->does && strstr(cure->does, cure->kind->does + 1)
                                ? cure->kind->does
                                : cure->does; /* without an "If .., " */
-        const char *before = text ? ";" : "These changes did not help:";
-        text = text ? text : lines_add(lines, "no help");
-        text_add(text, "%s %c%.*s", before, tolower((unsigned char)*does),
+        text_add(lines_add(&tried, ""), "%c%.*s", tolower((unsigned char)*does),
                  (int)strcspn(does + 1, ":"), does + 1);
     }
-    if (text)
-        text_add(text, ".");
+    struct text *text = tried.count ? lines_add(lines, "no help") : NULL;
+    for (uint32_t i = 0; i < tried.count; i++) {
+        bool ends = i + 1 == tried.count || (i + 1) % PER_SENTENCE == 0;
+        const char *before = i == 0                  ? "It did not help"
+                             : i % PER_SENTENCE == 0 ? " Nor did it help"
+                             : ends                  ? " or"
+                                                     : ",";
+        text_add(text, "%s to %s%s", before, text_of(&tried.items[i].text), ends ? "." : "");
+    }
+    lines_close(&tried);
 }
 
 /* Delays that outlast the timeout every week may still be too rare to show in the long run. */
@@ -351,7 +399,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     }
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
-                 "After such a change, the scenario's \"expect\" checks may fail.");
+                 "If you apply a fix, you may need to update the scenario's checks.");
     if (advice->at_floor) {
         limits_line(explain, lines);
         return;
@@ -365,6 +413,6 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
                  brief ? "Use -v to see why." : text_of(&advice->veto));
     if (advice->untried)
         text_add(lines_add(lines, "not tried"),
-                 "raftsim skipped %s because the run is long. Raise --seeds to try more.",
+                 "raftsim skipped %s because the run is long. Raise --runs to try more.",
                  short_counted(advice->untried, "change").text);
 }
