@@ -317,7 +317,7 @@ class History:
         down = self.down(at)
         if 2 * len(down) > self.size and excerpt.node not in down:
             yield Sign("majority down", f"{CLOSED}|{STEPPED_DOWN}", excerpt.holding(REFUSED, max(down.values())),
-                       bool(re.search(f"(is|are) down|too few|{TOLD_REFUSED}", text)))
+                       bool(re.search(f"(is|are|been shut) down|too few|{TOLD_REFUSED}", text)))
         yield Sign("wipe", WIPED, excerpt.holding(WIPED), bool(re.search(TOLD_WIPED, text)))
 
 

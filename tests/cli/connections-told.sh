@@ -67,7 +67,7 @@ holds "--at does not call a leader working whose outage has begun" says_like 'so
 
 scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
 ask explain -v
-holds "a crash is not blamed on connections" lacks -E 'waited|dial|CONNECTIONS'
+holds "a crash is not blamed on connections" lacks -E 'waited|held up|dial|CONNECTIONS'
 
 # ---- dials ----
 

@@ -81,7 +81,7 @@ explain "$folder/replaced.json"
 tells "servers that are replaced one by one must be removed one by one" "The quorum grew from 2 to 4" \
     " 1 Remove each voter that is permanently down" "raft/peers.json"
 explain scenarios/migration-pauses.json
-tells "how often random faults hit the leader is luck: all seeds count" "other seeds: the"
+tells "how often random faults hit the leader is luck: all seeds count" "other seeds" "the median goes from"
 cat >"$folder/stale.json" <<'END'
 {"seed": 1, "duration": "60s", "network": {"rtt": "1ms"},
  "cluster": {"nodes": 3, "zones": {"a": ["n1"], "b": ["n2", "n3"]}, "raft": {"flavor": "paper",

@@ -160,10 +160,11 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
     else if (judgement->seeds == 1)
         text_add(text, " With one other seed, it goes from %s to %s.", before.text, after.text);
     else if (judgement->better == judgement->seeds)
-        text_add(text, " The fix helps with %u other seeds: their median goes from %s to %s.",
+        text_add(text,
+                 " The fix was confirmed on %u other seeds, where the median goes from %s to %s.",
                  judgement->seeds, before.text, after.text);
     else
-        text_add(text, " The fix helps with %u of %u other seeds: the median goes from %s to %s.",
+        text_add(text, " The fix helps on %u of %u other seeds: the median goes from %s to %s.",
                  judgement->better, judgement->seeds, before.text, after.text);
     if (judgement->left == HARM_COUNT)
         return;
