@@ -195,9 +195,9 @@ static void add_guess(const struct broken_link *link, struct text *text)
         return;
     uint64_t apart_ns = (link->last_ns - link->first->low_ns) / (link->count - 1);
     if (apart_ns < 3 * NS_PER_S / 2)
-        text_add(text, ". Attempts fail immediately, so probably nothing listens on that port");
+        text_add(text, " immediately, so probably nothing listens there");
     else if (apart_ns < 4 * NS_PER_S)
-        text_add(text, ". Each attempt takes seconds, so the host is probably unreachable");
+        text_add(text, " after a few seconds, so the host is probably unreachable");
 }
 
 /* "a cannot reach b and c", "a and b cannot reach each other or c" */
