@@ -6,7 +6,7 @@ split=scenarios/kraft-split-vote.json
 ask() { "$program" "$1" "$split" -v "${@:2}" >"$folder/out" 2>"$folder/err"; }
 
 ask explain
-holds "explain says why the votes split" says_like 'The fetch timeout is not random.* each voted for itself'
+holds "explain says why the votes split" says_like 'The fetch timeout is not random.* [Ee]ach voted for itself'
 holds "explain names the epoch" says_like 'was elected in epoch 3'
 holds "explain speaks of neither terms nor heartbeats" lacks -E '\<(terms?|heartbeats?)\>'
 holds "explain advises nothing that KRaft lacks" lacks -E 'check_quorum|async_storage'
