@@ -86,7 +86,7 @@ expect "a cluster that sends nothing is found out under small loss" 4 \
     "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true
 expect "a search that could never judge liveness is undecided" 6 \
     "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true --set network.loss=0.3
-tells "and says so" UNDECIDED "Liveness could be checked in 0 of 10 schedules"
+tells "and says so" UNDECIDED "could check for recovery in 0 of 10 schedules"
 expect "a harm that outlasts the repair passes, though the file is strict" 0 \
     "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
 tells "and is reported" "PASS, but harm found in 40 schedules" "HARM clients not served"

@@ -147,6 +147,6 @@ holds "forbids the timeouts that would depose it" json "best['timeout_ms'] >= 50
 long "a stall of 20 s" 0 --stall 20s --set duration=10m
 holds "is outlasted" said "^RECOMMENDED: election timeout 30-57 s"
 long "a stall beyond etcd's longest timeout" 1 --stall 2m --set duration=10m
-tells "ends the search at the system's limit" "the longest timeout that etcd-3.4 allows"
+tells "ends the search at the system's limit" "the most that etcd-3.4 allows"
 tune "Consul" 0 "$folder/consul.json" "${quick[@]}"
 tells "ends it at its least multiplier" "The search stopped at 1-2 s, the shortest timeout that consul allows."

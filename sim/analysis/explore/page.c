@@ -123,7 +123,7 @@ static void print_found(const struct explore_report *report, struct doc *doc)
     if (failures > SHOWN_MAX)
         doc_print(doc, "  and %zu more causes (--format json lists them all)\n",
                   failures - SHOWN_MAX);
-    doc_print(doc, "Liveness could be checked in %s of %s schedule%s.\n",
+    doc_print(doc, "raftsim could check for recovery in %s of %s schedule%s.\n",
               short_count(counts->liveness_judged).text, short_count(counts->schedules).text,
               counts->schedules == 1 ? "" : "s");
 }

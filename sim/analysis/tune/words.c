@@ -172,9 +172,9 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
         return;
     }
     if (system_has_timeouts(tune->scenario->preset) && (chosen->flaw != FLAW_NONE || one == end)) {
-        text_add(text, "The search stopped at %s", timeout_words(&end[-1].timers).text);
+        text_add(text, "The longest timeout tried was %s", timeout_words(&end[-1].timers).text);
         if (is_system_limit(tune->scenario, &end[-1].timers, true))
-            text_add(text, ", the longest timeout that %s allows", tune->scenario->preset);
+            text_add(text, ", the most that %s allows", tune->scenario->preset);
         text_add(text, ". ");
     }
     for (const struct candidate *other = one; other < end; other++)

@@ -144,9 +144,9 @@ static void hidden_row(const struct page *page, uint32_t from, uint32_t to)
     for (uint32_t i = from; i < to; i++)
         elected += page->episodes[i].outcome == OUTCOME_ELECTED;
     if (to > from)
-        text_add(doc_paragraph(page->doc, "  ..", 5),
-                 "%s more outages, of which %s ended in an election; the longest is shown",
-                 short_count(to - from).text, short_count(elected).text);
+        text_add(doc_paragraph(page->doc, "  ..", 5), "%s not shown (%s ended in an election)",
+                 short_counted(to - from, "outage").text,
+                 elected == to - from && elected > 1 ? "all" : short_count(elected).text);
 }
 
 void page_elections(const struct page *page)
