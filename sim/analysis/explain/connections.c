@@ -5,8 +5,6 @@
 #include "sim/observe/judge/holdup.h"
 
 enum { WAITS_TOLD = 4 };
-/* TCP's least retransmission timeout, which doubles with each loss. */
-#define FIRST_RETRY_NS (200 * NS_PER_MS)
 
 /* ---- one wait ---- */
 
@@ -25,25 +23,6 @@ static bool is_of_dial(enum disconnect failure)
 static uint32_t dialed_of(const struct message_wait *wait)
 {
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
-}
-
-/* A record names only the worst stall of a message, so a far longer wait had other reasons too. */
-static void stall_reason_text(const struct record *stall, struct text *text)
-{
-    static const char *const reasons[] = {
-        [STALL_NONE] = "",
-        [STALL_PACKET] = "a TCP packet was lost",
-        [STALL_ACK] = "the receiver's TCP acknowledgements were lost",
-        [STALL_DIAL] = "a connection attempt got no answer",
-        [STALL_BANDWIDTH] = "of limited bandwidth",
-        [STALL_CALL] = "an earlier RPC was still unanswered",
-        [STALL_BACKOFF] = "the next connection attempt was not yet due",
-    };
-    bool resent = stall->detail == STALL_PACKET;
-    bool partly = resent && stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1);
-    text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
-    if (resent && stall->index > 1)
-        text_add(text, " %s", short_times(stall->index).text);
 }
 
 void wait_predicate(const struct explain *explain, const struct message_wait *wait,

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/base/statistics.h"
+#include "sim/show/light.h"
 
 enum { RISES = 1, FALLS = 2 };
 
@@ -411,10 +412,11 @@ static void add_harm(const struct matrix *matrix, struct text *text)
     if (first == matrix->table.count)
         text_add(text, " No harm was found.");
     else
-        text_add(text, " %s at %s: %s in %s of %s.", harm_opening(matrix),
-                 row_name(matrix, first).text, harm_at(harm)->title,
-                 short_count(matrix->outcomes[first].with_harm[harm].runs).text,
-                 short_counted(matrix->report->runs->done, "run").text);
+        text_add(
+            text, " %s at %s, where %s %s.", harm_opening(matrix), row_name(matrix, first).text,
+            runs_subject(matrix->outcomes[first].with_harm[harm].runs, matrix->report->runs->done)
+                .text,
+            harm_at(harm)->predicate);
 }
 
 static void add_rows_with(const struct matrix *matrix, enum verdict verdict, const char *words,

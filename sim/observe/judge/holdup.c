@@ -1,14 +1,11 @@
 #include "sim/observe/judge/holdup.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "raft/raft.h"
+#include "sim/base/quantity.h"
 
-#define MAY_BE_LARGE                                                                               \
-    (RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(PROPOSE) |                       \
-     RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE) | RAFT_MSG_BIT(METADATA_FETCH_REPLY))
 /* TCP's least retransmission timeout, which doubles with each loss. A record names only the worst
  * stall of a message, so a far longer wait had other reasons too. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
@@ -34,27 +31,20 @@ struct short_text message_noun(uint8_t kind)
     return noun;
 }
 
-void stall_words(const struct record *stall, struct text *text)
+void stall_reason_text(const struct record *stall, struct text *text)
 {
     static const char *const reasons[] = {
         [STALL_NONE] = "",
-        [STALL_PACKET] = "for TCP to resend a packet that was lost",
-        [STALL_ACK] = "because TCP's acknowledgements were lost on the way back",
-        [STALL_DIAL] = "for a connection attempt that got no answer",
-        [STALL_BANDWIDTH] = "for bandwidth",
-        [STALL_CALL] = "behind an earlier, unanswered RPC",
-        [STALL_BACKOFF] = "for the next connection attempt",
+        [STALL_PACKET] = "a TCP packet was lost",
+        [STALL_ACK] = "the receiver's TCP acknowledgements were lost",
+        [STALL_DIAL] = "a connection attempt got no answer",
+        [STALL_BANDWIDTH] = "of limited bandwidth",
+        [STALL_CALL] = "an earlier RPC was still unanswered",
+        [STALL_BACKOFF] = "the next connection attempt was not yet due",
     };
-    static const char *const times[] = {"", " once", " twice", " three times", " four times"};
-    text_add(text, "%s", reasons[stall->detail]);
-    if (stall->detail == STALL_BANDWIDTH && !(MAY_BE_LARGE >> stall->message & 1))
-        text_add(text, " behind earlier data");
-    if (stall->detail != STALL_PACKET)
-        return;
-    if (stall->index < countof(times))
-        text_add(text, "%s", times[stall->index]);
-    else
-        text_add(text, " %" PRIu64 " times", stall->index);
-    if (stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1))
-        text_add(text, ", among other delays");
+    bool resent = stall->detail == STALL_PACKET;
+    bool partly = resent && stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1);
+    text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
+    if (resent && stall->index > 1)
+        text_add(text, " %s", short_times(stall->index).text);
 }

@@ -7,8 +7,7 @@
 
 /* Of an enum raft_message_kind: "vote request", "heartbeat reply". */
 struct short_text message_noun(uint8_t kind);
-/* The reason of a RECORD_STALLED, to follow "waited 1.5 s": "behind a packet that was lost twice".
- */
-void stall_words(const struct record *stall, struct text *text);
+/* The reason of a RECORD_STALLED, to follow "waited 1.5 s": " because a TCP packet was lost". */
+void stall_reason_text(const struct record *stall, struct text *text);
 
 #endif
