@@ -15,8 +15,7 @@
     X(NO_LOOP, "no_loop", "the node's Raft loop never runs, so it does not tick or send")          \
     X(NO_VOTERS, "no_voters", "the node starts with an empty list of voters")                      \
     X(DISCARD_LIGHT_READY, "discard_light_ready",                                                  \
-      "the node marks entries as applied without applying them, if its own disk write commits "    \
-      "them")                                                                                      \
+      "the node skips entries that its own disk write commits, but marks them as applied")         \
     X(PERSIST_AFTER_SEND, "persist_after_send",                                                    \
       "the node sends messages before its writes have reached the disk")                           \
     X(SHARED_SEND_QUEUE, "shared_send_queue",                                                      \

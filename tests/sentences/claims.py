@@ -672,7 +672,7 @@ def got_enough(page, got, size, voters):
 
 @claim(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
 def answers_add_up(page):
-    count, answers = re.search(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", page.paragraph).groups()
+    count, answers = re.findall(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", page.paragraph)[0]
     return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
 
 
