@@ -339,7 +339,7 @@ void table_legend(const struct results_table *table, struct doc *doc)
         text_add(next_sentence(text),
                  "\">=\" marks a lower bound, because some runs ended before they recovered.");
     if (marks.has[QUANTITY_CHURN][FIGURE_TYPICAL])
-        text_add(next_sentence(text), "Churn is %s per run%s.",
+        text_add(next_sentence(text), "Churn is the number of %s per run%s.",
                  marks.of_partitions == table->count ? "partition leader changes" : "terms",
                  marks.of_partitions && marks.of_partitions < table->count
                      ? " (with topics, partition leader changes)"

@@ -122,7 +122,7 @@ incident etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": fal
 tells "a restart that was an accident gets none" "Nothing is wrong"
 incident etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"at": "20s", "do": "crash", "node": ["n2", "n3"]},
  {"at": "30s", "do": "crash", "node": "n4"}'
-tells "the cause is the faults without which there is no harm" "Cause: the crash of n2 and n3 (line 4), together with the crash of n4 (line 5) and dead servers"
+tells "the cause is the faults without which there is no harm" "Cause: a combination of the crash of n2 and n3 (line 4), the crash of n4 (line 5) and dead servers"
 incident etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
 tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 matters most)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
@@ -135,7 +135,7 @@ holds "a leader that crashes again and again is not called fine" lacks "Nothing 
 incident etcd-3.5 5 '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}' --set duration=20m
 holds "of a long run, the beginning is searched" advised 1 "Run 7 voters" "duration="
 incident etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
-tells "a short cut forbids a timeout that it would outlast" "not tried Shorter timeouts are not advised." 'is too short: the isolate fault in "timeline"'
+tells "a short cut forbids a timeout that it would outlast" "not tried Shorter timeouts are not advised." "would be too short, because the scenario's \"isolate\" fault"
 
 kafka() # cluster, topic, timeline, flags ...
 {

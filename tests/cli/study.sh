@@ -62,7 +62,7 @@ tells "  have their first harm at the lowest" "Harm first appears at 700ms"
 # ---- the headline claims only what is significant, and large enough to matter ----
 
 expect "harm in a few runs" 0 report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
-tells "  is named" "Some runs have a harm, for example at all"
+tells "  is named" "Some runs had problems, for example in row all"
 holds "  but ranks no row" lacks "Worst"
 expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'

@@ -15,7 +15,7 @@ NOUNS = {
     "new-address": "address change", "pause": "process pause", "slow": "slow processing",
     "apply-stall": "state machine stall", "disk-stall": "disk stall", "disk-slow": "disk slowdown",
     "disk-full": "full disk", "disk-lie": "unreliable fsync", "disk-lose": "damage to", "disk-tear": "damage to",
-    "isolate": "network isolation", "partition": "network partition", "cut": "link failure", "flap": "link flapping",
+    "isolate": "network isolation", "partition": "network partition", "cut": "link failure", "flap": "intermittent link failure",
     "loss": "packet loss", "drop": "message loss", "delay": "added latency", "reorder": "message reordering",
     "hold": "stalled traffic", "duplicate": "message duplication", "block-dial": "failure of new connections",
     "reset-connection": "connection reset", "clock-jump": "clock skew", "clock-drift": "clock skew",
@@ -812,7 +812,7 @@ def candidate_stopped(page, at, how):
     return any(stopped(state) for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
 
 
-@claim("campaign failed at {t} because a higher term had started")
+@claim("campaign failed at {t} because a node had already moved to a higher term")
 def was_overtaken(page, at):
     asked = page.campaign["term"] - page.campaign["prevote"]
     return any(page.facts.term(node, at.high) > asked for node in page.facts.names)
@@ -878,7 +878,7 @@ def took_over(page, node, later):
     return later.has(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
 
 
-@claim("^{n} became leader {d} after the start and stayed leader to the end")
+@claim("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
 def stayed_leader(page, node, _after):
     return {one["node"] for one in page.facts.find("became_leader", page.end + 1)} <= set() and \
         page.facts.find("serving", node=node)

@@ -358,8 +358,8 @@ void delay_source_text(const struct scenario *quiet, const struct delay_source *
                        struct text *text)
 {
     if (source->item)
-        text_add(text, "the %s fault in \"%s\"", source->item->action->name,
-                 source->item->chaos ? "chaos" : "timeline");
+        text_add(text, "the scenario's %s\"%s\" fault", source->item->chaos ? "recurring " : "",
+                 source->item->action->name);
     else if (source->distribution == &quiet->fsync)
         text_add(text, "slow syncs");
     else if (source->distribution == &quiet->step_time)

@@ -175,10 +175,10 @@ static bool faults_forbid(const struct scenario *scenario, const struct cut *cut
             continue;
         if (why)
             text_add(why,
-                     "A timeout of %s is too short: the %s fault in \"%s\" can delay heartbeats by "
-                     "more than %s.",
-                     short_duration(cut->timeout_ns).text, item->action->name,
-                     item->chaos ? "chaos" : "timeline", short_duration(cut_silence_ns(cut)).text);
+                     "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
+                     "can delay heartbeats by more than %s.",
+                     short_duration(cut->timeout_ns).text, item->chaos ? "recurring " : "",
+                     item->action->name, short_duration(cut_silence_ns(cut)).text);
         return true;
     }
     return false;

@@ -8,18 +8,18 @@
 #define ANSWERS(X)                                                                                 \
     X(GRANTED, "granted", "~ granted", "")                                                         \
     X(LATE, "granted too late", "~ granted too late", "granted the vote too late")                 \
-    X(VOTED, "refused: voted already", "went to a node that had already voted",                    \
+    X(VOTED, "refused: voted already", "failed because the recipient had already voted",           \
       "had already voted")                                                                         \
     X(LEADER, "refused: follows another leader of the term",                                       \
-      "went to a node that already had a leader", "~ already following the leader")                \
+      "failed because the recipient already had a leader", "~ already following the leader")       \
     X(LOG, "refused: the candidate's log is older", "~ rejected by a node with a newer log",       \
       "had a newer log")                                                                           \
     X(LEASE, "ignored: in lease, a leader was heard lately",                                       \
-      "went to a node that had recently heard from a leader",                                      \
+      "failed because the recipient had recently heard from a leader",                             \
       "had recently heard from the leader")                                                        \
     X(PRIORITY, "refused: priority", "~ rejected by a node with a higher priority",                \
       "had a higher priority")                                                                     \
-    X(STALE, "ignored: in a higher term", "went to a node in a higher term",                       \
+    X(STALE, "ignored: in a higher term", "failed because the recipient was in a higher term",     \
       "had already entered a higher term")                                                         \
     X(REFUSED, "refused", "~ rejected with no reason given", "rejected the request")               \
     X(ASKED_LATE, "arrived too late", "arrived too late", "got the request too late")              \

@@ -307,7 +307,7 @@ static void wait_cause_text(const struct explain *explain, const struct episode 
 static const char *fate_words(const struct episode *episode, const struct lost_leader *former)
 {
     enum cause cause = episode->cause;
-    bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION || cause == CAUSE_LINK;
+    bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION;
     if (former->paused)
         return cause_info(CAUSE_PAUSE)->verb;
     if (!former->runs || former->silent)

@@ -411,10 +411,13 @@ void gist_text(const struct explain *explain, struct text *text)
     } else if (first->outcome == OUTCOME_OPEN)
         text_add(text, "The cluster never had a working leader.");
     else if (!skips_start)
-        text_add(text,
-                 office ? "%s became the controller %s after the start and was never replaced."
-                        : "%s became leader %s after the start and stayed leader to the end.",
-                 name_of(explain, first->leader), short_span(lasted_ns(explain->run, first)).text);
+        text_add(
+            text,
+            office ? "%s became the controller %s after the start and was never replaced."
+            : run->end == RUN_LIMIT
+                ? "%s became leader %s after the start and stayed leader until the run was cut off."
+                : "%s became leader %s after the start and stayed leader to the end.",
+            name_of(explain, first->leader), short_span(lasted_ns(explain->run, first)).text);
     if (count || first->outcome == OUTCOME_OPEN) {
         episode_text(explain, at, text);
     } else if (!skips_start) {

@@ -264,7 +264,7 @@ static void fate_text(const struct loss *loss, struct text *text)
 {
     static const char *const words[PARTITION_CAUSE_COUNT] = {
         [PARTITION_LOST_START] = "had no leader yet",
-        [PARTITION_LOST_PAUSE] = "was blocked",
+        [PARTITION_LOST_PAUSE] = "no longer counted as the leader because its process was stalled",
         [PARTITION_LOST_ISOLATE] = "could no longer exchange messages with the controller",
         [PARTITION_LOST_SESSION] =
             "was still up, but its heartbeats no longer reached the controller",

@@ -76,7 +76,8 @@ static void votes_text(const struct explain *explain, uint32_t id, struct text *
     const struct campaign *campaign = &explain->page.campaigns[last - 1];
     struct answers answers = {{0}, 0};
     answers_add(explain, last - 1, &answers);
-    text_add(text, " It campaigned at %s and has the votes of ", short_at(campaign->at_ns).text);
+    text_add(text, " It began its campaign at %s, and so far has votes from ",
+             short_at(campaign->at_ns).text);
     struct raft_set votes = votes_of(explain, last - 1);
     names_text(explain, &votes, text);
     text_add(text, ".");

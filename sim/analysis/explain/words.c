@@ -90,7 +90,7 @@ static struct fault_name fault_name_of(const struct deed *deed)
         {EFFECT(FAKES_DURABILITY), "an ", "unreliable fsync", "on"},
         {EFFECT(PARTITIONS), "", "network isolation", "of"},
         {EFFECT(CUTS_LINKS), "a ", "link failure", NULL},
-        {EFFECT(FLAPS_LINKS), "", "link flapping", NULL},
+        {EFFECT(FLAPS_LINKS), "an ", "intermittent link failure", "on"},
         {EFFECT(LOSES_PACKETS), "", "packet loss", NULL},
         {EFFECT(DROPS_MESSAGES), "", "message loss", NULL},
         {EFFECT(DELAYS), "", "added latency", NULL},

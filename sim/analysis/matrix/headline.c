@@ -399,10 +399,10 @@ static const char *harm_opening(const struct matrix *matrix)
         spared = matrix->outcomes[row].harms ? spared : row;
     }
     if (harmed == count)
-        return "Harm occurs in every row, for example";
+        return "Every row has problems, for example row";
     for (uint32_t row = 0; row < count; row++)
         depends |= is_more_harmed(matrix, row, spared);
-    return depends ? "Harm first appears" : "Some runs have a harm, for example";
+    return depends ? "Harm first appears at" : "Some runs had problems, for example in row";
 }
 
 static void add_harm(const struct matrix *matrix, struct text *text)
@@ -413,7 +413,7 @@ static void add_harm(const struct matrix *matrix, struct text *text)
         text_add(text, " No harm was found.");
     else
         text_add(
-            text, " %s at %s, where %s %s.", harm_opening(matrix), row_name(matrix, first).text,
+            text, " %s %s, where %s %s.", harm_opening(matrix), row_name(matrix, first).text,
             runs_subject(matrix->outcomes[first].with_harm[harm].runs, matrix->report->runs->done)
                 .text,
             harm_at(harm)->predicate);

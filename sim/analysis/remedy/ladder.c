@@ -113,7 +113,7 @@ static void add_start(struct ladder *ladder, const struct case_words *words)
         break;
     case REASON_NAME:
         text_add(ladder_add(ladder, RUNG_START, "start"),
-                 "Check that these members are running, because a stopped container or pod has no "
+                 "Check that these members are running. A stopped container or pod has no "
                  "DNS entry. Start any that are down, keeping their data.");
         break;
     case REASON_REFUSED:
@@ -200,7 +200,8 @@ static void add_replace(struct ladder *ladder, const struct case_words *words, c
         return;
     }
     text_add(ladder_add(ladder, RUNG_MEMBERS, "check"),
-             "Continue only if the other members have your data and have a leader without %s.",
+             "Continue only if the members other than %s hold your data and have elected a "
+             "leader among themselves.",
              which);
     text_add(ladder_add(ladder, RUNG_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",

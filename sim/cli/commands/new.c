@@ -268,7 +268,7 @@ static const struct usage usage = {
                 "         partition        the leader (for Kafka, a broker) is cut off\n"
                 "         loss             all links lose 5 % of their packets\n"
                 "         slow-disk        each sync of the leader or controller takes 200 ms\n"
-                "         zone             the leader's zone (for Kafka, the first) loses power\n"
+                "         zone             the leader's zone loses power (Kafka: the first zone)\n"
                 "         rolling-restart  each node in turn gets SIGTERM and starts again\n"
                 "\n"
                 "example: raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json\n"

@@ -57,7 +57,7 @@ static const struct flag flags[] = {
 };
 
 static const struct exit_row exits[] = {
-    {0, "a setting is recommended; with --needless, needless elections are rare enough"},
+    {0, "a setting was recommended, or the rate found by --needless is acceptable"},
     {1, "no timeout was found that meets the requirements; with --needless, needless elections are "
         "too frequent or raftsim cannot tell"},
     EXIT_INPUT,
@@ -78,8 +78,8 @@ static const struct usage usage = {
             "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
             "timeout. It never "
             "recommends a setting that causes a new problem or is below the system's minimum. It "
-            "recommends a shorter timeout only if you have measured the scenario's delays. That "
-            "timeout must also cause at most one needless election per month.",
+            "recommends a shorter timeout only if you have measured the scenario's delays, and "
+            "never one that causes more than one needless election per month.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n",
     .exits = exits,

@@ -293,10 +293,10 @@ static void notes_rows(const struct partitions_page *table)
         return;
     if (scenario->elector == &elector_kraft)
         doc_print(table->page->doc,
-                  "  \"detect\" runs until the broker times out (broker.session.timeout.ms, %s)\n",
+                  "  \"detect\" ends when the broker times out (broker.session.timeout.ms, %s)\n",
                   short_duration(scenario->elector_options.timeout_ns).text);
     doc_print(table->page->doc,
-              "  TOTAL runs until a broker takes over; \"acked\" until a write is acknowledged\n");
+              "  TOTAL ends when a broker takes over. \"acked\" ends when a write succeeds.\n");
 }
 
 /* ---- clients ---- */

@@ -197,6 +197,9 @@ static void print_headline(const struct page *page)
     if (harms) {
         add_liveness(run, text);
         text = doc_paragraph(doc, "Result: ", 0);
+        if (run->cluster->stream->judge.broken && !library_failed(run) && !run->liveness_holds &&
+            !run->finding_count)
+            text_add(text, "a safety rule was violated, and there are ");
     }
     add_checks(run, text);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)

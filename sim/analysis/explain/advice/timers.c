@@ -111,7 +111,7 @@ static void add_longer(struct cures *cures)
         EFFORT_SETTING, TIMERS,
         "Lengthen the election timeout: the current timeout is too short for this network and disk "
         "latency",
-        "an election timeout that is too short for the network and disk latency", TOO_LONG};
+        "an overly short election timeout", TOO_LONG};
     static const struct cure_kind longer = {
         EFFORT_LONGER, TIMERS,
         "Lengthen the election timeout: late heartbeats then do not trigger an election",

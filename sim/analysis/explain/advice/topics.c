@@ -51,7 +51,7 @@ static const struct time_row {
      1,
      3,
      {EFFORT_SHORTER, TIMERS | NEEDS_DELAYS,
-      "Remove a lagging follower from the ISR sooner: acknowledgements then no longer wait for "
+      "Remove a lagging follower from the ISR sooner: writes then stop waiting for "
       "that follower",
       .price = "a follower that is slow only briefly also drops out of the ISR"}},
     {"replica_lag",

@@ -29,10 +29,11 @@ void necessary_text(const struct advice *advice, struct text *text)
     }
     if (parts->count)
         text_add(text, advice->partly_known ? "Likely cause (not fully tested): " : "Cause: ");
+    if (parts->count > 1)
+        text_add(text, "a combination of ");
     for (uint32_t i = 0; i < parts->count; i++)
         text_add(text, "%s%s",
                  i == 0                  ? ""
-                 : i == 1                ? ", together with "
                  : i + 1 == parts->count ? " and "
                                          : ", ",
                  text_of(&parts->items[i].text));
@@ -303,11 +304,11 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
     struct text *text = tried.count ? lines_add(lines, "no help") : NULL;
     for (uint32_t i = 0; i < tried.count; i++) {
         bool ends = i + 1 == tried.count || (i + 1) % PER_SENTENCE == 0;
-        const char *before = i == 0                  ? "It did not help"
-                             : i % PER_SENTENCE == 0 ? " Nor did it help"
-                             : ends                  ? " or"
-                                                     : ",";
-        text_add(text, "%s to %s%s", before, text_of(&tried.items[i].text), ends ? "." : "");
+        const char *before = i % PER_SENTENCE ? ";"
+                             : i    ? (ends ? " Neither did this one:" : " Neither did these:")
+                             : ends ? "This change did not help:"
+                                    : "These changes did not help:";
+        text_add(text, "%s %s%s", before, text_of(&tried.items[i].text), ends ? "." : "");
     }
     lines_close(&tried);
 }

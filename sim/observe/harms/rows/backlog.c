@@ -16,9 +16,10 @@ static struct harm_sign find(const struct harm_view *view)
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct backlog *backlog = &measures_service(view->measures)->backlog;
-    text_add(text, "requests %s ", backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
+    text_add(text, "there was a backlog of requests %s ",
+             backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
     flow_text(view->cluster->scenario, backlog->flow, text);
-    text_add(text, " queued up for %s, and the slowest took %s",
+    text_add(text, " for %s (the slowest request took %s)",
              short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
              short_span(sign->length_ns).text);
 }
