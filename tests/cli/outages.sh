@@ -130,7 +130,7 @@ measured "on its own disk the log costs no leader" "m['leaders.count'] == 1" $sn
 measured "a sync is delayed at most until the snapshot is made" "m['leaders.count'] == 1 and 400 < m['client.outage_ms'] < 520" \
     $snapshots --set cluster.raft.snapshot.make=500ms --set expect=null
 explained $snapshots
-tells "explain blames the snapshots" "Cause: snapshots that delay log syncs"
+tells "explain blames the snapshots" "Cause: a combination of snapshots that delay log syncs"
 holds "  and advises another disk" advised 1 "Give the Raft log its own disk"
 incident '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
 restores=(--set 'cluster.raft.snapshot={"every": 20, "keep": 0, "restore": "5s"}')

@@ -812,7 +812,7 @@ def candidate_stopped(page, at, how):
     return any(stopped(state) for state, _ in page.facts.spans(page.campaign["at_ns"], at.high))
 
 
-@claim("campaign failed at {t} because a node had already moved to a higher term")
+@claim("campaign failed at {t} because a newer term had already begun")
 def was_overtaken(page, at):
     asked = page.campaign["term"] - page.campaign["prevote"]
     return any(page.facts.term(node, at.high) > asked for node in page.facts.names)

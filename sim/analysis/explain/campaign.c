@@ -437,7 +437,7 @@ const char *failure_words(enum failure failure)
         [FAILURE_LEASE] = "the voters still followed a leader",
         [FAILURE_LOG] = "the candidate's log was behind",
         [FAILURE_UNREACHABLE] = "too few voters answered in time",
-        [FAILURE_OVERTAKEN] = "a node had already moved to a higher term",
+        [FAILURE_OVERTAKEN] = "a newer term had already begun",
         [FAILURE_STOPPED] = "the candidate stalled or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
         [FAILURE_ANOTHER] = "another candidate won",
