@@ -8,7 +8,7 @@ holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$night"
 expect "explain takes it" 0 "$program" explain -v "$night"
 holds "and advises pre-vote" says "--set cluster.raft.pre_vote=true"
 holds "but tries no shorter timeout on its invented delays" lacks -E "[Hh]alve"
-holds "and says so" says "not tried Shorter timeouts are not advised. The delays in this scenario are invented"
+holds "and says so" says "not tried Shorter server timeouts are not advised. The delays in this scenario are invented"
 
 tune() { "$program" tune "$night" --runs 200 --budget 20ms "$@"; }
 expect "tune takes invented delays" 0 tune
@@ -49,10 +49,10 @@ holds "but not with one below ten round trips" lacks "election_ticks=5"
 incident tikv 3 "$crash" "${hurry[@]}"
 holds "TiKV starts with a shorter timeout only if its lease is shorter too" advised 1 "raft-store-max-leader-lease = "
 incident etcd-3.5 3 "$crash" "${hurry[@]}" --set 'network={}'
-holds "no timeout is shortened on a network that nobody stated" says "not tried Shorter timeouts are not advised. The delays in this scenario are placeholders"
+holds "no timeout is shortened on a network that nobody stated" says "not tried Shorter server timeouts are not advised. The delays in this scenario are placeholders"
 "$program" new --preset etcd-3.5 --nodes 3 >"$folder/new.json"
 "$program" explain -v "$folder/new.json" --seeds 3 "${hurry[@]}" >"$folder/out"
-holds "nor on that of a starter scenario" says "not tried Shorter timeouts are not advised. The delays in this scenario are placeholders"
+holds "nor on that of a starter scenario" says "not tried Shorter server timeouts are not advised. The delays in this scenario are placeholders"
 incident etcd-3.5 3 '{"at": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s", "for": "8s"},
  {"when": {"record": "became_leader", "count": 2}, "after": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s"}'
 holds "faster disks count although the second fault then never comes" advised 1 "faster, healthy disks"
@@ -135,7 +135,7 @@ holds "a leader that crashes again and again is not called fine" lacks "Nothing 
 incident etcd-3.5 5 '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}' --set duration=20m
 holds "of a long run, the beginning is searched" advised 1 "Run 7 voters" "duration="
 incident etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
-tells "a short cut forbids a timeout that it would outlast" "not tried Shorter timeouts are not advised." "would be too short, because the scenario's \"isolate\" fault"
+tells "a short cut forbids a timeout that it would outlast" "not tried Shorter server timeouts are not advised." "would be too short, because the scenario's \"isolate\" fault"
 
 kafka() # cluster, topic, timeline, flags ...
 {

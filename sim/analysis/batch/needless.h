@@ -79,8 +79,8 @@ static inline enum needless_verdict needless_verdict(const struct needless *need
 /* ---- needless_text.c ---- */
 
 #define NEEDLESS_ASSUMPTIONS                                                                       \
-    "Election rates assume that delays are independent and never exceed the scenario's "           \
-    "distributions."
+    "The estimates of needless elections assume that delays are independent, and stay within "     \
+    "the scenario's distributions."
 
 const char *needless_method_name(enum needless_method method);
 /* A rate per day as a number per month, to two digits: "0.44", "1,200". */

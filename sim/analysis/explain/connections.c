@@ -34,8 +34,12 @@ void wait_predicate(const struct explain *explain, const struct message_wait *wa
                  short_span(stall->value).text);
         stall_reason_text(stall, text);
     }
-    if (stall->detail == STALL_PACKET &&
-        bandwidth_is_limited(explain->cluster, stall->node, stall->peer))
+    const struct fault_query receiver_down = {
+        .during = timespan_at(wait_sent_ns(wait)), .node = stall->peer, .effects = EFFECT(KILLS)};
+    if (stall->detail == STALL_PACKET && fault_find(explain->cluster, receiver_down))
+        text_add(text, " (%s was down when it was sent)", name_of(explain, stall->peer));
+    else if (stall->detail == STALL_PACKET &&
+             bandwidth_is_limited(explain->cluster, stall->node, stall->peer))
         text_add(text, " on a link with limited bandwidth");
     if (stall->detail == STALL_NONE)
         text_add(text, "was lost at %s", short_at(stall->at_ns).text);

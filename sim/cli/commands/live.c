@@ -50,7 +50,8 @@ static const struct flag flags[] = {
     {"data", "DIR", "store the nodes' data in this folder instead of in memory", take_text,
      .offset = AT(data)},
     {"out", "DIR",
-     "write the chart of --runs to DIR (default: reports/out, or no chart with --format json)",
+     "with --runs, write the chart to DIR (default: reports/out). With --format json, a chart is "
+     "written only if you give --out",
      take_text, .offset = AT(out)},
     FLAG_COLOR(AT(colour)),
     {0},
@@ -70,10 +71,9 @@ static const struct usage usage = {
     .operands = "FILE",
     .help = "Runs a scenario on real processes in real time, in private network namespaces. The "
             "output is the same as for `run -v`.",
-    .examples =
-        "example: raftsim live leader-crash\n"
-        "         raftsim live leader-crash --server etcd --runs 30\n\n"
-        "A single run has the same exit statuses as `run`. The statuses below apply with --runs.\n",
+    .examples = "example: raftsim live leader-crash\n"
+                "         raftsim live leader-crash --server etcd --runs 30\n\n"
+                "A single run has the same exit statuses as `run`. With --runs, these apply.\n",
     .exits = exits,
     .flags = flags,
     .least = 1,

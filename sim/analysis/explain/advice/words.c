@@ -305,9 +305,10 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
     for (uint32_t i = 0; i < tried.count; i++) {
         bool ends = i + 1 == tried.count || (i + 1) % PER_SENTENCE == 0;
         const char *before = i % PER_SENTENCE ? ";"
-                             : i    ? (ends ? " Neither did this one:" : " Neither did these:")
-                             : ends ? "This change did not help:"
-                                    : "These changes did not help:";
+                             : i              ? (ends ? " This change did not help either:"
+                                                      : " These changes did not help either:")
+                             : ends           ? "This change did not help:"
+                                              : "These changes did not help:";
         text_add(text, "%s %s%s", before, text_of(&tried.items[i].text), ends ? "." : "");
     }
     lines_close(&tried);
@@ -411,7 +412,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     else if (advice->trials.aim.harm == HARM_data_lost)
         trade_line(advice, lines);
     if (advice->veto.count)
-        text_add(lines_add(lines, "not tried"), "Shorter timeouts are not advised. %s",
+        text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->veto));
     if (advice->untried)
         text_add(lines_add(lines, "not tried"),
