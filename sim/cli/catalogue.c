@@ -341,8 +341,8 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_TIMEOUT_NOW] = "tells a follower to campaign at once, to transfer leadership",
         [RAFT_MSG_PROPOSE] = "forwards a command to the leader",
         [RAFT_MSG_READ_INDEX] = "asks the leader for its commit index, in order to serve a read",
-        [RAFT_MSG_REPLICATE] = "sends a partition's records to a follower. A fault on this type "
-                               "also affects fetch_reply",
+        [RAFT_MSG_REPLICATE] = ("sends a partition's records to a follower. A fault on this type "
+                                "also affects fetch_reply"),
         [RAFT_MSG_REPLICATE_REPLY] =
             "reports the follower's log end offset. A fault on this type also affects fetch",
         [RAFT_MSG_PRODUCE] = "sends a producer's record to the partition leader",
