@@ -10,7 +10,7 @@
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
-#include "sim/scenario/scenario.h"
+#include "sim/scenario/settings.h"
 
 enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
 
@@ -202,12 +202,15 @@ static bool is_same_file(const char *a, const char *b)
 static bool is_scenario(const char *path)
 {
     struct stat file;
-    struct scenario scenario;
+    struct json json = {.file = path};
     if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
         return false;
-    bool valid = scenario_read(&scenario, path, NULL, &(struct error){""});
-    scenario_close(&scenario);
-    return valid;
+    /* It need not be valid. raftsim's JSON output, which may be replaced, has a "schema". */
+    bool found = scenario_tree(&json, path, NULL, NULL, &(struct error){""}) &&
+                 cJSON_IsObject(json.root) && json_member(json.root, "cluster") &&
+                 !json_member(json.root, "schema");
+    json_close(&json);
+    return found;
 }
 
 static bool is_input(const char *path, const struct given_flags *given, char **operands)

@@ -82,6 +82,8 @@ cp "$crash" "$folder/by-name.json"
 refused "  also if the scenario is given without its suffix" "overwrite the input file" \
     sweep "$folder/by-name" --out "$folder/by-name.json"
 refused "  or follows a flag that lacks its argument" "overwrite the input file" test --junit "$folder/by-name.json" "$crash"
+plan misspelled '{"cluster": {"nodes": 3}, "duraton": "1s"}'
+refused "  even if it has a mistake" "overwrite the input file" test --junit "$folder/misspelled.json" "$crash"
 "$program" run "$crash" --format json --out "$folder/result.json"
 expect "  but the output of an earlier run is replaced" 0 "$program" run "$crash" --format json --out "$folder/result.json"
 refused "--out does not replace the settings file" "overwrite the input file" sweep "$crash" --settings "$folder/typo.yaml" --out "$folder/typo.yaml"
