@@ -118,6 +118,7 @@ rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
 tells "a metric without values does not hide a slower failover" "no value for --metric" "Failover rises with"
+tells "  and does not clear the rows" "cannot tell whether 2 of 2 rows are worse than A"
 "$program" new --zones 3 --fault zone >"$folder/sizes.json"
 "$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"
 tells "a row with a harm does not tie with a clean one" "Best passing value: 3 nodes"

@@ -21,9 +21,11 @@ static void print_reference(const struct compare_report *report, struct doc *doc
 {
     const struct results *results = &report->runs->sides[0].results;
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
-    uint32_t worse = 0;
-    for (uint32_t side = 1; side < report->side_count; side++)
+    uint32_t worse = 0, unsure = 0;
+    for (uint32_t side = 1; side < report->side_count; side++) {
         worse += report->variants[side].change.worth == WORTH_WORSE;
+        unsure += report->variants[side].change.worth == WORTH_UNSURE;
+    }
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Rows are compared with A, %s, which has a median %s of %s. ",
              report->first_row ? "the original scenario" : "the first row",
@@ -32,6 +34,9 @@ static void print_reference(const struct compare_report *report, struct doc *doc
     if (worse)
         text_add(text, "%u of %s %s worse than A.", worse,
                  short_counted(report->side_count - 1, "row").text, worse == 1 ? "is" : "are");
+    else if (unsure)
+        text_add(text, "raftsim cannot tell whether %u of %s %s worse than A.", unsure,
+                 short_counted(report->side_count - 1, "row").text, unsure == 1 ? "is" : "are");
     else
         text_add(text, "No row was shown to be worse than A.");
 }
