@@ -41,7 +41,7 @@ static void zone_holds_quorum(const struct scenario *scenario, struct text *text
         if (2 * voters >= all) {
             text_add(text,
                      "Zone %s holds %u of the %u voters, so there is no quorum without it. "
-                     "A fault on zone:leader spares it in runs whose leader is in another zone.",
+                     "A fault on zone:leader hits that zone only in runs whose leader is there.",
                      zone->name, voters, all);
             return;
         }

@@ -121,7 +121,7 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
     if (bounded)
         text_add(next_note(canvas), "%s are 95 %% confidence intervals%s",
                  canvas->along == NO_AXIS ? "bars" : "bands",
-                 unbounded ? ", where the runs suffice" : "");
+                 unbounded ? ", given enough runs" : "");
     if (open)
         text_add(next_note(canvas), "triangles are lower bounds");
     if (tails[0] && tails[1])
