@@ -182,3 +182,14 @@ bool directories_make(const char *path, struct error *error)
     free(copy);
     return made || refuse(error, "cannot create the directory %.300s: %s", path, strerror(errno));
 }
+
+bool file_starts_with(const char *path, const char *start)
+{
+    FILE *file = fopen(path, "r");
+    if (!file)
+        return false;
+    while (*start && fgetc(file) == (unsigned char)*start)
+        start++;
+    fclose(file);
+    return *start == '\0';
+}

@@ -23,6 +23,8 @@ void file_out_drop(struct file_out *file);
 
 /* A whole file as text, terminated; NULL: it cannot be read. The caller frees it. */
 char *file_text(const char *path);
+/* Can the file be read, and does it begin with this text? */
+bool file_starts_with(const char *path, const char *start);
 /* The directory and those above it, as far as they do not exist. */
 bool directories_make(const char *path, struct error *error);
 

@@ -4,13 +4,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "sim/base/suggest.h"
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
-#include "sim/scenario/settings.h"
+#include "sim/cli/outputs.h"
 
 enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
 
@@ -23,6 +22,11 @@ bool take_text(void *field, const char *argument, struct error *error)
 }
 
 bool take_output(void *field, const char *argument, struct error *error)
+{
+    return take_text(field, argument, error);
+}
+
+bool take_store(void *field, const char *argument, struct error *error)
 {
     return take_text(field, argument, error);
 }
@@ -116,6 +120,8 @@ static enum flags_end unknown_flag(const struct usage *usage, const char *word)
     size_t size = strcspn(word, "=");
     snprintf(bare, sizeof bare, "%.*s", (int)(size < WORD_MAX ? size : WORD_MAX - 1), word);
     const char *nearest = nearest_of(bare, names, count);
+    for (size_t i = 0; !nearest && strlen(bare) > 1 && i < count; i++) /* an ambiguous prefix */
+        nearest = strncmp(names[i], bare, strlen(bare)) == 0 ? names[i] : NULL;
     struct text owners = {0}, hints = {0};
     add_commands_with(bare, &owners);
     if (owners.count)
@@ -190,56 +196,46 @@ static enum flags_end check_operands(const struct usage *usage, uint32_t given, 
     return wrong(usage, error.text);
 }
 
-static bool is_same_file(const char *a, const char *b)
+static bool is_written(const struct given_flag *given)
 {
-    struct stat one, other;
-    return stat(a, &one) == 0 && S_ISREG(one.st_mode) && stat(b, &other) == 0 &&
-           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+    return given->flag->take == take_output || given->flag->take == take_store;
 }
 
-/* A scenario may also be read by its name or its folder, or follow a flag whose own argument was
- * forgotten: `test --junit *.json`. */
-static bool is_scenario(const char *path)
+/* In `--format trace --out trace`, the first argument names no file. */
+static bool may_name_file(const struct given_flag *given)
 {
-    struct stat file;
-    struct json json = {.file = path};
-    if (stat(path, &file) != 0 || !S_ISREG(file.st_mode))
-        return false;
-    /* It need not be valid. raftsim's JSON output, which may be replaced, has a "schema". */
-    bool found = scenario_tree(&json, path, NULL, NULL, &(struct error){""}) &&
-                 cJSON_IsObject(json.root) && json_member(json.root, "cluster") &&
-                 !json_member(json.root, "schema");
-    json_close(&json);
-    return found;
+    return strcmp(given->flag->argument, "FILE") == 0 || strpbrk(given->argument, "./");
 }
 
-static bool is_input(const char *path, const struct given_flags *given, char **operands)
+static bool check_output(const struct given_flag *output, const struct given_flags *given,
+                         char **operands, struct error *error)
 {
+    const char *flag = output->flag->name, *path = output->argument;
+    bool is_input = false;
     for (; *operands; operands++)
-        if (is_same_file(path, *operands))
-            return true;
-    for (size_t i = 0; i < given->count; i++) {
-        const struct given_flag *other = &given->items[i];
-        if (other->flag->take != take_output && strcmp(other->flag->argument, "FILE") == 0 &&
-            is_same_file(path, other->argument))
-            return true;
-    }
-    return false;
+        is_input |= argument_names(*operands, path);
+    for (const struct given_flag *other = given->items; other < given->items + given->count;
+         other++)
+        if (!is_written(other))
+            is_input |= may_name_file(other) && argument_names(other->argument, path);
+        else if (!replaces(other, output) && is_same_file(path, other->argument))
+            return refuse(error, "--%s and --%s would both write %.200s", flag, other->flag->name,
+                          path);
+    if (is_input)
+        return refuse(error, "--%s would overwrite the input file %.200s", flag, path);
+    /* An input may also follow a flag whose argument was forgotten: `test --junit *.json`. */
+    const char *kind = protected_kind(path);
+    return !kind || refuse(error, "--%s would overwrite %.200s, which is %s", flag, path, kind);
 }
 
 static enum flags_end check_outputs(const struct usage *usage, const struct given_flags *given,
                                     char **operands)
 {
-    for (size_t i = 0; i < given->count; i++) {
-        const struct given_flag *one = &given->items[i];
-        if (one->flag->take == take_output &&
-            (is_input(one->argument, given, operands) || is_scenario(one->argument))) {
-            struct error error;
-            refuse(&error, "--%s would overwrite the input file %.200s", one->flag->name,
-                   one->argument);
+    struct error error;
+    for (size_t i = 0; i < given->count; i++)
+        if (given->items[i].flag->take == take_output &&
+            !check_output(&given->items[i], given, operands, &error))
             return wrong(usage, error.text);
-        }
-    }
     return FLAGS_GO;
 }
 

@@ -25,9 +25,11 @@ struct flag {
 };
 
 bool take_text(void *field, const char *argument, struct error *error); /* const char * */
-/* The same for a file that the command writes. flags_read refuses to overwrite an operand, the
- * argument of another flag that the help shows as FILE, or any scenario. */
+/* The same for a file that the command replaces. flags_read refuses an input, another output, or a
+ * file that outputs.h protects. */
 bool take_output(void *field, const char *argument, struct error *error);
+/* The same for a results file that the command adds to. */
+bool take_store(void *field, const char *argument, struct error *error);
 
 /* A row of the help's table of exit statuses. */
 struct exit_row {

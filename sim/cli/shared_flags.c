@@ -9,6 +9,7 @@
 #include "sim/analysis/sweep/page.h"
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
@@ -158,8 +159,20 @@ static bool take_assignment(void *field, const char *argument, const char *form,
     return add_setting(field, argument, error);
 }
 
+/* --settings FILE is short for a --set, which flags_read does not know. */
+static void note_override(const char *later, const char *earlier)
+{
+    struct error note;
+    refuse(&note, "%.200s overrides the earlier %.200s", later, earlier);
+    if (strcmp(later, earlier) != 0)
+        fprintf(stderr, "note: %s\n", note.text);
+}
+
 bool take_setting(void *field, const char *argument, struct error *error)
 {
+    const struct settings_flag *flag = field;
+    if (*flag->deployed_item && starts_with(argument, SETTING_DEPLOYED))
+        note_override(argument, flag->deployed_item);
     return take_assignment(field, argument, "PATH=VALUE", error);
 }
 
@@ -188,6 +201,9 @@ bool take_settings_file(void *field, const char *argument, struct error *error)
     if (!*argument ||
         snprintf(flag->deployed_item, (size_t)room, SETTING_DEPLOYED "%s", argument) >= room)
         return refuse(error, "expected a path, got '%.60s'", argument);
+    for (uint32_t i = 0; i < flag->settings.count; i++)
+        if (starts_with(flag->items[i], SETTING_DEPLOYED))
+            note_override(flag->deployed_item, flag->items[i]);
     return add_setting(flag, flag->deployed_item, error);
 }
 

@@ -128,6 +128,7 @@ struct settings_flag {
 #define EXIT_SAFETY EXIT_ROW(3, "a safety rule was violated")
 #define EXIT_LIVENESS EXIT_ROW(4, "no leader was elected although a healthy quorum was connected")
 #define EXIT_DETERMINISM EXIT_ROW(5, "two runs with the same seed gave different results")
+#define EXIT_UNDECIDED(why) EXIT_ROW(6, "undecided: " why)
 #define EXIT_BUG EXIT_ROW(70, "raftsim failed with an internal error")
 #define EXIT_OUTPUT EXIT_ROW(74, "the output could not be written")
 

@@ -353,7 +353,7 @@ static bool says_nodes_only(const cJSON *plan)
 }
 
 /* The ending says whether it is JSON or YAML; without one, the text's beginning does. */
-static bool open_file(struct json *json, const char *file, struct error *error)
+bool scenario_open_file(struct json *json, const char *file, struct error *error)
 {
     struct text text = {0};
     bool ok = strcmp(file, INPUT_STANDARD) == 0 ? input_read_standard(SCAN_SIZE_MAX, &text, error)
@@ -370,7 +370,7 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
                    struct text *deployed, struct error *error)
 {
     *json = (struct json){.file = file};
-    bool ok = open_file(json, file, error);
+    bool ok = scenario_open_file(json, file, error);
     if (ok && says_nodes_only(json->root)) {
         cJSON *duration = cJSON_AddStringToObject(json->root, "duration", "30s");
         json_adopt(json, duration, &(struct json_mark){.value = {1, 1}});

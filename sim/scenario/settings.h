@@ -19,6 +19,9 @@ bool settings_apply(struct json *json, const struct settings *settings, struct e
 bool scenario_tree(struct json *json, const char *file, const struct settings *settings,
                    struct text *deployed, struct error *error);
 
+/* Only parses the file: the files that it names are not read. Close `json` in either case. */
+bool scenario_open_file(struct json *json, const char *file, struct error *error);
+
 /* How a change begins that --backend made; what follows is the flag's argument. Any store may hold
  * one, so it only names a library: loading it is up to the command line. */
 #define SETTING_BACKEND "--backend="

@@ -79,11 +79,11 @@ for words in "run --out" "run --trace" "test --junit" "compare --summary"; do
     refused "  nor does $words" "overwrite the input file" "${words% *}" "$folder/a.yaml" "${words#* }" "$folder/a.yaml"
 done
 cp "$crash" "$folder/by-name.json"
-refused "  also if the scenario is given without its suffix" "overwrite the input file" \
+refused "  also if the scenario is given without its suffix" "which is a scenario" \
     sweep "$folder/by-name" --out "$folder/by-name.json"
-refused "  or follows a flag that lacks its argument" "overwrite the input file" test --junit "$folder/by-name.json" "$crash"
+refused "  or follows a flag that lacks its argument" "which is a scenario" test --junit "$folder/by-name.json" "$crash"
 plan misspelled '{"cluster": {"nodes": 3}, "duraton": "1s"}'
-refused "  even if it has a mistake" "overwrite the input file" test --junit "$folder/misspelled.json" "$crash"
+refused "  even if it has a mistake" "which is a scenario" test --junit "$folder/misspelled.json" "$crash"
 "$program" run "$crash" --format json --out "$folder/result.json"
 expect "  but the output of an earlier run is replaced" 0 "$program" run "$crash" --format json --out "$folder/result.json"
 refused "--out does not replace the settings file" "overwrite the input file" sweep "$crash" --settings "$folder/typo.yaml" --out "$folder/typo.yaml"
@@ -94,7 +94,7 @@ done
 "$program" diagnose "$folder"/n?.log --out "$folder/page.html" >/dev/null
 expect "  but a page from an earlier call is replaced" 6 "$program" diagnose "$folder"/n?.log --out "$folder/page.html"
 cp "$folder/report/runs.db" "$folder/runs"
-refused "  or a results file of any name" "use --store" sweep "$folder/a.yaml" --out "$folder/runs"
+refused "  or a results file of any name" "which is a results file" sweep "$folder/a.yaml" --out "$folder/runs"
 expect "the records are listed" 0 "$program" list records --format json
 holds "  each with a description of its own" python3 -c "
 import json
@@ -102,3 +102,9 @@ helps = [row['help'] for row in json.load(open('$folder/out'))]
 assert len(set(helps)) == len(helps)"
 expect "the help of run" 0 "$program" run --help
 holds "  has a row for each exit status" test "$(sed -n '/^exit status:/,$s/^  \([0-9]\+\) .*/\1/p' "$folder/out" | xargs)" = "0 1 2 3 4 5 6 70 74"
+expect "explain takes --color" 0 "$program" explain "$crash" --runs 1 --color always
+holds "  and then colours a pipe" said $'\033\\['
+refused "an ambiguous prefix gets a hint" "did you mean --ver" run "$crash" --ver
+expect "a settings file that is given in two ways" 0 "$program" run "$folder/etcd.json" \
+    --settings "$folder/typo.yaml" --set "cluster.raft.settings=$folder/half.yaml"
+holds "  gets a note" complained "half.yaml overrides the earlier .*typo.yaml"

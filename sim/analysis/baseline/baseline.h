@@ -36,6 +36,8 @@ struct baseline {
 
 /* scenarios/NAME.baseline of scenarios/NAME.json. The caller frees it. */
 char *baseline_path(const char *scenario);
+/* Does the file begin as a baseline does? */
+bool baseline_file_exists(const char *path);
 
 /* What is gated of a plan when nothing else is asked for: with topics the failover and the
  * outages of partitions; then the total of the usual cause and its phases.

@@ -365,3 +365,8 @@ bool baseline_read(const struct baseline *baseline, const char *path, struct run
     return (!source.bad && source.at == source.size) ||
            refuse_file(error, path, "the baseline is damaged");
 }
+
+bool baseline_file_exists(const char *path)
+{
+    return file_starts_with(path, magic);
+}

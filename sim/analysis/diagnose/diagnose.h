@@ -32,6 +32,7 @@ void diagnose_unread_json(const struct logs *logs, FILE *out);
  * `error` says why not. */
 bool replay_text(const struct incident *incident, struct text *text, struct text *told,
                  struct error *error);
+#define REPLAY_NAME "logged" /* of that scenario */
 
 /* A page for browsers; `command` is what made it. False: `error` says why there is none. */
 bool diagnose_picture(const struct incident *incident, const char *command, const char *path,

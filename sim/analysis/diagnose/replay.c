@@ -443,7 +443,7 @@ static void add_guesses(const struct incident *incident, struct text *text)
 static void write_scenario(const struct replay *replay, uint64_t seed, struct text *text)
 {
     text_clear(text);
-    text_add(text, "{\n  \"name\": \"logged\",\n  \"description\": \"");
+    text_add(text, "{\n  \"name\": \"" REPLAY_NAME "\",\n  \"description\": \"");
     add_description(replay, text);
     text_add(text, "%s", count_open(replay->incident) ? "." : "");
     add_guesses(replay->incident, text);

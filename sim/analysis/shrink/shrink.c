@@ -310,7 +310,7 @@ void shrink_run_gently(struct shrink *shrink)
 static void add_sentence(const struct shrink *shrink, struct text *text)
 {
     const struct shrink_trial *first = &shrink->first;
-    text_add(text, "Shrunk from seed %" PRIu64 ": ", shrink->seed);
+    text_add(text, SHRUNK_MARK "%" PRIu64 ": ", shrink->seed);
     switch (shrink_failure(first)) {
     case VERDICT_SAFETY:
         text_add(text, "%s is broken.", first->rule);
@@ -336,11 +336,10 @@ static void add_sentence(const struct shrink *shrink, struct text *text)
 /* The description of what was shrunk, and what is left of it; said once. */
 static void describe(const struct shrink *shrink, cJSON *plan)
 {
-    static const char mark[] = "Shrunk from seed ";
     const cJSON *old = json_member(plan, "description");
     struct text text = {0};
     if (old) {
-        const char *shrunk = strstr(old->valuestring, mark);
+        const char *shrunk = strstr(old->valuestring, SHRUNK_MARK);
         size_t size = shrunk ? (size_t)(shrunk - old->valuestring) : strlen(old->valuestring);
         text_bytes(&text, old->valuestring, size);
         if (text.count > 0 && text.data[text.count - 1] != ' ')

@@ -9,6 +9,7 @@
 #include <xxhash.h>
 
 #include "sim/analysis/store/parts.h"
+#include "sim/base/file.h"
 #include "sim/show/json/tree.h"
 
 static bool is_new(struct store *store)
@@ -264,12 +265,5 @@ bool store_close(struct store *store, struct error *error)
 
 bool store_file_exists(const char *path)
 {
-    static const char magic[] = "SQLite format 3";
-    char head[sizeof magic];
-    FILE *file = fopen(path, "r");
-    if (!file)
-        return false;
-    size_t size = fread(head, 1, sizeof head, file);
-    fclose(file);
-    return size == sizeof magic && memcmp(head, magic, size) == 0;
+    return file_starts_with(path, "SQLite format 3");
 }

@@ -63,9 +63,8 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
-    {6, "the check could not decide, because the simulator has changed since the baseline was "
-        "saved, the "
-        "results are mixed, there are too few runs, or no run was affected by a changed setting"},
+    EXIT_UNDECIDED("the simulator has changed since the baseline was saved, the results are mixed, "
+                   "there are too few runs, or a changed setting affected no run"),
     {0},
 };
 

@@ -6,6 +6,7 @@
 #include "sim/base/file.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
+#include "sim/cli/outputs.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/terminal/page.h"
@@ -214,7 +215,8 @@ static int command(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     struct error error;
-    if (!check_output(given.page, &error) || !check_output(given.scenario, &error)) {
+    if (!check_output(given.page, &error) || !check_output(given.scenario, &error) ||
+        (given.scenario && !check_scenario_output(given.scenario, "name", REPLAY_NAME, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;
     }

@@ -13,6 +13,7 @@ struct explain_flags {
     struct settings_flag settings;
     struct explain_options options;
     bool json;
+    enum colour_mode colour;
 };
 
 static bool take_at(void *field, const char *argument, struct error *error)
@@ -38,6 +39,7 @@ static const struct flag flags[] = {
     FLAG_JOBS(AT(options.jobs)),
     FLAG_JSON(AT(json)),
     FLAG_VERBOSE(AT(options.verbose)),
+    FLAG_COLOR(AT(colour)),
     {0},
 };
 
@@ -62,6 +64,7 @@ static int explain_scenario(const char *program, const struct scenario *scenario
                             .program = program,
                             .settings = &given->settings.settings,
                             .flags = "",
+                            .colour = colour_wanted(given->colour),
                             .columns = (uint32_t)terminal_columns()};
     run->shows_progress = true;
     watch_begin(watch, run, scenario, seed_of(&given->seed, scenario), NULL);

@@ -72,7 +72,8 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
-    {6, "a run reached the event limit, or no run could show whether the cluster recovers"},
+    EXIT_UNDECIDED(
+        "a run reached the event limit, or no run could show whether the cluster recovers"),
     EXIT_BUG,
     {0},
 };

@@ -62,7 +62,7 @@ static const struct exit_row exits[] = {
     {1, "the real runs differ from the simulation or, with --strict, there was an unexpected harm"},
     {2, "the input is invalid, or a server did not start"},
     EXIT_SAFETY,
-    {6, "raftsim cannot tell, because there were too few runs or the machine was busy"},
+    EXIT_UNDECIDED("there were too few runs, or the machine was busy"),
     {0},
 };
 

@@ -16,7 +16,7 @@ struct merge_flags {
 #define AT(member) offsetof(struct merge_flags, member)
 
 static const struct flag flags[] = {
-    {"store", "F.db", "store all runs in this SQLite file", take_text, .offset = AT(store)},
+    {"store", "F.db", "store all runs in this SQLite file", take_store, .offset = AT(store)},
     FLAG_BACKEND(AT(backends)),
     FLAG_ELECTOR(AT(backends)),
     FLAG_RUNS_FORMAT(AT(format)),

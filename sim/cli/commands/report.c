@@ -51,7 +51,7 @@ static const struct flag flags[] = {
     FLAG_STRICT(AT(settings)),
     {"with", "OTHER.db", "also plot the runs in this results file; may be given up to 5 times",
      take_with, .repeat = REPEAT_ADDS},
-    {"store", "F.db", "store the runs in this file (default: DIR/runs.db)", take_text,
+    {"store", "F.db", "store the runs in this file (default: DIR/runs.db)", take_store,
      .offset = AT(store)},
     {"out", "DIR", "write the report to this folder (default: reports/out/NAME)", take_text,
      .offset = AT(folder)},
@@ -65,7 +65,7 @@ static const struct exit_row exits[] = {
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
-    {6, "the result is undecided, for example because a check needs more runs"},
+    EXIT_UNDECIDED("for example, a check needs more runs"),
     EXIT_BUG,
     EXIT_OUTPUT,
     {0},
@@ -183,7 +183,7 @@ static int sweep_plan_of(struct request *request, struct error *error)
     return status == STATUS_HELD ? run_missing(&request->study, given->jobs, error) : status;
 }
 
-static int take_store(struct request *request, struct error *error)
+static int open_store(struct request *request, struct error *error)
 {
     const struct report_flags *given = request->given;
     struct source *own = &request->study.own;
@@ -328,7 +328,7 @@ static int work(struct request *request, struct error *error)
     }
     int status = open_others(request, error);
     if (status == STATUS_HELD)
-        status = stored ? take_store(request, error) : sweep_plan_of(request, error);
+        status = stored ? open_store(request, error) : sweep_plan_of(request, error);
     return status == STATUS_HELD ? write_report(request, error) : status;
 }
 

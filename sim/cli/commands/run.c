@@ -45,7 +45,7 @@ static const struct exit_row exits[] = {
     EXIT_SAFETY,
     EXIT_LIVENESS,
     EXIT_DETERMINISM,
-    {6, "the run could not be judged, for example because a fault never fired"},
+    EXIT_UNDECIDED("for example, a fault never fired"),
     EXIT_BUG,
     EXIT_OUTPUT,
     {0},

@@ -11,6 +11,7 @@
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/cli/command.h"
+#include "sim/cli/outputs.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
@@ -303,6 +304,8 @@ static int command(int argc, char **argv)
         return flags_status(end);
     if (!given.out)
         return fault("expected --out MIN.json, the file for the reduced scenario", STATUS_USAGE);
+    if (!check_scenario_output(given.out, "description", SHRUNK_MARK, &error))
+        return fault(error.text, STATUS_USAGE);
     interrupt_watch();
     int status = STATUS_USAGE;
     struct shrink_aim aim = {.seed = given.seed.given ? &given.seed.seed : NULL,

@@ -1,6 +1,5 @@
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
@@ -55,7 +54,7 @@ static const struct flag flags[] = {
     {"shard", "I/N", "run shard I of N (every Nth seed); raftsim merge combines the shards",
      take_shard, .offset = 0},
     {"store", "F.db",
-     "store every run in this SQLite file; seeds that are already in it are skipped", take_text,
+     "store every run in this SQLite file; seeds that are already in it are skipped", take_store,
      .offset = AT(store)},
     {"budget", "TIME", "stop starting new runs after this time", take_duration,
      .offset = AT(budget_ns)},
@@ -143,15 +142,10 @@ static int run_with_store(const char *program, struct sweep_plan *plan,
     return store_close(plan->store, error) ? status : STATUS_OUTPUT;
 }
 
-/* --out must not replace a results file with text. */
 static bool check_out(const struct sweep_flags *given, struct error *error)
 {
-    struct stat out;
-    bool is_file = stat(given->out, &out) == 0 && S_ISREG(out.st_mode);
-    if ((is_file && store_file_exists(given->out)) || ends_with(given->out, ".db") ||
-        (given->store && strcmp(given->store, given->out) == 0))
-        return refuse(error, "raftsim sweep: --out writes text; use --store for a results file");
-    return true;
+    return !ends_with(given->out, ".db") ||
+           refuse(error, "raftsim sweep: --out writes text; use --store for a results file");
 }
 
 static int sweep_scenario(const char *program, const struct scenario *scenario,

@@ -85,7 +85,7 @@ static const struct exit_row exits[] = {
     EXIT_SAFETY,
     EXIT_LIVENESS,
     EXIT_DETERMINISM,
-    {6, "a scenario could not be judged, for example because it had too few runs"},
+    EXIT_UNDECIDED("for example, a scenario had too few runs"),
     EXIT_BUG,
     {0},
 };
