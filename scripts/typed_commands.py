@@ -6,8 +6,8 @@ import subprocess
 # What depends on the machine: times taken and speeds.
 MACHINE = re.compile(
     r"(?<=events, )[\d.]+ m?s"
-    r"|[\d.]+ s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ s|slowest \S+ [\d.]+ s"
-    r"|(?<=in )[\d.]+ s\b(?= on)"
+    r"|[\d.]+ m?s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ m?s|slowest \S+ [\d.]+ m?s"
+    r"|(?<=in )[\d.]+ m?s\b(?= on)"
 )
 PROGRESS = re.compile(r"raftsim: [\d,]+ (of [\d,]+ |schedules|runs)")  # printed only if the machine is slow
 # The two names of the program, and a make that takes it as built and inherits nothing from an outer make.
