@@ -30,6 +30,8 @@ shows_text() { "$program" "$@" >out 2>err; is_text out err; }
 
 odd=$'e\033[31m \'vil\u202e.json'
 for words in run explain sweep test plot "test --junit j.xml --summary s.md" "report --out page" \
+    "run -v" "explain -v" "sweep -v" "compare -v --seeds 1..4 --set cluster.raft.pre_vote=true" \
+    "tune -v --seeds 1..20 --budget 20ms" \
     "run --format json" "explain --format json" "sweep --format json" "shrink --out min.json" \
     "compare --seeds 1..4 --set cluster.raft.pre_vote=true" "tune --seeds 1..20 --budget 20ms --out drawn"; do
     # shellcheck disable=SC2086

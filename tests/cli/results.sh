@@ -12,7 +12,7 @@ json() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['resul
 # ---- what the length of a run would distort ----
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
-expect "a starter with a long duration is swept" 0 "$program" sweep "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
+expect "a starter with a long duration is swept" 0 "$program" sweep -v "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
 holds "runs that until ends have no rate and no share of time" lacks -E "per minute|of the time"
 tells "but have their counts" "Term churn 2 terms per run; 1 leader change"
 "$program" test "$folder/new.json" --runs 5 --summary "$folder/summary.md" >"$folder/out"
@@ -20,7 +20,7 @@ holds "the summary for CI has the three results" grep -q '^| scenario | verdict 
 holds "of all seeds" grep -q '^| etcd-3.5-crash | [a-z]* | [0-9.]* m\?s | 2[0-9.]* (.* | 5 seeds' "$folder/summary.md"
 cp "$folder/summary.md" "$folder/out"
 holds "and no share of time" lacks "of the time"
-"$program" run "$crash" >"$folder/out"
+"$program" run -v "$crash" >"$folder/out"
 holds "a run of 12 s has no rate" lacks -E "per minute|of the time"
 "$program" run "$crash" --set duration=60s >"$folder/out"
 tells "a run of a minute has both" "2 terms (2 per minute)" "no leader 2.5 % of the time"
@@ -145,7 +145,7 @@ refused "an unknown format" "expected text, json or csv" sweep "$crash" --format
 # ---- sentences that must not mislead ----
 
 singular() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
-"$program" compare "$crash" --set cluster.raft.pre_vote=false --runs 1 >"$folder/out"
+"$program" compare -v "$crash" --set cluster.raft.pre_vote=false --runs 1 >"$folder/out"
 holds "compare counts one seed in the singular" singular
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
 holds "and so does a report" singular
@@ -157,7 +157,7 @@ tells "as a sweep does" "0 failed a check 2 had an unexpected harm"
 tells "and a run" "strict mode fails on any unexpected harm"
 holds "which counts no check that its file lacks" lacks -E "of 1 check"
 plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
-"$program" sweep "$folder/late.json" --runs 3 >"$folder/out"
+"$program" sweep -v "$folder/late.json" --runs 3 >"$folder/out"
 tells "a green sweep says that its runs ended during a failover" "PASS, and no harm was found" \
     "3 runs ended before the cluster had recovered" "It did recover"
 holds "and has the lengths of those failovers" lacks -E "unfinished|at least|did not converge"

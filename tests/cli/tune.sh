@@ -26,7 +26,7 @@ if at_full_speed; then
         $(sed -n '/^check /,$p' "$folder/out" | sed 's/^check *//') | grep -q 'B IS BETTER: failover p99 falls'"
 fi
 
-tune "after three crashes" 0 $plan --seeds 1..3 --budget 100ms
+tune "after three crashes" 0 $plan -v --seeds 1..3 --budget 100ms
 tells "the longest is given" "The longest of 3"
 holds "and no p99" lacks "Failover p99"
 tune "timeouts of many seconds" 0 $plan -v --seeds 1..500 --budget 100ms --set cluster.raft.tick=1s

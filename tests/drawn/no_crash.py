@@ -31,11 +31,12 @@ class Outcome:
 
 
 def commands(seed, folder):
-    """Seeds take turns at the formats."""
+    """Seeds take turns at the formats, and at the short and the full page."""
+    verbose = ["-v"] * (seed % 2)
     run_format = ["text", "json", "trace", "text", "perfetto", "text", "golden"][seed % 7]
     explain = [[], ["--format", "json"], [], ["--at", f"{seed * 37 % 4000}ms"], []][seed % 5]
-    return [["run", "--format", run_format], ["plot", "--out", str(folder)],
-            ["explain", "--seeds", "1", "--jobs", "1", *explain]]
+    return [["run", "--format", run_format, *verbose], ["plot", "--out", str(folder)],
+            ["explain", "--seeds", "1", "--jobs", "1", *explain, *verbose]]
 
 
 def try_seed(program, folder, seed, scenario):
