@@ -172,7 +172,7 @@ holds "turning unclean elections off comes before shortening the fault" advised 
 kafka "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "12s"}' \
     --set 'clients[0].produce.acks="1"' --set 'expect={"produce.lost": "> 9999"}'
 holds "replicated records are not said to be on one broker only" eval 'says "lost the records from its page cache" && lacks "only on"'
-holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" && lacks "disks of all"'
+holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" "waits for a disk write." && lacks "disks of all"'
 holds "advice is not blamed for an expectation that is already missed" lacks "update the scenario's checks"
 kafka "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
 holds "stopping a slow broker is not dismissed by the longest wait alone" eval 'says "no help" && lacks "stop the faulty node"'

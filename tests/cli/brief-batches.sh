@@ -25,7 +25,7 @@ failing=(sweep a.json --runs 30 --until-failover --store a.db
 expect "a sweep misses a check" 1 ./raftsim "${failing[@]}"
 tells "  and shows it, the undecided check and the caveat" "FAILED failover.total_ms.max" "too few runs (<368)" \
     "1 of 3 sweep checks passed" "Each run stopped"
-holds "  but no details" lacks -E "passed failover|####|^trace"
+holds "  but no details" lacks -E "passed failover|####|same for any --jobs"
 holds "merge prints the same" cmp out <(./raftsim merge a.db)
 cp out printed
 expect "--out keeps the exit status" 1 ./raftsim "${failing[@]}" --out written

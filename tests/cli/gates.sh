@@ -227,7 +227,7 @@ expect "other harms under the same hashes are another model" 6 "$program" baseli
 digest=$(sed -n 2p "$folder/power.baseline" | cut -d, -f1)
 LC_ALL=C sed "2s/^[^,]*/$digest/" "$folder/whole" >"$folder/power.baseline"
 expect "a new model that loses records fails" 1 "$program" baseline check "$folder/power.json" "${lose[@]}"
-holds "  without advice to save that" lacks "^    save again"
+holds "  without advice to save that" eval 'says "Fix this first" && lacks "save again"'
 
 # ---- tune ----
 

@@ -70,7 +70,7 @@ after_crash() # node, step, more of the crash
 move='"do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3", "n4"]'
 stuck "a reassignment to a dead broker" "$kafka, $(after_crash n4 "$move")"
 expect "  and fails a strict run" 1 "$program" run "$folder/case.json" --strict
-tells "  which names the step" 's had not completed'
+holds "  which names the step" says_like 'reassign[^,;]* at 19\.000 s had not completed'
 stuck "one that is given up" "$kafka, $(after_crash n4 "$move, \"for\": \"5s\"")"
 green "one that completes after the end" "$kafka, $(after_crash n4 "$move" ', "for": "43999ms"')"
 green "one that has just begun" "$kafka, \"timeline\": [{\"at\": \"49999ms\", $move}]"

@@ -109,7 +109,7 @@ for line in "rejecting vote request since we have a leader: from=10.1.0.1:7 lead
     hclog m3 10.000 "nomad.raft: heartbeat timeout reached, starting election: last-leader-addr=10.1.0.1:7"
     campaigns 3 10.000 5
     hclog m3 40.000 "nomad.raft: $line"
-    claim "'${line%%:*}' names a later leader" "last known leader was 10.1.0.2" "[Nn]o later leader"
+    claim "'${line%%:*}' names a later leader" "last known leader was 10.1.0.2" "no later leader|show no new leader"
 done
 
 # ---- misconfiguration ----

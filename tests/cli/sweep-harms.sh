@@ -14,7 +14,7 @@ expect "a sweep without a quorum passes if nothing is expected" 0 sweep lost --r
 tells "but its headline names the harm, and no run is live" \
     "PASS, but all 4 runs ended without a working leader. Convergence" "4 runs 4 safe 0 live" \
     "4 runs ended in conditions that do not guarantee a leader" "no-leader $program run" "--seed 1"
-holds "a harm that follows from a graver one is not printed" sh -c "! grep -q 'long time' '$folder/out'"
+holds "a harm that follows from a graver one is not printed" lacks "long time"
 expect "the same as JSON" 0 sweep lost --seeds 3..6 --format json
 holds "is amber, and has all harms, the gravest first" json \
     "got['light'] == 'amber' and [h['name'] for h in got['harms']] == ['no-leader', 'long-outage']"

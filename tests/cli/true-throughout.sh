@@ -16,7 +16,7 @@ plan blocked '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "et
     "clients": [{"propose": {"every": "200ms"}}],
     "timeline": [{"at": "5s", "do": "disk-stall", "node": ["n1", "n2", "n3"], "for": "9s"}]}'
 expect "all disks stall" 0 "$program" explain -v "$folder/blocked.json"
-tells "nodes that are up and blocked could not respond" "o voter could respond"
+holds "nodes that are up and blocked could not respond" says_like "[Nn]o voter could respond"
 holds "votes are not blamed where nobody campaigned" lacks "Votes must"
 
 plan alone '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "hashicorp-1.6"}},

@@ -140,7 +140,7 @@ def led_since(page, node, since):
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
            "was wiped": "wipe", "was destroyed": "destroy", "restarted with a new address": "new-address",
-           "stopped when a disk write failed": "disk-full"}
+           "stopped when a disk write failed": "disk-full", "stopped after a failed disk write": "disk-full"}
 
 
 def ended_so(page, node, how, begin, end):
