@@ -114,12 +114,12 @@ for (const figure of document.querySelectorAll('figure:not(.scatter *)')) {
 /* Tables of results: a click on a column sorts by it, and a long table gets a filter. */
 for (const box of document.querySelectorAll('.results')) {
   const body = box.querySelector('tbody'), rows = [...body.rows], heads = [...box.querySelectorAll('thead th')];
-  const words = new Intl.Collator('en', {numeric: true}), UNITS = {h: 3600e3, min: 60e3, s: 1000, ms: 1, us: 0.001, '%': 0.01};
+  const words = new Intl.Collator('en', {numeric: true}), UNITS = {days: 86400e3, h: 3600e3, min: 60e3, s: 1000, ms: 1, us: 0.001, '%': 0.01};
 
   /* A number, words, or null for an empty cell. Verdicts sort by their colour first. */
   function key(cell) {
     const text = cell.firstChild?.textContent ?? '', light = ['missed', 'warned', 'held'].indexOf(cell.className);
-    const [, number, unit] = /^(?:>=)?([\d.,]+) ?(h|min|s|ms|us|%)?$/.exec(text) ?? [];
+    const [, number, unit] = /^(?:>=)?([\d.,]+) ?(days|h|min|s|ms|us|%)?$/.exec(text) ?? [];
     if (light >= 0) return `${light} ${text}`;
     return number ? number.replaceAll(',', '') * (UNITS[unit] ?? 1) : text === '-' ? null : text || null;
   }

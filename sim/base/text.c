@@ -320,22 +320,30 @@ struct short_text short_duration(uint64_t ns)
     return ns >= NS_PER_US ? in_unit(ns, NS_PER_US, "us") : in_unit(ns, 1, "ns");
 }
 
-struct short_text short_span_ms(double ms)
+struct span_unit span_unit_of(double ms)
 {
     static const struct {
-        double from_ms, ms;
-        const char *name;
-    } units[] = {
-        {5 * 3600e3, 3600e3, "h"}, {999.5e3, 60e3, "min"}, {999.5, 1e3, "s"}, {0, 1, "ms"}};
-    double size_ms = ms < 0 ? -ms : ms;
-    size_t unit = 0;
-    while (size_ms < units[unit].from_ms)
-        unit++;
-    double size = size_ms / units[unit].ms;
+        double from_ms;
+        struct span_unit unit;
+    } rows[] = {{3 * 86400e3, {86400e3, "days"}},
+                {5 * 3600e3, {3600e3, "h"}},
+                {999.5e3, {60e3, "min"}},
+                {999.5, {1e3, "s"}},
+                {0, {1, "ms"}}};
+    size_t row = 0;
+    while ((ms < 0 ? -ms : ms) < rows[row].from_ms)
+        row++;
+    return rows[row].unit;
+}
+
+struct short_text short_span_ms(double ms)
+{
+    struct span_unit unit = span_unit_of(ms);
+    double size = (ms < 0 ? -ms : ms) / unit.ms;
     int decimals = size < 10 ? 2 : size < 100 ? 1 : 0;
     struct short_text result;
-    snprintf(result.text, sizeof result.text, "%.24s %s",
-             short_number(ms / units[unit].ms, decimals).text, units[unit].name);
+    snprintf(result.text, sizeof result.text, "%.24s %s", short_number(ms / unit.ms, decimals).text,
+             unit.name);
     return result;
 }
 

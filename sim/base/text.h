@@ -47,7 +47,7 @@ struct short_text {
 
 /* 1234567 -> "1,234,567" */
 struct short_text short_count(uint64_t number);
-/* "1 run", "1,000 runs" */
+/* "1 run", "1,000 runs". The noun has at most 10 bytes. */
 struct short_text short_counted(uint64_t number, const char *noun);
 /* "once", "twice", "3 times" */
 struct short_text short_times(uint64_t count);
@@ -55,6 +55,12 @@ struct short_text short_times(uint64_t count);
 struct short_text short_span(uint64_t ns);
 /* The same from milliseconds, which may be negative. */
 struct short_text short_span_ms(double ms);
+/* The unit in which they write such a time. */
+struct span_unit {
+    double ms;
+    const char *name;
+};
+struct span_unit span_unit_of(double ms);
 /* A configured duration, exactly: "150 ms", "1.5 s", "250 us", "2 h". */
 struct short_text short_duration(uint64_t ns);
 /* Simulated time in seconds, to the millisecond: "2.140 s". */

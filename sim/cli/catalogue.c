@@ -142,6 +142,7 @@ static cJSON *harm_row(size_t index)
     const struct harm *harm = harm_at((enum harm_id)index);
     cJSON *row = new_row(harm->name, harm->help);
     add(row, "title", harm->title);
+    add(row, "predicate", harm->predicate);
     add(row, "metric", harm->metric);
     return row;
 }

@@ -347,8 +347,7 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
 static const char *why_useless(const struct file *file)
 {
     return file->problem     ? file->problem
-           : !file->known    ? "raftsim recognises no line in this file, so it cannot tell whether "
-                               "there is a leader"
+           : !file->known    ? "no line was recognised"
            : !file->has_time ? "its lines have no timestamps"
                              : NULL;
 }
@@ -369,6 +368,7 @@ static bool refuse_files(const struct log_reader *reader, struct error *error)
         text_add(&said, ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, export the "
                         "log with journalctl -o short-iso-precise");
     if (!file->problem && !file->known) {
+        text_add(&said, ", so raftsim cannot tell whether there is a leader");
         if (*file->first_line) /* JSON that is no log has no messages */
             text_add(&said, ". The first line is '%s'", file->first_line);
         text_add(&said, ". raftsim can read logs from ");

@@ -164,6 +164,8 @@ static bool add_word(struct reader *reader, const cJSON *value, const struct tar
         if (targets->items[i].kind == word->kind)
             return refuse_value(reader, value, "%s is already in this list",
                                 json_shown(value).text);
+    if (word->kind == TARGET_LEADER_ZONE)
+        reader->scenario->names_leader_zone = true;
     targets->items[targets->count++] = (struct target){.kind = word->kind};
     return true;
 }

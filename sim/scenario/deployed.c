@@ -313,18 +313,20 @@ static bool add_hits(const struct deployment *deployment, struct text *text)
         text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
     if (text->count)
         return true;
-    text_add(text, DEPLOYED_NOTHING "%s found", lookup->preset);
+    text_add(text, "no setting of %s found", lookup->preset);
     if (!lookup->wanted_count)
         text_add(text, ", because the system has no configurable settings that raftsim simulates");
     text_add(text, " (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")");
     return false;
 }
 
-static bool read_file(struct deployment *deployment, struct text *found, struct error *error)
+static bool read_file(struct deployment *deployment, struct deployed_file *found,
+                      struct error *error)
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
     struct text text = {0}, told = {0};
+    bool any = false;
     want_settings(deployment);
     bool ok = saved_read(lookup->file, FILE_MAX, &text, error) &&
               lookup_run(lookup, text_of(&text), error);
@@ -335,7 +337,7 @@ static bool read_file(struct deployment *deployment, struct text *found, struct 
         for (uint32_t i = 0; i < setup.count; i++)
             set_option(deployment, &setup.texts[i]);
         add_of_brokers(deployment);
-        bool any = add_hits(deployment, &told);
+        any = add_hits(deployment, &told);
         if (deployment->overridden.count)
             text_add(&told, "; overridden by the scenario: %s", text_of(&deployment->overridden));
         if (lookup->unused_count)
@@ -347,21 +349,22 @@ static bool read_file(struct deployment *deployment, struct text *found, struct 
             ok = refuse(error, "%.200s: %s", lookup->file, text_of(&told));
     }
     if (ok && found) {
-        text_escape(found, lookup->file);
-        text_add(found, ": %s", text_of(&told));
+        found->is_empty = !any;
+        text_escape(&found->summary, lookup->file);
+        text_add(&found->summary, ": %s", text_of(&told));
     }
     text_close(&told);
     text_close(&text);
     return ok;
 }
 
-bool deployed_read(struct json *json, struct text *found, struct error *error)
+bool deployed_read(struct json *json, struct deployed_file *found, struct error *error)
 {
     return deployed_read_values(json, NULL, found, error);
 }
 
 bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
-                          struct text *found, struct error *error)
+                          struct deployed_file *found, struct error *error)
 {
     cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     cJSON *settings = json_member(raft, "settings"), *preset = json_member(raft, "preset");
@@ -633,6 +636,5 @@ bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, 
 
 bool deployed_check_found(const struct scenario *scenario, struct error *error)
 {
-    return !scenario->deployed || !strstr(scenario->deployed, DEPLOYED_NOTHING) ||
-           refuse(error, "%.500s", scenario->deployed);
+    return !scenario->deployed_is_empty || refuse(error, "%.500s", scenario->deployed);
 }

@@ -13,13 +13,17 @@
 /* How the change begins that --settings FILE makes. */
 #define SETTING_DEPLOYED "cluster.raft.settings="
 
+struct deployed_file {
+    struct text summary; /* "etcd.yaml: election-timeout = 5000 (line 3)" */
+    bool is_empty;       /* it has no known setting; only the command line may name such a file */
+};
+
 /* Replaces cluster.raft.settings by the raft options that it stands for, so that the scenario's
- * text says all. `found` (or NULL) gets what was read and
- * where: "etcd.yaml: election-timeout = 5000 (line 3)". False: `error` says what is wrong there. */
-bool deployed_read(struct json *json, struct text *found, struct error *error);
+ * text says all. `found` (or NULL) gets what was read. False: `error` says what is wrong there. */
+bool deployed_read(struct json *json, struct deployed_file *found, struct error *error);
 /* The same. `values` (or NULL) gets the file's value of each setting that it does not have yet. */
 bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
-                          struct text *found, struct error *error);
+                          struct deployed_file *found, struct error *error);
 
 /* Is the change NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a system's own name of a
  * setting and no raft option? */
@@ -28,9 +32,6 @@ bool deployed_is_named(const struct json *json, const char *item);
  * keep the values that the scenario gives them. False: `error` says which is refused, and why. */
 bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count,
                   struct error *error);
-
-/* What `found` says of a file without settings. Only the command line may name such a file. */
-#define DEPLOYED_NOTHING "no setting of "
 
 struct scenario;
 /* False: its settings file has no known setting, so a gate would test only the defaults. */

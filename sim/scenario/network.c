@@ -239,11 +239,17 @@ static bool apply_rule(struct making *making)
     return any;
 }
 
+/* Of "a" or ["a"]; else NULL. */
+static const char *only_name(const cJSON *value)
+{
+    return cJSON_GetStringValue(cJSON_GetArraySize(value) == 1 ? value->child : value);
+}
+
 /* A zone's size may change with cluster.nodes, so it may have an inner link with just one node. */
 static bool is_inside_zone(const cJSON *link)
 {
-    const char *from = cJSON_GetStringValue(json_member(link, "from"));
-    const char *to = cJSON_GetStringValue(json_member(link, "to"));
+    const char *from = only_name(json_member(link, "from")),
+               *to = only_name(json_member(link, "to"));
     return from && to && strchr(from, ':') && strcmp(from, to) == 0;
 }
 

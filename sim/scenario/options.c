@@ -282,7 +282,8 @@ static const struct option options_table[] = {
            "from its own state; default: index",
            .exercise = &reading),
     VALUE("read_lease", FIELD_DURATION, WAY_ANY, MEMBER(raft.read_lease_ns),
-          "how long the leader may serve lease reads after it last heard from a quorum, as in "
+          "how long the leader may serve lease reads, counted from when it sent the last heartbeat "
+          "that a quorum answered, as in "
           "TiKV; default: no limit, as in etcd",
           .exercise = &reading),
     SWITCH("async_storage", APPLY(apply_async_storage),

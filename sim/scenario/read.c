@@ -321,12 +321,13 @@ bool scenario_read(struct scenario *scenario, const char *file, const struct set
                    struct error *error)
 {
     struct json json = {.file = file};
-    struct text deployed = {0};
+    struct deployed_file deployed = {0};
     *scenario = (struct scenario){.file = NULL};
     bool ok = scenario_find(file, &scenario->file, error) &&
               scenario_tree(&json, scenario->file, settings, &deployed, error) &&
               bind_scenario(scenario, &json, error);
-    scenario->deployed = deployed.data;
+    scenario->deployed = deployed.summary.data;
+    scenario->deployed_is_empty = deployed.is_empty;
     json_close(&json);
     return ok;
 }

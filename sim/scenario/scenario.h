@@ -201,6 +201,8 @@ struct scenario {
     char *preset;            /* name of the preset in force, or NULL */
     const char *kraft_lacks; /* why a KRaft preset runs on the ordinary core; NULL: none does */
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
+    bool deployed_is_empty;
+    bool names_leader_zone; /* some action has the target zone:leader */
     uint32_t zone_count;
     struct zone *zones;
     uint32_t class_count;

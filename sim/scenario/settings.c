@@ -303,8 +303,8 @@ static bool meets_settings(const char *item)
 
 /* Changes by a system's own names wait, and are made together: a system may refuse a shorter
  * election timeout until its heartbeats are shorter too. */
-static bool apply_all(struct json *json, const struct settings *settings, struct text *deployed,
-                      struct error *error)
+static bool apply_all(struct json *json, const struct settings *settings,
+                      struct deployed_file *deployed, struct error *error)
 {
     uint32_t *waiting = allocate(settings->count + 1U, sizeof *waiting), count = 0;
     bool ok = true;
@@ -367,7 +367,7 @@ bool scenario_open_file(struct json *json, const char *file, struct error *error
 }
 
 bool scenario_tree(struct json *json, const char *file, const struct settings *settings,
-                   struct text *deployed, struct error *error)
+                   struct deployed_file *deployed, struct error *error)
 {
     *json = (struct json){.file = file};
     bool ok = scenario_open_file(json, file, error);

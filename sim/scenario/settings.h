@@ -4,6 +4,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/text.h"
+#include "sim/scenario/deployed.h"
 #include "sim/scenario/scenario.h"
 
 /* Makes the changes in their order. PATH is keys and positions, such as timeline[0].for or
@@ -17,7 +18,7 @@ bool settings_apply(struct json *json, const struct settings *settings, struct e
  * `error` says why there is none. Close it whatever came of it; `file` and `settings` must outlive
  * it. */
 bool scenario_tree(struct json *json, const char *file, const struct settings *settings,
-                   struct text *deployed, struct error *error);
+                   struct deployed_file *deployed, struct error *error);
 
 /* Only parses the file: the files that it names are not read. Close `json` in either case. */
 bool scenario_open_file(struct json *json, const char *file, struct error *error);

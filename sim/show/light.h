@@ -32,13 +32,13 @@ struct short_text runs_subject(uint64_t runs, uint64_t all);
 /* What follows "PASS" in amber, before the harms. */
 static inline const char *amber_words(uint32_t unexpected_harms)
 {
-    return unexpected_harms ? ", but " : ". As the scenario expects, ";
+    return unexpected_harms ? ", but " : ", with expected harm: ";
 }
 
 /* What begins the sentence about each further harm. */
 static inline const char *further_harm_words(bool expected)
 {
-    return expected ? "Also as expected, " : "Also, ";
+    return expected ? "Also expected: " : "Also, ";
 }
 
 #endif

@@ -18,22 +18,11 @@ static void nodes_without_zone(const struct scenario *scenario, struct text *tex
                  "nodes evenly.");
 }
 
-static bool hits_leader_zone(const struct scenario *scenario)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct targets *subject = scenario->items[i].subject;
-        for (uint32_t k = 0; subject && k < subject->count; k++)
-            if (subject->items[k].kind == TARGET_LEADER_ZONE)
-                return true;
-    }
-    return false;
-}
-
 /* Runs whose leader is elsewhere spare that zone, and pass by chance. */
 static void zone_holds_quorum(const struct scenario *scenario, struct text *text)
 {
     uint32_t all = raft_set_count(&scenario->members.voters);
-    for (uint32_t i = 0; i < scenario->zone_count && hits_leader_zone(scenario); i++) {
+    for (uint32_t i = 0; i < scenario->zone_count && scenario->names_leader_zone; i++) {
         const struct zone *zone = &scenario->zones[i];
         uint32_t voters = 0;
         for (uint32_t id = 0; (id = raft_set_next(&zone->nodes, id));)
@@ -74,6 +63,7 @@ static void rules_accepted(const struct scenario *scenario, struct text *text)
     for (uint32_t i = 0; i < scenario->accept.count; i++)
         text_add(text, "%s%s", i ? ", " : "violations of these accepted rules do not fail a run: ",
                  scenario->accept.items[i].name);
+    text_add(text, "%s", scenario->accept.count ? "." : "");
 }
 
 /* To add a note, add a row. Its function adds sentences, or nothing. Names are part of the JSON. */
@@ -124,7 +114,7 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
                      uint32_t count, struct doc *doc)
 {
     struct text text = {0};
-    for (const struct note *note = notes; note->write != rules_accepted; note++) {
+    for (const struct note *note = notes; note < notes + countof(notes); note++) {
         struct text *paragraph = NULL;
         uint32_t others = 0;
         for (uint32_t i = 0; i < count; i++) {
@@ -133,7 +123,8 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
             if (!text.count)
                 continue;
             if (paragraph) {
-                text_add(paragraph, "%s %s", others++ ? "," : " This also affects", names[i].text);
+                text_add(paragraph, "%s %s", others++ ? "," : " A similar note applies to",
+                         names[i].text);
                 continue;
             }
             paragraph = doc_paragraph(doc, "", 4);

@@ -120,7 +120,7 @@ static void add_unconverged(const struct leader_results *leaders, bool follows, 
 {
     if (leaders->unconverged)
         text_add(text, "%s%s did not converge", follows ? "; " : "",
-                 short_count(leaders->unconverged).text);
+                 short_counted(leaders->unconverged, "election").text);
 }
 
 static void add_first_term(const struct results *results, struct first_terms first,

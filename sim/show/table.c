@@ -145,10 +145,7 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
     doc_cell(doc, text.text);
     if (!figure.known || !figure.bounds.known)
         return;
-    double unit = strstr(text.text, " h")     ? 3600e3
-                  : strstr(text.text, " min") ? 60e3
-                  : strstr(text.text, " s")   ? 1e3
-                                              : 1;
+    double unit = is_time ? span_unit_of(figure.value).ms : 1;
     bool is_tiny = !is_time && figure.value < .1 && isfinite(figure.bounds.high);
     int decimals = decimals_of(is_tiny ? figure.bounds.high : figure.value / unit, is_time);
     double scale = 1;

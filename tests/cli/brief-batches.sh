@@ -23,7 +23,7 @@ tells "  and keeps its caveats" "are placeholders" "This tunes controller electi
 failing=(sweep a.json --runs 30 --until-failover --store a.db
     --set 'sweep.expect={"failover.total_ms.max": "<= 1ms", "failover.total_ms.p99": "<= 9s", "failover.total_ms.min": "<= 9s"}')
 expect "a sweep misses a check" 1 ./raftsim "${failing[@]}"
-tells "  and shows it, the undecided check and the caveat" "FAILED failover.total_ms.max" "too few runs (<368)" \
+tells "  and shows it, the undecided check and the caveat" "FAILED failover.total_ms.max" "needs 368 runs" \
     "1 of 3 sweep checks passed" "Each run stopped"
 holds "  but no details" lacks -E "passed failover|####|same for any --jobs"
 holds "merge prints the same" cmp out <(./raftsim merge a.db)
@@ -32,7 +32,7 @@ expect "--out keeps the exit status" 1 ./raftsim "${failing[@]}" --out written
 holds "  and writes the output to the file" cmp printed written
 holds "  only" test ! -s out
 expect "an --out that cannot be written is an error" 74 ./raftsim sweep a.json --out nowhere/file
-refused "--out does not overwrite a store" "use --store" sweep a.json --out a.db
+refused "--out does not overwrite a store" "which is a results file" sweep a.json --out a.db
 for command in sweep merge; do
     [ $command = sweep ] || failing=(merge a.db)
     expect "$command -v" 1 ./raftsim "${failing[@]}" -v

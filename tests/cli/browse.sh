@@ -21,7 +21,7 @@ holds "no description cites a file or an incident's number, or leans on another 
     test -z "$(grep '"help"' "$folder/out" | grep -E '\.(md|rs)\b|\bI[0-9]+\b|"(The same|The twin|As) ')"
 
 expect "words are searched for" 0 "$program" list scenarios KAFKA zone
-tells "in any case and order, and a match has its whole description" kraft-zone-lost "One of three Kafka zones" "resets no connection."
+tells "in any case and order, and a match has its whole description" kraft-zone-lost "One of three Kafka zones" "sends no connection reset."
 holds "only scenarios with all the words match" test "$(grep -c '^  [a-z]' "$folder/out")" -eq 1
 expect "a word is searched for in descriptions" 0 "$program" list scenarios churn
 holds "and finds scenarios that lack it in their names" said '^  half-link$'

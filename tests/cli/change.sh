@@ -48,7 +48,7 @@ expect "meeting a check by being slower is no gain" 1 "$program" compare "$folde
     --both 'expect={"snapshots.catch_up_ms": ">= 2s"}' --set cluster.raft.snapshot.restore=3s
 expect "a named metric that no run has is undecided" 6 "$program" compare "$folder/crash.json" --runs 30 --strict \
     --metric 'failover[partition].detect_ms' --set cluster.raft.tick=150ms
-holds "  without a bound" said "^CANNOT TELL: .* has no finite median"
+holds "  without a bound" said "^CANNOT TELL: no run has a value for"
 expect "so is one that only B has" 6 "$program" compare "$folder/crash.json" --runs 30 --strict \
     --metric 'failover[crash].detect_ms' --both 'timeline[0].node=follower' --set 'timeline[0].node=leader'
 
@@ -74,11 +74,11 @@ holds "  but is named" says "failed a check"
 
 check() { "$program" sweep "$folder/crash.json" --set "sweep.expect={\"failover.total_ms.$1\": \"$2\"}" --runs "$3"; }
 expect "a p99 that holds in 367 runs is undecided" 6 check p99 "<= 9s" 367
-holds "  and says how many it needs" said "too few runs (<368)"
+holds "  and says how many it needs" said "needs 368 runs"
 expect "in 368 it passes" 0 check p99 "<= 9s" 368
 expect "one that is missed fails in any sample" 1 check p99 "<= 100ms" 10
 expect "any percentile can be named" 6 check p9999 "<= 9s" 10
-holds "  and has its own need" said "too few runs (<36,887)"
+holds "  and has its own need" said "needs 36,887 runs"
 expect "also a low one" 0 check p33 ">= 500ms" 20
 for name in p100 p0 p9999999; do
     expect "$name is refused" 2 check $name "<= 9s" 10

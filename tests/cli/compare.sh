@@ -204,3 +204,8 @@ expect "test passes with it too" 0 "$program" test "$folder/far.json" --runs 400
 tells "  and objects in the same words" "PASS, but" "A shorter timeout is not advised. The delays" "passed, but not advised 1"
 holds "  also in both summaries" test "$(cat "$folder/far.xml" "$folder/far.md" | grep -c 'A shorter timeout is not')" -eq 2
 holds "  and in the summary's title" grep -q '^## .*; a shorter timeout is not advised in 1$' "$folder/far.md"
+
+"$program" compare scenarios/leader-crash.json --runs 2 --set network.loss=5% >"$folder/out"
+tells "loss under B counts as tested" "paused processes, clock skew"
+"$program" compare scenarios/leader-isolated.json --runs 250 --set cluster.raft.check_quorum=true >"$folder/out"
+tells "a doubt about many failed runs says how many of them count" "all 250 runs failed a check" "B did worse on only"

@@ -151,7 +151,7 @@ diagnose "$folder/vault.log"
 tells "a member that steps down without a quorum had led" "vault-0, the leader at the time, stepped down" "no later leader" \
     "the logs of the other members"
 printf '2019/09/20 03:49:49.867 INFO <unknown>:722: [region 2364] 2365 became candidate at term 36\n' >"$folder/tikv.log"
-refused "TiKV before 3.0 is refused, for it mixes groups" "raftsim recognises no line in this file" diagnose "$folder/tikv.log"
+refused "TiKV before 3.0 is refused, for it mixes groups" "no line was recognised" diagnose "$folder/tikv.log"
 cat >"$folder/kafka0.log" <<'END'
 [2026-12-17 20:24:00,123] INFO [RaftManager id=0] Completed transition to Unattached(epoch=2, voters=[0, 1, 2], electionTimeoutMs=1909) from null (org.apache.kafka.raft.QuorumState)
 [2026-12-17 20:24:01,130] INFO [RaftManager id=0] Completed transition to CandidateState(localId=0, epoch=3, retries=1, electionTimeoutMs=1532) from Unattached(epoch=2, voters=[0, 1, 2]) (org.apache.kafka.raft.QuorumState)

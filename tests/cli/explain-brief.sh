@@ -55,3 +55,35 @@ after '{"at": "4s", "do": "partition", "sides": [["n1", "n2"], ["n3"]], "one_way
 tells "a one-way partition has its direction" "from n1 and n2 to n3"
 explain "$PWD/scenarios/kraft-data-disk-hangs.json"
 tells "a broker with a hung disk must be stopped" "until b1 is stopped"
+
+# ---- the summary is about the outage in the headline ----
+
+etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"latency": "2ms"}'
+plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "3s"},
+ {"at": "29.5s", "do": "crash", "node": ["n1", "n2", "n3"]}]}'
+explain fatal.json
+tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 29750ms"
+holds "  and a longer run is not offered as the fix" lacks 'Increase "duration"'
+plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do": "crash", "node": "leader", "for": "3s"},
+ {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
+explain slow-start.json
+tells "a long startup comes before a normal failover" "The election at startup took 20.3 s" \
+    "no two voters could reach each other" "later lost its leader once"
+
+after_broker_crash() # a second fault
+{
+    plan kafka '{"duration": "60s", "network": {"latency": "2ms"}, "elector": {"rules": "kraft"},
+     "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "brokers": ["b1", "b2", "b3"], "raft": {"preset": "kraft-4.0"}},
+     "topics": [{"name": "orders", "partitions": 1, "min_insync_replicas": 2}],
+     "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all", "from": "5s"}}],
+     "timeline": [{"at": "10s", "do": "crash", "node": "b1", "for": "12s"}, '"$1"']}'
+    explain kafka.json
+}
+after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
+tells "a second, shorter stall of a partition is reported" "also stalled from 45.000 s to 52.004 s"
+after_broker_crash '{"at": "54s", "do": "stop", "node": ["b1", "b3"]}'
+tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 57250ms"
+tells "  and its fix is not measured by that failover" "the run no longer ends in an outage"
+
+explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
+holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"

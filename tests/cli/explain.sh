@@ -278,7 +278,7 @@ cluster back etcd-3.5 3 '{"at": "8s", "do": "crash", "node": "all", "for": "20s"
 explain "$folder/back.json" --seeds 1
 tells "voters that came back but reach no other are to be reconnected, not started" \
     "From 28.000 s on, no two voters could reach each other, although all were up" \
-    "n1, n2 and n3 were cut off from each other because of a network partition (line 5)." "Reconnect n2 or n3."
+    "n1, n2 and n3 were cut off from each other because of a network partition (line 5)." "Reconnect at least one of n2 and n3."
 cluster hasty etcd-3.4 3 '{"at": "8s", "do": "crash", "node": "n2", "for": "4s"},
  {"at": "12s", "do": "hold", "from": "n1", "to": "n2", "for": "1500ms"}'
 explain "$folder/hasty.json" --seeds 1
@@ -390,7 +390,7 @@ plan starved '{"duration": "10s", "cluster": {"nodes": 3, "raft": {"preset": "et
   {"when": {"record": "became_leader", "count": 5}, "do": "crash", "node": "leader"}]}'
 explain "$folder/starved.json" --seeds 1
 tells "a follower that lags is named with its fault" "seed 1: n3 has been lagging" "The problem coincided with the message loss"
-tells "and a lesser harm follows" "Also, the crash at" 'The action "crash" (line 4) had not started'
+tells "and a lesser harm follows" "Also, the crash in" 'The action "crash" (line 4) had not started'
 plan stranded '{"duration": "5s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1s", "do": "isolate", "node": "n3"}, {"at": "3s", "do": "crash", "node": ["n1", "n2"]}]}'
 explain "$folder/stranded.json" --seeds 1

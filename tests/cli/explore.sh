@@ -91,7 +91,7 @@ expect "a harm that outlasts the repair passes, though the file is strict" 0 \
     "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
 tells "and is reported" "PASS, but harm found in 40 schedules" "HARM clients not served"
 expect "its scenario expects it" 0 "$program" run "$folder"/harms/clients-unserved-*.json --strict
-tells "and has it" "As the scenario expects, the client was n"
+tells "and has it" "with expected harm: the client was n"
 expect "--strict fails it" 1 "$program" explore "$folder/lossy.json" --runs 40 --strict --format json
 holds "and its replay has the same harm" python3 -c "
 import json, shlex, subprocess, sys

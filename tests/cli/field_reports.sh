@@ -12,7 +12,7 @@ report() # what was reported, scenario, cause, words of the cure ...
 report "an etcd member that returns costs the cluster its leader" back-from-the-cut "n2 had started term 3 at 102.363 s, so it no longer accepted the leader of term 1." \
     " 1 Turn pre-vote on (etcd-3.4: pre-vote = true)"
 report "NATS servers come back under new names" servers-renamed "The quorum grew from 2 to 4 when n4, n5 and n6 joined." \
-    "Start n1, n2 or n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
+    "Start at least one of n1, n2 and n3 again. A quorum is 4 of the 6 voters. remove Voters that are permanently gone still count towards the quorum size. Once there is a leader, remove those voters with \`nats server raft peer-remove\`."
 report "three of five MicroK8s machines run" three-voters-of-five "n4 and n5 were up, but are learners and cannot vote." \
     " 1 Promote the non-voting servers to voters"
 report "CockroachDB removes a live replica" live-voter-removed "n1 stopped being a voter at 45.004 s" "Otherwise, 3 of 5 voters would have formed a quorum." \

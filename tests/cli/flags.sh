@@ -55,11 +55,17 @@ refused "baseline does not either" "no setting of" baseline check "$crash" --set
 refused "nor does explore" "no setting of" explore "$crash" --runs 1 --settings "$folder/typo.yaml"
 "$program" new --preset etcd-3.6 >"$folder/etcd.json"
 printf 'election-timeout: 2000\nheartbeat-intervall: 500\n' >"$folder/half.yaml"
-for command in run "sweep --runs 1" "explain --runs 1" "explore --runs 1" "test --quick" "compare --runs 1"; do
+for command in run "sweep --runs 1" "explain --runs 1" "explore --runs 1" "test --quick" "compare --runs 1" \
+    "baseline save --runs 20" "baseline check" "report --runs 1 --out $folder/half" "plot --out $folder/half"; do
     read -ra arguments <<<"$command"
-    "$program" "${arguments[@]}" "$folder/etcd.json" --settings "$folder/half.yaml" >"$folder/out"
-    tells "${arguments[0]} names a misspelled setting" "not used: heartbeat-intervall"
+    "$program" "${arguments[@]}" "$folder/etcd.json" --settings "$folder/half.yaml" >"$folder/out" 2>&1
+    tells "${command%% --*} names a misspelled setting" "not used: heartbeat-intervall"
 done
+"$program" compare "$folder/etcd.json" --runs 1 --matrix cluster.nodes=3,5 --both "cluster.raft.settings=$folder/half.yaml" >"$folder/out"
+tells "  and so does a study" "not used: heartbeat-intervall"
+cp "$folder/half.yaml" "$folder/no setting of mine.yaml"
+expect "the name of a settings file does not decide whether it has settings" 0 \
+    "$program" test "$folder/etcd.json" --quick --settings "$folder/no setting of mine.yaml"
 "$program" explain "$crash" --backend examples/own-raft/minimal.py --max-events 300 --runs 1 >"$folder/out"
 tells "explain names what the library ignores" "WITHOUT pre-vote"
 "$program" explain kraft-broker-crash --max-events 500 --runs 1 >"$folder/out"

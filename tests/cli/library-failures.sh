@@ -19,6 +19,11 @@ holds "  and marks no earlier record as the cause" lacks 'broken here'
 expect "so does a sweep" 3 "$program" sweep storm-of-cuts --runs 30 --jobs 2 --backend "$asserts"
 tells "  with the same words" 'LIBRARY FAILED in' 'node->state.term != 17'
 holds "  which are printed at most once for each worker" test "$(grep -c 'term != 17' "$folder/err")" -le 2
+for change in "--set network.latency=2ms" "--matrix network.latency=2ms,3ms"; do
+    expect "so does compare ${change% *}" 3 "$program" compare storm-of-cuts --runs 30 --backend "$asserts" "${change% *}" "${change#* }"
+    tells "  with the same words" 'LIBRARY FAILED'
+    holds "  and no violation" lacks -E 'SAFETY BROKEN|violated a safety rule|breaks a rule'
+done
 library at-once "$(in_step 'abort();')"
 expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
 tells "  as one of the library" 'LIBRARY FAILED at'

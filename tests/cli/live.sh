@@ -135,7 +135,7 @@ expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]
 holds "the gravest comes first" json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
 holds "the run does not go on after its duration" json "'ran_on_ms' not in r"
 expect "an expected harm passes" 0 "$program" "${leaderless[@]}" --strict --set expected_harms=no-leader
-holds "in amber" words "PASS. As the scenario expects, there was no working leader"
+holds "in amber" words "PASS, with expected harm: there was no working leader"
 expect "--strict fails several runs too" 1 "$program" "${leaderless[@]}" --strict --runs 2 --format json
 holds "and counts those that have the harm" \
     json "r['light'] == 'red' and r['harms'][0]['name'] == 'no-leader' and r['harms'][0]['runs'] == 2"

@@ -27,7 +27,7 @@ expect "a folder is read" 0 diagnose "$folder/bundle"
 holds "files of one name are called after their folders" says "east, the leader at the time, was blocked by its disk"
 holds "an empty file is skipped and named" says "empty.log: this file is empty"
 holds "so is a file that is cut off" says "cut.gz: damaged or truncated gzip file"
-holds "and the log of another program" says "app.log: raftsim recognises no line"
+holds "and the log of another program" says "app.log: no line was recognised"
 holds "a link to a folder is not followed" says "loop: a link to a folder"
 holds "the attributes that macOS keeps beside a file are left out" lacks "._etcd.log"
 expect "with JSON, skipped files are named too" 0 diagnose "$folder/bundle" --format json

@@ -15,3 +15,10 @@ holds "the web page has the known warnings" \
     grep -qzP 'KNOWN WARNINGS</h2>\n<p>1 line about slow disk writes.*\n.*&lt;b&gt;' "$folder/days.html"
 "$program" diagnose -v "$folder/days.log" >"$folder/out"
 tells "the first date follows the headers of the elections and the terms" "leader 2025-06-11" "result 2025-06-11"
+
+"$program" diagnose --runs 1 "$folder/miswired/kafka-certificate" >"$folder/out"
+tells "the first unrecognised error is quoted beside a known cause" "PKIX path building failed"
+"$program" diagnose --runs 20 "$folder/history/etcd-3.4-json-21" >"$folder/out"
+tells "if the longest outage has no advice, another one's is shown" "ADVICE for the outage at" "--pre-vote"
+"$program" diagnose --runs 1 "$folder/history/kafka-partitions-1" >"$folder/out"
+tells "a fenced broker is named" "Broker 1 is still fenced"

@@ -25,7 +25,7 @@ at() { printf '"timeline": [{"at": "10s", %s}]' "$1"; }
 
 idle "dropping the records of a producer without a place" "$kafka, $producer, $(at '"do": "drop", "kinds": "produce"')"
 expect "  and fails a strict run" 1 "$program" run "$folder/case.json" --strict
-tells "  which says why" 'the drop at $.timeline[0] had no effect' 'clients without "at" bypass the network'
+tells "  which says why" 'the drop in $.timeline[0] had no effect' 'clients without "at" bypass the network'
 green "delaying those of a producer with one" \
     "$kafka, $producer, $(at '"do": "delay", "add": "5ms", "kinds": "produce"')" --set 'clients[0].at=n5'
 idle "dropping pre-votes without pre-vote" "$etcd, $(at '"do": "drop", "kinds": "prevote"')" --set cluster.raft.pre_vote=false
@@ -70,7 +70,7 @@ after_crash() # node, step, more of the crash
 move='"do": "reassign", "topic": "t", "partition": 0, "to": ["n2", "n3", "n4"]'
 stuck "a reassignment to a dead broker" "$kafka, $(after_crash n4 "$move")"
 expect "  and fails a strict run" 1 "$program" run "$folder/case.json" --strict
-holds "  which names the step" says_like 'reassign[^,;]* at 19\.000 s had not completed'
+holds "  which names the step" says_like 'reassign[^,;]* at 19\.000 s remained unfinished'
 stuck "one that is given up" "$kafka, $(after_crash n4 "$move, \"for\": \"5s\"")"
 green "one that completes after the end" "$kafka, $(after_crash n4 "$move" ', "for": "43999ms"')"
 green "one that has just begun" "$kafka, \"timeline\": [{\"at\": \"49999ms\", $move}]"

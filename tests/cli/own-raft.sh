@@ -99,7 +99,7 @@ fails() # what it does, what is printed, sed script
 fails "crashes" 'crashed (Segmentation fault) when it received prevote' "$(on_vote '*(volatile int *)16 = 1;')"
 expect "  and a scenario may expect that" 0 env "ASAN_OPTIONS=$given_up" "$program" run scenarios/leader-crash.json \
     --backend "$folder/libwrong.so" --set 'expect={"safety": "broken:library-failed"}'
-holds "  and then says so" says 'PASS. As the scenario expects, the library failed'
+holds "  and then says so" says 'PASS, with expected harm: the library failed'
 fails "exits" 'called exit() when it received prevote' "$(on_vote 'exit(0);')"
 fails "ends the process" 'called _exit() when it received prevote' "$(on_vote '_exit(0);')"
 fails "kills the process" 'was killed (Killed) when it received prevote' "$(on_vote 'kill(getpid(), 9);')"

@@ -78,4 +78,4 @@ holds "a lost message leads back to its cut, although a heal ended that later" \
 
 expect "a run with harms is written as a page" 0 draw i10-election-churn
 holds "whose header is amber, with the most serious harm first" facts "facts['light'] == 'amber' and
-    facts['joint'].startswith('. As the scenario expects') and facts['judged'].startswith(facts['harms'][0]['text'])"
+    facts['joint'].startswith(', with expected harm') and facts['judged'].startswith(facts['harms'][0]['text'])"

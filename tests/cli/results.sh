@@ -34,7 +34,7 @@ holds "100 have one" said "^Failover  *crash: p50 [0-9.]* s, p99 [0-9.]* s, long
 
 plan dead '{"duration": "8s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "crash", "node": "all"}]}'
 "$program" run "$folder/dead.json" >"$folder/out"
-tells "a failover without an end is at least its length so far" "1 did not converge" "Failover crash: at least 6 s"
+tells "a failover without an end is at least its length so far" "1 election did not converge" "Failover crash: at least 6 s"
 "$program" sweep "$folder/dead.json" --runs 3 --format json >"$folder/out"
 holds "and is marked in the JSON" json "r['convergence']['not_converged'] == 3 and r['failover']['causes'] == [dict(cause='crash',
     count=3, p50_ms=6000, p50_at_least=True, p99_ms=None, longest_ms=6000, longest_at_least=True, not_ended=3)]"

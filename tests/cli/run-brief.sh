@@ -28,3 +28,25 @@ expect "a preset that omits part of its system" 0 "$program" run "$folder/a.json
 tells "keeps its caveat" "not simulated"
 expect "spurious elections" 0 "$program" run scenarios/detect-chronik-2.2.3.json
 tells "are reported" "spurious elections"
+
+plan follower '{"duration": "20s", "clients": [{"propose": {"every": "50ms"}}],
+ "cluster": {"nodes": 3, "zones": ["a", "b"], "raft": {"preset": "etcd-3.5", "snapshot": {"every": 10, "keep": 0}}},
+ "network": {"links": [{"from": ["zone:b"], "to": ["zone:b"], "latency": "1ms"}]},
+ "timeline": [{"at": "5s", "do": "crash", "node": "follower", "for": "5s"}]}'
+expect "a zone of one node may have an inner link, written as a list" 0 "$program" run "$folder/follower.json"
+tells "a fault that cost no leader is still named" "Later, at 5.000 s: crash"
+tells "a snapshot that takes no time gets a caveat" "Snapshots have no size"
+"$program" run "$folder/follower.json" >"$folder/out" \
+    --set 'timeline=[{"at": "5s", "do": "partition", "sides": [["zone:leader"], ["others"]]}]'
+tells "a zone that holds the quorum is noted for any fault on zone:leader" "Zone a holds 2 of the 3 voters"
+"$program" run "$folder/follower.json" --set 'timeline=[]' --set 'measured={"leader_changes": 3, "over": "2160h"}' -v >"$folder/out"
+tells "a long period is given in days" "90 days"
+"$program" run scenarios/read-local.json --set 'expect={"leaders.count": ">= 1"}' >"$folder/out"
+tells "the result line names a violation" "Result: not safe"
+"$program" run scenarios/lossy-30-percent-tcp.json >"$folder/out"
+tells "a long outage comes before a short wait at the end" "expected harm: there was no working leader for 45.4 s"
+"$program" new --preset etcd-3.6 --nodes 5 --fault zone >"$folder/zone.json"
+for command in run sweep; do
+    "$program" $command "$folder/zone.json" --set seed=11 --set sweep.seeds=11..11 >"$folder/out"
+    tells "$command names the limit that makes a harm expected" "limit is client.outage_ms <= 26s"
+done

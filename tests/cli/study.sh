@@ -41,7 +41,7 @@ tells "  a row whose checks fail is not the best" "Best passing value: 9000 ms."
 report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
 expect "values that are far apart" 0 report --runs 5 --matrix disk.fsync=1ms..64ms:x2
 holds "  get a logarithmic axis" grep -q "disk.fsync (ms, log scale)" "$folder/any/crash.svg"
-tells "  and few runs show no trend" "shows no clear change with disk.fsync" "could be chance"
+tells "  and few runs show no trend" "too few samples to show a trend"
 holds "  nor a best value" lacks "Best"
 holds "  and the legend leaves out the absent p99" lacks "p99"
 expect "a harm" 0 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
@@ -77,7 +77,7 @@ holds "  have no worst" lacks "Worst"
 expect "rows that cannot be told apart" 0 report --runs 30 --matrix disk.fsync=1ms,2ms,300ms
 tells "  share the title" "Best: 1ms or 2ms. Worst: 300ms."
 expect "nodes outside the zones" 0 report --runs 1 --matrix cluster.nodes=3,5,7 --set 'cluster.zones={"a": ["n1", "n2", "n3"]}'
-tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "This also affects 7 nodes."
+tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "A similar note applies to 7 nodes."
 
 expect "a single value" 0 report --runs 10 --matrix cluster.nodes=3
 holds "  has no trend" said "^Failover: p50 is "
@@ -124,3 +124,14 @@ tells "  and does not clear the rows" "cannot tell whether 2 of 2 rows are worse
 tells "a row with a harm does not tie with a clean one" "Best passing value: 3 nodes"
 holds "  so no harm is blamed on the clean one" lacks -E "3 nodes or|harm occurs there too"
 tells "a size at which one zone holds half of the voters gets a note" "Note on 4 nodes: Zone a holds 2 of the 4 voters"
+
+# ---- headlines that must not reassure ----
+
+"$program" compare scenarios/leader-crash.json --runs 20 --matrix network.loss=0%,70% --both 'expect={}' >"$folder/out"
+holds "undecided runs come first" says_like "^At 70%, all 20 runs ended undecided"
+holds "  and are not called harmless" lacks "No harm was found"
+"$program" compare "$crash" --runs 10 --both 'cluster.zones=["a","b","c"]' --set 'cluster.zones=["a","b"]' \
+    --both 'timeline[0].node=zone:leader' --matrix cluster.nodes=3,4,5 >"$folder/out" 2>"$folder/err"
+holds "a row that is worse is not put down to chance" lacks -E "no clear change|which could be chance"
+"$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --both 'accept=["read-never-stale"]' >"$folder/out"
+tells "accepted rules are noted" "accepted rules do not fail a run: read-never-stale"

@@ -13,7 +13,7 @@ plan lost '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
 expect "a sweep without a quorum passes if nothing is expected" 0 sweep lost --runs 4
 tells "but its headline names the harm, and no run is live" \
     "PASS, but all 4 runs ended without a working leader. Convergence" "4 runs 4 safe 0 live" \
-    "4 runs ended in conditions that do not guarantee a leader" "no-leader $program run" "--seed 1"
+    "skipped the liveness check in all 4 runs, which ended in conditions that do not guarantee a leader" "no-leader $program run" "--seed 1"
 holds "a harm that follows from a graver one is not printed" lacks "long time"
 expect "the same as JSON" 0 sweep lost --seeds 3..6 --format json
 holds "is amber, and has all harms, the gravest first" json \
@@ -26,7 +26,7 @@ for key in expect sweep.expect; do
     tells "and the headline says so" "UNDECIDED" "could not be judged"
     expect "liveness in $key passes if the scenario expects that end" 0 \
         sweep lost --runs 4 --set "$key={\"liveness\": \"holds\"}" --set 'expected_harms=["no-leader"]' --strict
-    tells "whose harm is expected" "PASS. As the scenario expects, all 4 runs ended without a working leader"
+    tells "whose harm is expected" "PASS, with expected harm: all 4 runs ended without a working leader"
 done
 expect "its report is undecided too" 6 report "$folder/lost.json" --runs 4 --set 'expect={"liveness": "holds"}'
 holds "in red" shows '<p class="verdict missed"><strong>Undecided.</strong>'
@@ -127,4 +127,4 @@ holds "and not in green" shows '<p class="verdict warned">'
 expect "an older store with lost records is merged" 0 "$program" merge "$folder/power.db"
 tells "and shows the loss" "PASS, but all 3 runs lost acknowledged data. Also, other harms are unknown" "3 lost data"
 expect "one without a leader is merged into a new store" 0 "$program" merge "$folder/lost.db" --store "$folder/all.db"
-tells "and shows that end" "all 3 runs ended without a working leader" "3 runs ended in conditions that do not guarantee a leader"
+tells "and shows that end" "all 3 runs ended without a working leader" "skipped the liveness check in all 3 runs, which ended in conditions that do not guarantee a leader"

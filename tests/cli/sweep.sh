@@ -189,8 +189,8 @@ expect "runs in which nobody ever led are undecided" 6 "$program" sweep "$folder
 holds "and not called live" said "^3 runs   3 safe   0 live   3 undecided"
 expect "runs whose nodes are all cut off pass" 0 "$program" sweep scenarios/chronik-no-transport.json --seeds 2..4
 holds "but are not called live" said "^3 runs   3 safe   0 live   0 undecided"
-holds "and the page says why" says "As the scenario expects, all 3 runs ended without a working leader" \
-    "3 runs ended in conditions that do not guarantee a leader"
+holds "and the page says why" says "with expected harm: all 3 runs ended without a working leader" \
+    "skipped the liveness check in all 3 runs, which ended in conditions that do not guarantee a leader"
 "$program" sweep tests/gate/trial.json --runs 3 >"$folder/out"
 holds "runs that their until ends before the first commit are live" said "^3 runs   3 safe   3 live"
 

@@ -132,10 +132,7 @@ def main(program, folder, first, last):
     program = os.path.abspath(program)
     generator = Generator(program)
     listed = json.loads(subprocess.check_output([program, "list", "harms", "--format", "json"]))
-    titles = {harm["title"]: harm["name"] for harm in listed}
-    for harm in listed:  # a sentence about runs names a harm by its predicate
-        row = Path("sim/observe/harms/rows", harm["name"].replace("-", "_") + ".c").read_text()
-        titles[re.findall(r'\.predicate = "(.*)"', row)[0]] = harm["name"]
+    titles = {harm[words]: harm["name"] for harm in listed for words in ("title", "predicate")}
     kinds: Counter = Counter()
     failures = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:

@@ -21,9 +21,9 @@ from generator import Generator
 
 
 def passages(explained):
-    """(episode, paragraphs): the summary is about the longest outage."""
+    """(episode, paragraphs): the summary is about the worst outage."""
     episodes = explained["episodes"]
-    longest = re.search(r"(?:once:|longest outage began) at (\d+\.\d+) s", explained["gist"])
+    longest = re.search(r"(?:once:|outage began) at (\d+\.\d+) s", explained["gist"])
     about = [one for one in episodes[1:] if longest and 0 <= one["at_ms"] + 1e-6 - float(longest[1]) * 1000 < 1]
     yield about[-1] if about else episodes[0], [{"what": "gist", "text": explained["gist"]}]
     for episode in episodes:

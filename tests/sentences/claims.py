@@ -140,7 +140,7 @@ def led_since(page, node, since):
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
            "was wiped": "wipe", "was destroyed": "destroy", "restarted with a new address": "new-address",
-           "stopped when a disk write failed": "disk-full", "stopped after a failed disk write": "disk-full"}
+           "stopped when a disk write failed": "disk-full"}
 
 
 def ended_so(page, node, how, begin, end):
@@ -149,20 +149,26 @@ def ended_so(page, node, how, begin, end):
                for fault in page.facts.faults_between(begin, end, ENDINGS[how]))
 
 
-@claim(rf"[Aa]t {{t}}(?:, when)? {{n}} (?=(?:{'|'.join(ENDINGS)})(?:[;,.]| \()){{w}}(?:[;,.]| \()")
+@claim(rf"[Aa]t {{t}}:? {{n}} (?=(?:{'|'.join(ENDINGS)})(?:[;,.]| \()){{w}}(?:[;,.]| \()")
 def went_down(page, at, node, how):
     return page.facts.find("crashed", *at, node=node) and ended_so(page, node, how, *at)
 
 
-@claim("[Aa]t {t}(?:, when)? {n} exited")
+@claim("[Aa]t {t}:? {n} exited")
 def exited(page, at, node):
     """By itself: in a panic, or after its removal."""
     return any("panic" in one["why"] or "remov" in one["why"] for one in page.facts.find("crashed", *at, node=node))
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was removed by an operator")
+@claim("[Aa]t {t}:? {n} was removed by an operator")
 def was_removed(page, at, node):
     return any(node in fault.nodes for fault in page.facts.faults_between(0, at.high, "remove-node", "replace-node"))
+
+
+@claim("[Tt]he election at startup took {d}")
+def first_leader_served(page, length):
+    first = next(one for one in page.facts.find("serving") if one["node"])
+    return length.has(first["at_ns"] - first["ago_ns"])
 
 
 @claim("^The cluster started without a leader")
@@ -170,7 +176,7 @@ def starts_without(page):
     return page.begin == 0
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was shut down and ")
+@claim("[Aa]t {t}:? {n} was shut down and ")
 def got_sigterm(page, at, node):
     return ended_so(page, node, "was shut down", *at)
 
@@ -208,12 +214,12 @@ def no_controller(page, since):
     return not any(one["node"] for one in page.facts.find("serving", since.high + 1))
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was paused")
+@claim("[Aa]t {t}:? {n} was paused")
 def was_paused(page, at, node):
     return any(node in fault.nodes and at.has(fault.begin) for fault in page.facts.faults_between(*at, "pause"))
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was blocked by slow processing")
+@claim("[Aa]t {t}:? {n} was blocked by slow processing")
 def was_slow(page, at, node):
     return (any(node in fault.nodes for fault in page.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
             and (node in page.at_loss()[-1].blocked or is_silent(page, node)))
@@ -224,7 +230,7 @@ def is_silent(page, node):
     return not page.facts.find("sent", page.noticed - page.facts.setting.shortest // 2, page.noticed - 1, node=node)
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was cut off")
+@claim("[Aa]t {t}:? {n} was cut off")
 def was_cut_off(page, at, node):
     return any(state.cut and len(state.reached(node)) < page.facts.quorum for state, _ in page.facts.spans(*at))
 
@@ -241,7 +247,7 @@ def write_hangs(page, node, hung):
     return not page.facts.find("durable", page.facts.end - hung.low + 1, node=node)
 
 
-@claim("[Aa]t {t}(?:, when)? disk writes on {ns} hung")
+@claim("[Aa]t {t}:? disk writes on {ns} hung")
 def writes_hung(page, _at, nodes):
     return any(nodes <= state.hung for state in page.at_loss())
 
@@ -260,24 +266,24 @@ def is_unanswered(page, node):
     return page.noticed > page.begin and len(answerers(page, node, *first_silence(page))) < page.facts.quorum
 
 
-@claim("[Aa]t {t}(?:, when)? {n} stepped down")
+@claim("[Aa]t {t}:? {n} stepped down")
 def stepped_down(page, at, node):
     left = "partition_left" if "orders/0" in page.paragraph else "stepped_down"
     return page.facts.find("stepped_down", *at, node=node) or page.facts.find(left, *at, node=node)
 
 
-@claim("[Aa]t {t}(?:, when)? {n} lost its quorum")
+@claim("[Aa]t {t}:? {n} lost its quorum")
 def lost_quorum(page, _at, node):
     return is_unanswered(page, node) or any(len(state.reached(node) - state.hung) < page.facts.quorum
                                             for state in page.at_loss())
 
 
-@claim("[Aa]t {t}(?:, when)? {n} stopped getting answers from a quorum")
+@claim("[Aa]t {t}:? {n} stopped getting answers from a quorum")
 def stopped_getting_answers(page, _at, node):
     return is_unanswered(page, node)
 
 
-@claim("[Aa]t {t}(?:, when)? {n} stopped committing", "[Aa]t {t}(?:, when)? {n} (?:began to wait for|stopped working)")
+@claim("[Aa]t {t}:? {n} stopped committing", "[Aa]t {t}:? {n} (?:began to wait for|stopped working)")
 def stopped_committing(page, at, node):
     return not page.facts.find("committed", at.high + 1, page.noticed - 1, node=node)
 
@@ -300,7 +306,7 @@ def follower_was_hit(page, node):
     return any(node in fault.nodes and fault.begin <= page.noticed for fault in page.facts.faults.values())
 
 
-@claim("[Aa]t {t}(?:, when)? {n} was deposed")
+@claim("[Aa]t {t}:? {n} was deposed")
 def was_deposed(page, _at, node):
     return node == page.lost and any(page.facts.term(peer, page.noticed) > page.term for peer in page.facts.names)
 
@@ -310,8 +316,8 @@ def was_healthy(page, node):
     return any(len(state.reached(node) - state.hung) >= page.facts.quorum for state in page.at_loss())
 
 
-@claim("[Aa]t {t}(?:, when)? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
-       "[Aa]t {t}(?:, when)? {n} (?:was shut down and )?resigned, naming {n} as")
+@claim("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
+       "[Aa]t {t}:? {n} (?:was shut down and )?resigned, naming {n} as")
 def transferred(page, at, node, heir):
     return page.facts.find("transferring", 0, at.high, node=node, to=heir, term=page.term)
 
@@ -792,7 +798,7 @@ def failed(page, at):
     return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)
 
 
-@claim("campaign failed at .* because another candidate won")
+@claim("campaign failed at .* because another node had won that term")
 def another_won(page):
     return any(one["node"] != page.node for one in page.facts.find("became_leader", term=page.campaign["term"]))
 

@@ -46,7 +46,9 @@ static void read_file(struct file file, struct outcome *outcome)
              file.preset);
     assert_quietly(json_open(&json, "mine.json", scenario->data, scenario->count, &error) &&
                    settings_apply(&json, &settings, &error));
-    outcome->read = deployed_read(&json, &outcome->said, &error);
+    struct deployed_file found = {.summary = outcome->said};
+    outcome->read = deployed_read(&json, &found, &error);
+    outcome->said = found.summary;
     if (!outcome->read)
         text_add(&outcome->said, "%s", error.text);
     char *written = json_text(json.root);
@@ -302,7 +304,7 @@ START_TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_mi
         read += outcome.read && says(&outcome, text_of(&right));
         refused += !outcome.read;
         if (outcome.read && !says(&outcome, text_of(&right)) &&
-            !(says(&outcome, DEPLOYED_NOTHING) && says(&outcome, "not used: ")))
+            !(says(&outcome, "no setting of ") && says(&outcome, "not used: ")))
             ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, slipped.data, text_of(&outcome.said));
     }
     ck_assert_uint_gt(read, DRAWS * countof(shapes) / 4);

@@ -254,6 +254,16 @@ START_TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
 }
 END_TEST
 
+/* Left alone, the kernel grows a socket's buffers until they may hold a whole message. */
+static void shrink_buffers(uv_handle_t *handle, void *unused)
+{
+    (void)unused;
+    if (handle->type != UV_TCP || uv_is_closing(handle))
+        return;
+    ck_assert_int_eq(uv_send_buffer_size(handle, &(int){1 << 16}), 0);
+    ck_assert_int_eq(uv_recv_buffer_size(handle, &(int){1 << 16}), 0);
+}
+
 START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
 {
     uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
@@ -261,13 +271,13 @@ START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
     open_both();
     expect_delivery();
     receiver->stalled = true;
+    uv_walk(&sender->loop, shrink_buffers, NULL);
+    uv_walk(&receiver->loop, shrink_buffers, NULL);
     while (sender->lost_in_queue == 0)
         mesh_send(sender->mesh, &(struct mesh_message){2, large, FRAME_PAYLOAD_MAX});
     RUN_UNTIL(sender->changes > 0);
     ck_assert_int_eq(sender->failure, DISCONNECT_TIMEOUT);
-    /* The queue held two, but the kernel may have grown its buffer and taken one of them. */
-    ck_assert_uint_ge(sender->lost_with_connection, 1);
-    ck_assert_uint_le(sender->lost_with_connection, 2);
+    ck_assert_uint_eq(sender->lost_with_connection, 2);
     free(large);
 }
 END_TEST

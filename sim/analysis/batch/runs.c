@@ -97,7 +97,7 @@ struct judged {
     uint64_t fingerprint;
     uint64_t again_size; /* of the columns of a second run, without the yardstick; 0: none */
     uint32_t verdict;
-    bool absent;
+    bool absent, library_failed;
     struct run_account account;
 };
 
@@ -127,6 +127,8 @@ static void take_verdict(const struct run *run, struct judged *judged)
 {
     const struct account *account = &run->account;
     judged->verdict = run->only_unjudged ? VERDICT_PASS : run->verdict;
+    const struct judge *judge = &run->cluster->stream->judge;
+    judged->library_failed = judge->broken && strcmp(judge->rule, LIBRARY_FAILED) == 0;
     judged->absent = run->liveness_absent;
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;
@@ -341,6 +343,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .simulated_ns = head.simulated_ns,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
+    side->library_failures += judged.library_failed;
     side->hash += chance_mix(head.trace_hash ^ chance_mix(head.seed));
     if (head.rule[0] && (!side->rule[0] || head.seed < side->broken_seed)) {
         side->broken_seed = head.seed;
@@ -492,4 +495,24 @@ enum verdict runs_verdict(const struct runs *runs, uint32_t side)
             verdict = one;
     }
     return verdict;
+}
+
+const struct scenario *runs_failed_library(const struct runs *runs)
+{
+    const struct scenario *failed = NULL;
+    for (const struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
+        uint64_t broken = 0;
+        for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+            broken += side->facts[job].broken;
+        if (broken > side->library_failures)
+            return NULL;
+        failed = broken ? side->plan : failed;
+    }
+    return failed;
+}
+
+const char *runs_unsafe_headline(const struct runs *runs)
+{
+    const struct scenario *failed = runs_failed_library(runs);
+    return failed ? rule_headline(failed, LIBRARY_FAILED) : "SAFETY BROKEN";
 }

@@ -83,6 +83,7 @@ struct side {
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
     uint64_t broken_seed;         /* the least with the verdict SAFETY, if `rule` is not empty */
     char rule[64];                /* that it broke */
+    uint64_t library_failures;    /* runs that are `broken` only because the user's code failed */
     struct packed_results tally;  /* while runs_execute runs */
     struct results results;       /* after it, `with_results` */
     struct result_curves *curves; /* the same */
@@ -152,5 +153,10 @@ bool runs_has(const struct runs *runs, uint64_t seed);
 uint32_t runs_rows(const struct runs *runs, uint32_t side, uint32_t metric, uint64_t seed);
 double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint64_t seed,
                   uint32_t row);
+
+/* A scenario in which the user's code failed; NULL if there is none, or a run violated a rule. */
+const struct scenario *runs_failed_library(const struct runs *runs);
+/* For the unsafe runs: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
+const char *runs_unsafe_headline(const struct runs *runs);
 
 #endif

@@ -11,8 +11,6 @@ static const struct criterion table[] = {
 _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit");
 
 #define COLD_START "startup.total_ms"
-/* Changes by a smaller share do not matter, whatever the tolerance. */
-#define LEAST_SHARE .01
 
 /* ---- the usual episodes ---- */
 
@@ -175,7 +173,10 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     struct tolerance tolerance = {.share = share, .least_share = LEAST_SHARE};
     if (!row)
         return tolerance;
-    tolerance.title = row->title;
+    const struct scenario *scenario = runs->sides[runs->side_count - 1].plan;
+    bool of_controller = row->episodes == EPISODES_OF_FAILOVER && row->with_churn &&
+                         scenario->elector && scenario->elector->controller;
+    tolerance.title = of_controller ? "controller failover" : row->title;
     tolerance.least_ms = row->least_ms;
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
     tolerance.without_churn = !row->with_churn;

@@ -5,6 +5,9 @@
 
 #include "sim/analysis/change/comparison.h"
 
+/* Changes by a smaller share do not matter, whatever the tolerance. */
+#define LEAST_SHARE .01
+
 enum { CRITERIA_MAX = 12, CRITERIA_LISTED_MAX = 5 };
 
 enum episode_set { EPISODES_NONE, EPISODES_OF_PARTITIONS, EPISODES_OF_FAILOVER, EPISODES_OF_START };

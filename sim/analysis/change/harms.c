@@ -7,10 +7,9 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Tails of the sign test. With the same seeds, 10 seeds against B and none against A are enough,
- * and 7 are a reason for doubt. With other seeds on each side, all rows together take chance for a
+/* Other tails of the sign test. With the same seeds, 7 seeds against B and none against A are a
+ * reason for doubt. With other seeds on each side, all rows together take chance for a
  * change in 1 of 100,000 comparisons at most. */
-#define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
 /* Amounts of harm that differ by a smaller share are the same, whatever the tolerance. */
@@ -327,8 +326,16 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
 {
     const struct harm_change *change = &comparison->rows[row];
     int worse = change->worth != WORTH_BETTER;
-    text_add(text, "%s %s", runs_subject(change->runs[1], comparison->seeds).text,
-             row == ROW_MISSED ? "failed a check" : harm_at(row)->predicate);
+    const char *predicate = row == ROW_MISSED
+                                ? "failed a check"
+                                : harm_predicate(row, runs_failed_library(comparison->runs));
+    if (change->worth == WORTH_BETTER && change->runs[0] &&
+        !change->runs[1]) { /* avoids "no run ended without a leader" */
+        text_add(text, "%s %s %s, and none did after the change",
+                 runs_subject(change->runs[0], comparison->seeds).text, before, predicate);
+        return;
+    }
+    text_add(text, "%s %s", runs_subject(change->runs[1], comparison->seeds).text, predicate);
     if (row == ROW_MISSED)
         add_missed(comparison, text);
     else if (change->runs[1] && !change->unexpected)

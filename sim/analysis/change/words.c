@@ -103,7 +103,7 @@ static const char *statistic_name(const struct change *change)
     return strcmp(change->name, "p50") == 0 ? "median" : change->name;
 }
 
-/* "failover p99 falls from 2.48 s to 1.67 s", "median failover stays at about 1.22 s" */
+/* "failover p99 falls from 2.48 s to 1.67 s", "median failover is about 1.22 s on both sides" */
 static void add_move(struct text *text, const struct comparison *c, const char *title,
                      const struct change *change, const char *verb)
 {
@@ -117,7 +117,7 @@ static void add_move(struct text *text, const struct comparison *c, const char *
     else
         text_add(text, "%s %s", statistic, title);
     if (change->judged == WORTH_SAME && strcmp(from.text, to.text) == 0)
-        text_add(text, " stays at about %s", to.text);
+        text_add(text, " is about %s on both sides", to.text);
     else
         text_add(text, " %s from %s to %s", verb, from.text, to.text);
 }
@@ -150,6 +150,10 @@ static uint32_t add_moves(struct text *text, const struct comparison *c, enum wo
 static void add_values(struct text *text, const struct comparison *c, const char *title,
                        const struct change *change)
 {
+    if (c->samples[0].count + c->samples[1].count == 0) {
+        text_add(text, "no run has a value for %s", title);
+        return;
+    }
     if (!change->gap.known) {
         text_add(text, "%s has no finite %s under %s", title, statistic_name(change),
                  change->a.known   ? "B"
@@ -193,8 +197,10 @@ static void add_rate(struct text *text, const struct comparison *c, int row)
                  short_count(rate->sides[1].count).text, hits_of(rate, 0).text);
         return;
     }
-    text_add(text, "%s in %s of %s %s (%s under A)", words[row], hits_of(rate, 1).text,
-             short_count(rate->sides[1].count).text, rate->of, hits_of(rate, 0).text);
+    text_add(text, "%s in %s of %s %s (%s under A)",
+             row == RATE_BROKEN && runs_failed_library(c->runs) ? "B fails" : words[row],
+             hits_of(rate, 1).text, short_count(rate->sides[1].count).text, rate->of,
+             hits_of(rate, 0).text);
 }
 
 static bool is_identical(const struct comparison *c)
@@ -378,7 +384,7 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
     const struct rate *broken = &c->rates[RATE_BROKEN];
     if (broken->sides[1].hits ||
         (broken->sides[0].hits && c->verdict == WORTH_BETTER && !c->tolerance.without_churn)) {
-        text_add(text, "SAFETY BROKEN: ");
+        text_add(text, "%s: ", runs_unsafe_headline(c->runs));
         add_rate(text, c, RATE_BROKEN);
         text_add(text, ". %s.",
                  c->verdict == WORTH_UNSAFE  ? "Timings are not compared"

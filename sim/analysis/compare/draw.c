@@ -112,8 +112,9 @@ static void draw_curves(const struct compare_report *report, struct diagram *dia
 static struct diagram open_diagram(const struct compare_report *report, const char *what)
 {
     struct diagram diagram = {0};
-    text_add(&diagram.title, "%s%s: %s", compare_is_unsafe(report->runs) ? "SAFETY BROKEN: " : "",
-             report->variants[0].scenario.name, what);
+    if (compare_is_unsafe(report->runs))
+        text_add(&diagram.title, "%s: ", runs_unsafe_headline(report->runs));
+    text_add(&diagram.title, "%s: %s", report->variants[0].scenario.name, what);
     text_add(&diagram.note, "seeds %" PRIu64 "..%" PRIu64, report->runs->first, report->runs->last);
     return diagram;
 }

@@ -44,11 +44,11 @@ static uint32_t add_sides(const struct compare_report *report, enum verdict verd
 
 void compare_failures(const struct compare_report *report, struct doc *doc)
 {
-    static const struct {
+    const struct {
         enum verdict verdict;
         const char *words, *meaning;
     } kinds[] = {
-        {VERDICT_SAFETY, "SAFETY BROKEN", ""},
+        {VERDICT_SAFETY, runs_unsafe_headline(report->runs), ""},
         {VERDICT_LIVENESS, "NO LEADER", " A healthy quorum was connected in these runs."},
         {VERDICT_UNDECIDED, "UNDECIDED",
          " These runs had no leader, reached a limit, or had a fault that hit nothing."},

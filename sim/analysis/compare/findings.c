@@ -143,6 +143,20 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
                  a ? short_count(a).text : "none");
 }
 
+/* Why more runs with a harm do not show that B is worse. */
+static void add_doubt(const struct harm_change *change, struct text *text)
+{
+    if (change->unseen)
+        text_add(text, ". A's runs stopped too early for a comparison");
+    else if (change->runs[1] > change->runs[0] + change->against[1])
+        text_add(
+            text,
+            ". Taking A's own problems into account, B did worse on only %s, which could be chance",
+            short_counted(change->against[1], "seed").text);
+    else
+        text_add(text, ". This could be chance, so run more seeds");
+}
+
 static void add_harms(const struct variant *variant, struct text *text)
 {
     const struct harm_comparison *harms = &variant->change.harms;
@@ -158,8 +172,7 @@ static void add_harms(const struct variant *variant, struct text *text)
         text_add(text, "%s: ", harms_headline(variant, row));
     harm_change_text(harms, row, "under A", text);
     if (harms->verdict == WORTH_UNSURE)
-        text_add(text, harms->rows[row].unseen ? ". A's runs stopped too early for a comparison"
-                                               : ". This could be chance, so run more seeds");
+        add_doubt(&harms->rows[row], text);
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
     bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
     bool contrasts = harms->verdict == WORTH_BETTER;

@@ -80,7 +80,9 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     const struct runs *runs = report->runs;
     struct doc doc = {.format = DOC_MARKDOWN};
     struct text headline = {0};
-    doc_print(&doc, "## raftsim: %s", compare_is_unsafe(runs) ? "SAFETY BROKEN in " : "");
+    doc_print(&doc, "## raftsim: ");
+    if (compare_is_unsafe(runs))
+        doc_print(&doc, "%s in ", runs_unsafe_headline(runs));
     markdown_cell(doc_text(&doc), report->variants[0].scenario.name);
     doc_print(&doc, "\n");
     compare_failures(report, &doc);

@@ -88,6 +88,9 @@ static void add_left_out(const struct compare_report *report, struct text *text)
                                        : "A's library";
         add_ignored(&report->variants[i].scenario, subject, &sentence);
         add_once(&sentence, text);
+        if (!is_pair && report->variants[i].scenario.deployed) /* a pair lists its settings */
+            text_add(&sentence, "Using settings from %s.", report->variants[i].scenario.deployed);
+        add_once(&sentence, text);
         model_caveat(&report->variants[i].scenario, &sentence);
         add_once(&sentence, text);
     }
@@ -433,7 +436,7 @@ void compare_limits(const struct compare_report *report, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "\n", 0);
     const struct scenario *lossiest = &report->variants[0].scenario;
-    for (uint32_t side = 1; report->axis_count && side < report->side_count; side++)
+    for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)
             lossiest = &report->variants[side].scenario;
     untested_text(lossiest, !is_brief(report, doc), text);

@@ -75,10 +75,9 @@ static void convergence_rows(struct beside *table, bool partitions)
         times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
     }
     if (!partitions && table->sides[0]->resumed + table->sides[1]->resumed) {
-        begin_row(table, "outages left out");
+        begin_row(table, "same leader resumed");
         for (int side = 0; side < 2; side++)
-            text_add(doc_cell(table->doc, short_count(table->sides[side]->resumed).text), "%s",
-                     table->sides[side]->resumed ? " (no election)" : "");
+            doc_cell(table->doc, short_counted(table->sides[side]->resumed, "time").text);
     }
     if (sides[0]->unconverged + sides[1]->unconverged == 0)
         return;

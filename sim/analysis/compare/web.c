@@ -10,7 +10,7 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
 {
     struct text sentence = {0};
     if (compare_is_unsafe(report->runs))
-        text_add(&sentence, "SAFETY BROKEN: see the runs below. ");
+        text_add(&sentence, "%s: see the runs below. ", runs_unsafe_headline(report->runs));
     compare_headline(report, &sentence);
     web_sentence(doc, compare_light(report), text_of(&sentence));
     text_close(&sentence);

@@ -85,9 +85,10 @@ static bool helps(const struct attempt *attempt)
 
 static void add_figures(const struct attempt *attempt, struct text *text)
 {
-    text_add(text, "the cluster had no working leader for %s instead of %s (mean of %u runs).",
+    text_add(text, "the cluster had no working leader for %s instead of %s (mean of %s).",
              short_span(attempt->after_ns / attempt->seeds).text,
-             short_span(attempt->before_ns / attempt->seeds).text, attempt->seeds);
+             short_span(attempt->before_ns / attempt->seeds).text,
+             short_counted(attempt->seeds, "run").text);
 }
 
 static void add_flag(struct attempt attempt, const char *flag, const char *effect,

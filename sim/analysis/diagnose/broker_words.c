@@ -158,11 +158,13 @@ static void handover_text(const struct logs *logs, const struct handover *handov
         text_add(text, " Acknowledged records may have been lost in %s unclean election%s.",
                  short_count(handover->unclean).text, handover->unclean == 1 ? "" : "s");
     if (handover->exit)
-        text_add(text, " The broker was fenced at %s.", time_of(logs, handover->exit).text);
+        text_add(text, " Broker %" PRId32 " was fenced at %s.", handover->broker,
+                 time_of(logs, handover->exit).text);
     if (handover->back)
-        text_add(text, " The broker was unfenced at %s.", time_of(logs, handover->back).text);
+        text_add(text, " Broker %" PRId32 " was unfenced at %s.", handover->broker,
+                 time_of(logs, handover->back).text);
     else if (handover->fenced)
-        text_add(text, " The broker is still fenced at the end.");
+        text_add(text, " Broker %" PRId32 " is still fenced at the end.", handover->broker);
 }
 
 /* Which log would show the cause. */

@@ -208,14 +208,11 @@ static bool is_expected(const struct incident *incident, const struct broken_lin
     return peer && peer->stance == STANCE_DOWN && !reason_is_specific(link->shown->reason);
 }
 
-static void print_member(struct doc *doc, const struct incident *incident,
-                         const struct standing *standing, bool verbose)
+static void member_text(const struct incident *incident, const struct standing *standing,
+                        bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = obstacle_of(incident);
-    char label[60];
-    snprintf(label, sizeof label, "  %s", name_text(logs, standing->id).text);
-    struct text *text = doc_paragraph(doc, label, LABEL_WIDTH);
     add_stance(incident, standing, text);
     if (standing->voter_count && standing->stance != STANCE_DOWN &&
         (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
@@ -227,15 +224,29 @@ static void print_member(struct doc *doc, const struct incident *incident,
                     separator = ",";
                 }
     }
+}
+
+/* The short page lists a broken link only if the answer and the members' states do not imply it. */
+static bool is_news(const struct incident *incident, const struct broken_link *link)
+{
+    const struct obstacle obstacle = obstacle_of(incident);
+    bool is_in_answer = obstacle.kind == OBSTACLE_LINKS && link->shown->reason == obstacle.reason &&
+                        incident->end.leading != LEADING_YES;
+    return !is_in_answer && !is_expected(incident, link);
+}
+
+static void print_member(struct doc *doc, const struct incident *incident,
+                         const struct standing *standing, bool verbose)
+{
+    const struct logs *logs = incident->logs;
+    char label[60];
+    snprintf(label, sizeof label, "  %s", name_text(logs, standing->id).text);
+    member_text(incident, standing, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
-        bool is_in_answer = obstacle.kind == OBSTACLE_LINKS &&
-                            link->shown->reason == obstacle.reason &&
-                            incident->end.leading != LEADING_YES;
-        if (link->node != standing->id ||
-            (!verbose && (is_in_answer || is_expected(incident, link))))
+        if (link->node != standing->id || (!verbose && !is_news(incident, link)))
             continue;
-        text = doc_paragraph(doc, "", LABEL_WIDTH);
+        struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
         text_add(text,
                  reason_is_refusal(link->shown->reason) ? "is rejected by " : "cannot reach ");
         target_text(logs, link, text);
@@ -302,22 +313,52 @@ static bool is_well(const struct incident *incident)
     return incident->end.leading == LEADING_YES && obstacle_of(incident).kind == OBSTACLE_NONE;
 }
 
-void page_end(struct doc *doc, const struct incident *incident, bool verbose)
+/* Would the short page say the same about each of these members? */
+static bool are_alike(const struct incident *incident, const struct standing *const *members,
+                      size_t count)
+{
+    struct text first = {0}, other = {0};
+    bool alike = true;
+    member_text(incident, members[0], false, &first);
+    for (size_t i = 1; alike && i < count; i++) {
+        text_clear(&other);
+        member_text(incident, members[i], false, &other);
+        alike = strcmp(text_of(&first), text_of(&other)) == 0;
+    }
+    for (size_t i = 0; alike && i < incident->end.link_count; i++)
+        alike = !is_news(incident, &incident->end.links[i]);
+    text_close(&first);
+    text_close(&other);
+    return alike;
+}
+
+static void print_members(struct doc *doc, const struct incident *incident, bool verbose)
 {
     enum { MEMBERS_MAX = 15 };
     const struct logs *logs = incident->logs;
+    const struct standing *members[MEMBERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < logs->member_count && count < MEMBERS_MAX; i++)
+        if (incident->end.standings[i].is_voter || (logs->members[i].has_log && !incident->brokers))
+            members[count++] = &incident->end.standings[i];
+    bool are_all = incident->voters_known && count == incident->voters;
+    if (!verbose && count > 1 && are_all && are_alike(incident, members, count)) {
+        member_text(incident, members[0], false, doc_paragraph(doc, "  all", LABEL_WIDTH));
+        return;
+    }
+    for (size_t i = 0; i < count; i++)
+        print_member(doc, incident, members[i], verbose);
+}
+
+void page_end(struct doc *doc, const struct incident *incident, bool verbose)
+{
     if (is_well(incident))
         return;
     doc_heading(doc, "AT THE END");
     if (incident->voters_known)
         doc_print(doc, ": a quorum is %u of %u voters", incident->voters / 2 + 1, incident->voters);
     doc_print(doc, "\n");
-    for (size_t i = 0, count = 0; i < logs->member_count && count < MEMBERS_MAX; i++)
-        if (incident->end.standings[i].is_voter ||
-            (logs->members[i].has_log && !incident->brokers)) {
-            print_member(doc, incident, &incident->end.standings[i], verbose);
-            count++;
-        }
+    print_members(doc, incident, verbose);
     print_lines(doc, incident, verbose);
     silence_text(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
     page_remedies(doc, incident);

@@ -48,6 +48,35 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
         advice_text(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
 
+static bool has_advice(const struct incident *incident, const struct logged_outage *outage)
+{
+    struct text advice = {0};
+    if (outage && outage->before)
+        advice_text(incident, outage, &advice);
+    bool any = advice.count > 0;
+    text_close(&advice);
+    return any;
+}
+
+/* The longest outage may have no advice. Prints the advice for the most frequent cause. */
+static void print_other_advice(struct doc *doc, const struct incident *incident)
+{
+    size_t counts[LOST_COUNT] = {0}, most = 0;
+    const struct logged_outage *chosen = NULL;
+    for (size_t i = 0; i < incident->outage_count; i++) {
+        const struct logged_outage *outage = &incident->outages[i];
+        if (has_advice(incident, outage) && ++counts[outage_cause(outage)] > most) {
+            chosen = outage;
+            most++;
+        }
+    }
+    if (!chosen)
+        return;
+    doc_heading(doc, "ADVICE");
+    doc_print(doc, " for the outage at %s\n", time_text(incident->logs, lost_instant(chosen)).text);
+    advice_text(incident, chosen, doc_paragraph(doc, "", 2));
+}
+
 /* The short page details the longest outage, unless a problem at the end is more urgent, and the
  * first one with an unknown cause. */
 static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bool is_urgent)
@@ -70,6 +99,9 @@ static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bo
         if (outage == longest || outage == open || (diagnosis->verbose && number <= OUTAGES_MAX))
             print_outage(doc, diagnosis, outage, number, count);
     }
+    if (!diagnosis->verbose && !is_urgent && !has_advice(incident, longest) &&
+        !has_advice(incident, open))
+        print_other_advice(doc, incident);
     if (diagnosis->verbose && count > OUTAGES_MAX)
         doc_print(doc, "\n--format json lists all %s outages.\n", short_count(count).text);
 }

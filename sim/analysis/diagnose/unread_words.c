@@ -431,9 +431,11 @@ void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
         errors += errors_in(&logs->unread[i]);
     }
     print_title(doc, "UNRECOGNISED LINES");
+    const uint64_t all_errors = errors;
     for (size_t i = 0; i < count; i++) {
+        bool is_first_error = errors == all_errors && errors_in(shown[i]);
         if ((quoting == QUOTE_SERIOUS && i > 0 && !is_serious(shown[i])) ||
-            (quoting == QUOTE_CRITICAL && shown[i]->level != LEVEL_FATAL &&
+            (quoting == QUOTE_CRITICAL && !is_first_error && shown[i]->level != LEVEL_FATAL &&
              shown[i]->topic != TOPIC_DISK))
             continue;
         add_heading(logs, shown[i], doc_paragraph(doc, "", 2));

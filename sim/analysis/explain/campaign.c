@@ -440,7 +440,7 @@ const char *failure_words(enum failure failure)
         [FAILURE_OVERTAKEN] = "a newer term had already begun",
         [FAILURE_STOPPED] = "the candidate stalled or went down",
         [FAILURE_PRIORITY] = "the candidate's priority was too low",
-        [FAILURE_ANOTHER] = "another candidate won",
+        [FAILURE_ANOTHER] = "another node had won that term",
     };
     return words[failure];
 }

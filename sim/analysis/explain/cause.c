@@ -265,7 +265,7 @@ static void down_text(const struct explain *explain, const struct episode *episo
     const char *lost = name_of(explain, episode->lost);
     const struct deed *deed = deed_behind(explain, episode);
     if (is_by(deed, EFFECT(FAILS_WRITES)))
-        text_add(text, "%s stopped after a failed disk write", lost);
+        text_add(text, "%s stopped when a disk write failed", lost);
     else if (episode->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed and exited", lost);
     else

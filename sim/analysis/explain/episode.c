@@ -454,6 +454,7 @@ void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
     const struct run *run = explain->run;
     uint64_t timeout_ns = longest_timeout_ns(run->scenario);
     if (episode->outcome == OUTCOME_OPEN && run->end == RUN_DURATION &&
+        !harms_have(run->account.harms, HARM_no_leader) &&
         run->simulated_ns - episode->begin_ns < timeout_ns)
         text_add(text,
                  "The run ended only %s after %s, but an election timeout can take %s. Increase "

@@ -63,7 +63,7 @@ size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
 cJSON *told_episode(const struct told *told, uint32_t episode);
 cJSON *told_violation(const struct told *told);
 cJSON *told_partitions(const struct told *told);
-/* A list of paragraphs for each of the first measures_partition_outages. */
+/* A list of paragraphs for each of the first run_partition_outages. */
 cJSON *told_partition_outages(const struct told *told);
 
 #endif

@@ -12,14 +12,22 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
 
-uint32_t longest_episode(const struct explain *explain)
+uint32_t worst_episode(const struct explain *explain)
 {
-    uint32_t best = 0;
-    for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        if (!best || lasted_ns(explain->run, &explain->page.episodes[i]) >
-                         lasted_ns(explain->run, &explain->page.episodes[best]))
+    const struct run *run = explain->run;
+    const struct episode *episodes = explain->page.episodes;
+    uint32_t last = explain->page.episode_count - 1;
+    bool ends_leaderless = harms_have(run->account.harms, HARM_no_leader);
+    if (last == 0 || (ends_leaderless && quorum_missing_now(explain)))
+        return last;
+    bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
+                      !run->account.signs[HARM_long_outage].subject;
+    uint32_t best = with_start ? 0 : 1;
+    for (uint32_t i = 1; i <= last; i++)
+        if (lasted_ns(run, &episodes[i]) > lasted_ns(run, &episodes[best]))
             best = i;
-    return best;
+    uint64_t last_ns = lasted_ns(run, &episodes[last]) + run->account.lasted_on_ns[HARM_no_leader];
+    return ends_leaderless && last_ns > lasted_ns(run, &episodes[best]) ? last : best;
 }
 
 static uint64_t without_ns(const struct explain *explain)
@@ -248,7 +256,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
     const struct episode *episode = &explain->page.episodes[at];
     if (at) {
         text_add(text, "at %s%s ", short_at(episode->begin_ns).text,
-                 explain->page.episode_count > 2 ? ", when" : "");
+                 explain->page.episode_count > 2 ? ":" : "");
         cause_text(explain, at, text);
     }
     if (at && episode->outcome == OUTCOME_OPEN)
@@ -353,21 +361,18 @@ static void broken_text(const struct explain *explain, struct text *text)
     damage_text(explain->cluster, text);
 }
 
-/* The reason that follows "absent: " or "not required: ". */
 static void liveness_reason_text(const struct run *run, struct text *text)
 {
-    const struct liveness_words words = run_liveness(run);
-    const char *colon = strstr(words.text, ": ");
     text_add(text,
              run->liveness_absent ? "Liveness was violated: %s. "
                                   : " raftsim does not require a leader in this run, because %s.",
-             colon ? colon + 2 : words.text);
+             run_liveness_reason(run).text);
 }
 
 void gist_text(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
-    uint32_t at = longest_episode(explain), count = explain->page.episode_count - 1;
+    uint32_t at = worst_episode(explain), count = explain->page.episode_count - 1;
     const struct episode *first = &explain->page.episodes[0];
     if (run->cluster->stream->judge.broken) {
         broken_text(explain, text);
@@ -392,10 +397,13 @@ void gist_text(const struct explain *explain, struct text *text)
     bool skips_start = is_brief(explain) && told != UINT32_MAX && !count;
     if (told != UINT32_MAX && !skips_start)
         text_add(text, " ");
-    const struct episode *longest = &explain->page.episodes[at];
-    bool handed_over = longest->cause == CAUSE_TRANSFER && longest->outcome == OUTCOME_ELECTED &&
-                       longest->leader != longest->lost;
-    if (count == 1)
+    const struct episode *worst = &explain->page.episodes[at];
+    bool handed_over = worst->cause == CAUSE_TRANSFER && worst->outcome == OUTCOME_ELECTED &&
+                       worst->leader != worst->lost;
+    if (count && at == 0)
+        text_add(text, "The election at startup took %s, which was the longest outage.",
+                 short_span(lasted_ns(run, first)).text);
+    else if (count == 1)
         text_add(text, "The %s %s once: ", office ? "controller" : "leader",
                  handed_over ? "changed" : "was lost");
     else if (count) {
@@ -407,7 +415,7 @@ void gist_text(const struct explain *explain, struct text *text)
             text_add(text, "In addition, the election at startup took %s. ",
                      short_span(lasted_ns(run, first)).text);
         causes_text(explain, text);
-        text_add(text, "The longest outage began ");
+        text_add(text, "The %s outage began ", worst->outcome == OUTCOME_OPEN ? "last" : "longest");
     } else if (first->outcome == OUTCOME_OPEN)
         text_add(text, "The cluster never had a working leader.");
     else if (!skips_start)
@@ -424,6 +432,9 @@ void gist_text(const struct explain *explain, struct text *text)
         connections_gist(explain, 0, text);
         failures_text(explain, 0, text);
     }
+    if (count && at == 0)
+        text_add(text, " The cluster later lost its %s %s.", office ? "controller" : "leader",
+                 short_times(count).text);
     if (!run->liveness_absent && !run->liveness_holds)
         liveness_reason_text(run, text);
     partition_gist(explain, told, text);

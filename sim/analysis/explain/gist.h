@@ -14,8 +14,9 @@ bool has_controller(const struct run *run);
 bool partitions_are_worst(const struct explain *explain);
 /* Did a follower need snapshots for longer than leaders were missing, and cost no leader? */
 bool catch_up_is_worst(const struct explain *explain);
-/* The longest episode after the start, else the start's: what the gist is about. */
-uint32_t longest_episode(const struct explain *explain);
+/* The episode that the summary describes: the last if the quorum never came back, else the longest,
+ * including its time after the run ended. The start counts only alone, or in a long outage. */
+uint32_t worst_episode(const struct explain *explain);
 
 /* Says so if a limit stopped the run before its end; else adds nothing. */
 void cut_off_text(const struct explain *explain, struct text *text);

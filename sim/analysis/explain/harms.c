@@ -26,7 +26,7 @@ static void faults_text(const struct explain *explain, struct fault_query query,
     if (count)
         text_add(text, ".");
     else if (!fault_find(explain->cluster, query))
-        text_add(text, "No fault was ongoing at that time.");
+        text_add(text, "No injected fault was active at that time.");
     else
         drop_last(text, ' ');
 }

@@ -924,7 +924,7 @@ void partition_outages_told(const struct explain *explain,
                             void *context)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->run->measures, outages);
+    uint32_t count = run_partition_outages(explain->run, outages);
     for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_TOLD; i++) {
         const struct partition_outage *outage = &outages[i];
         struct loss loss = loss_of(explain, outage);
@@ -975,7 +975,7 @@ void partition_timeline(const struct explain *explain, const struct partition_ou
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->run->measures, outages);
+    uint32_t count = run_partition_outages(explain->run, outages);
     if (!count || outages[0].length_ns <= least_ns)
         return false;
     if (text)
@@ -1033,7 +1033,7 @@ static void lost_gist(const struct loss *loss, struct text *text)
 uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(explain->run->measures, outages);
+    uint32_t count = run_partition_outages(explain->run, outages);
     if (!count || outages[0].length_ns <= least_ns)
         return UINT32_MAX;
     struct loss loss = loss_of(explain, &outages[0]);

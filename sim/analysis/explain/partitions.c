@@ -189,7 +189,7 @@ void partition_lines(const struct explain *explain, struct lines *lines)
     const struct partition_episode *episodes;
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = measures_partitions(measures, &episodes);
-    uint32_t outage_count = measures_partition_outages(measures, outages);
+    uint32_t outage_count = run_partition_outages(explain->run, outages);
     struct group groups[GROUPS_MAX];
     uint32_t group_count = 0, untold = 0;
     if (!count)
@@ -227,6 +227,20 @@ void partition_lines(const struct explain *explain, struct lines *lines)
     if (untold)
         text_add(lines_add(lines, ".."), "The list omits %s.",
                  short_others(untold, "election").text);
+}
+
+/* The longest stall that has nothing to do with the outage that the summary describes. */
+static void other_stall_text(const struct explain *explain, struct text *text)
+{
+    struct partition_outage outages[PARTITION_OUTAGES_MAX];
+    uint32_t count = run_partition_outages(explain->run, outages);
+    for (const struct partition_outage *one = outages + 1; one < outages + count; one++)
+        if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns)) {
+            text_add(text, " Writes to %s also stalled from %s to %s.",
+                     partition_name(explain->page.scenario, one->partition).text,
+                     short_at(one->from_ns).text, short_at(one->to_ns).text);
+            return;
+        }
 }
 
 void partition_gist(const struct explain *explain, uint32_t told, struct text *text)
@@ -268,6 +282,8 @@ void partition_gist(const struct explain *explain, uint32_t told, struct text *t
         text_add(text, " Partition leadership moved %s without downtime.", short_times(moved).text);
     if (first && wait_ns >= NS_PER_S)
         text_add(text, " Writes to a partition stalled for %s.", short_span(wait_ns).text);
+    if (!first)
+        other_stall_text(explain, text);
     if (kept)
         text_add(text, " A healthy partition leader was replaced or re-elected %s.",
                  short_times(kept).text);

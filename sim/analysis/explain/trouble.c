@@ -18,7 +18,7 @@ static const struct no_quorum *lasting(const struct explain *explain)
     const struct page *page = &explain->page;
     uint32_t last = page->episode_count - 1;
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t at = open ? last : longest_episode(explain);
+    uint32_t at = open ? last : worst_episode(explain);
     const struct no_quorum *missing = quorum_missing(explain, at);
     /* However short an open outage is so far, its voters are still missing, unless they have come
      * back by the end. Slow disks block them on and off. */
@@ -48,7 +48,7 @@ static uint32_t count_in(const struct raft_set *set, const struct raft_set *othe
 
 static void add_hung_disks(const struct explain *explain, struct ladder *ladder)
 {
-    uint32_t at = longest_episode(explain);
+    uint32_t at = worst_episode(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
     if (!at || !former->leads || raft_set_count(&former->hung) < 2)
         return;

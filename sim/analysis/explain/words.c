@@ -208,7 +208,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
         text_add(text, "%s", deed->both && !is_pair ? " in both directions" : "");
     }
     if (is_brief(explain) && action_does(deed->action, EFFECT(BLOCKS_DIALS)) && dial_obstacle(deed))
-        text_add(text, ", because %s", obstacle_words(deed));
+        text_add(text, " because %s", obstacle_words(deed));
     item_text(explain, deed->item + 1, text);
     if (explain->named)
         map_put(explain->named, deed->began_ns, deed->item + 1, 1);

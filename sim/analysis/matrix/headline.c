@@ -10,10 +10,6 @@
 
 enum { RISES = 1, FALLS = 2 };
 
-/* As in `compare`: the smallest change that counts, and the tail of the sign test of harms. */
-#define LEAST_SHARE .01
-#define HARM_TAIL 1e-3
-
 /* One statistic of one course. */
 struct lead {
     const struct course *course;
@@ -104,14 +100,20 @@ static int trend_of(const struct matrix *matrix, struct lead lead, uint32_t axis
     return verdicts_allow_trend(matrix, lead) ? trend : 0;
 }
 
+static bool has_intervals(const struct matrix *matrix)
+{
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix->courses[0].figures[row][FIGURE_TYPICAL].bounds.known)
+            return true;
+    return false;
+}
+
 /* The first statistic that changes with any parameter. The others do not stand in for the main one
  * if there are too few runs to tell about that, or for metrics that the user named. False: none
  * does; `lead` is the first. */
 static bool find_lead(const struct matrix *matrix, struct lead *lead)
 {
-    bool can_tell = false;
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        can_tell |= matrix->courses[0].figures[row][FIGURE_TYPICAL].bounds.known;
+    bool can_tell = has_intervals(matrix);
     for (uint32_t i = 0; can_tell && i < matrix->course_count &&
                          matrix->courses[i].named == matrix->courses[0].named;
          i++)
@@ -145,7 +147,7 @@ static bool is_more_harmed(const struct matrix *matrix, uint32_t row, uint32_t o
         worse += badness_of(&sides[row].facts[at]) > badness_of(&sides[other].facts[at]);
         better += badness_of(&sides[row].facts[at]) < badness_of(&sides[other].facts[at]);
     }
-    return worse > better && coin_leans(better, worse, HARM_TAIL);
+    return worse > better && coin_leans(better, worse, TAIL_SAME_SEEDS);
 }
 
 /* By the row's verdict against A: 1 for worse, -1 for better, else 0. */
@@ -246,6 +248,28 @@ static struct short_text row_name(const struct matrix *matrix, uint32_t row)
     return side_name(matrix->report, matrix->report->first_row + row);
 }
 
+static uint32_t count_rows(const struct matrix *matrix, enum verdict verdict, uint32_t *first)
+{
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix->outcomes[row].verdict == verdict && count++ == 0)
+            *first = row;
+    return count;
+}
+
+/* The figures of such a row leave out what its runs did not get to. */
+static void add_undecided(const struct matrix *matrix, struct text *text)
+{
+    uint32_t first = 0, rows = count_rows(matrix, VERDICT_UNDECIDED, &first);
+    if (!rows)
+        return;
+    text_add(text, "At %s, %s ended undecided", row_name(matrix, first).text,
+             runs_subject(matrix->outcomes[first].failure.runs, matrix->report->runs->done).text);
+    if (rows > 1)
+        text_add(text, ", as did some runs in %s", short_counted(rows - 1, "other row").text);
+    text_add(text, ". ");
+}
+
 /* Broken safety comes first even if the scenario expects it; else a missing leader. */
 static void add_failure(const struct matrix *matrix, struct text *text)
 {
@@ -254,7 +278,8 @@ static void add_failure(const struct matrix *matrix, struct text *text)
             const struct row_outcome *outcome = &matrix->outcomes[row];
             if (of_safety ? !outcome->broken.runs : outcome->verdict != VERDICT_LIVENESS)
                 continue;
-            text_add(text, "%s: at %s in %s of %s%s. ", of_safety ? "SAFETY BROKEN" : "NO LEADER",
+            text_add(text, "%s: at %s in %s of %s%s. ",
+                     of_safety ? runs_unsafe_headline(matrix->report->runs) : "NO LEADER",
                      row_name(matrix, row).text,
                      short_count(of_safety ? outcome->broken.runs : outcome->failure.runs).text,
                      short_counted(matrix->report->runs->done, "run").text,
@@ -268,6 +293,15 @@ static void add_figure(const struct matrix *matrix, struct lead lead, uint32_t r
 {
     text_add(text, "%s at %s", figure_text(figure_in(lead, row), lead.course->is_time).text,
              row_name(matrix, row).text);
+}
+
+/* Verdicts and harms pair runs by seed, so they can show a difference that intervals do not. */
+static bool rows_differ(const struct matrix *matrix)
+{
+    for (uint32_t row = 1; row < matrix->table.count; row++)
+        if (compare_outcomes(matrix, row, 0))
+            return true;
+    return false;
 }
 
 /* "p50 goes from 1.23 s at 0% to 3.32 s at 30%." */
@@ -315,6 +349,14 @@ static void add_trend(const struct matrix *matrix, struct text *text)
         text_add(text, ": %s is ", lead.course->names[lead.figure]);
         add_figure(matrix, lead, 0, text);
         text_add(text, ".");
+        return;
+    }
+    if (!changes &&
+        (rows_differ(matrix) || !has_intervals(matrix))) { /* "no clear change" would mislead */
+        text_add(text, ": ");
+        add_span(matrix, lead, true, text);
+        text_add(text, "%s",
+                 has_intervals(matrix) ? "" : " There are too few samples to show a trend.");
         return;
     }
     const char *last = NULL;
@@ -375,7 +417,7 @@ static void add_extremes(const struct matrix *matrix, struct text *text)
     bool others_fail = outcome->verdict == VERDICT_PASS && matrix_verdict(matrix) != VERDICT_PASS;
     struct lead lead;
     find_lead(matrix, &lead);
-    bool defies_trend = lead.course->worse == WORSE_HIGHER &&
+    bool defies_trend = lead.course->worse == WORSE_HIGHER && figure_in(lead, extremes[1]).known &&
                         figure_in(lead, extremes[0]).value > figure_in(lead, extremes[1]).value &&
                         is_more_harmed(matrix, extremes[1], extremes[0]);
     if (add_extreme(matrix, extremes, false, others_fail ? "Best passing value" : "Best", text))
@@ -392,16 +434,17 @@ static void add_extremes(const struct matrix *matrix, struct text *text)
 /* "First" implies that harm depends on the parameter, which a few runs cannot show. */
 static const char *harm_opening(const struct matrix *matrix)
 {
-    uint32_t count = (uint32_t)matrix->table.count, spared = count, harmed = 0;
+    uint32_t count = (uint32_t)matrix->table.count, harmed = 0;
     bool depends = false;
     for (uint32_t row = 0; row < count; row++) {
-        harmed += matrix->outcomes[row].harms != 0;
-        spared = matrix->outcomes[row].harms ? spared : row;
+        if (!matrix->outcomes[row].harms)
+            continue;
+        harmed++;
+        for (uint32_t other = 0; other < count && !depends; other++)
+            depends = !matrix->outcomes[other].harms && is_more_harmed(matrix, row, other);
     }
     if (harmed == count)
         return "Every row has problems, for example row";
-    for (uint32_t row = 0; row < count; row++)
-        depends |= is_more_harmed(matrix, row, spared);
     return depends ? "Harm first appears at" : "Some runs had problems, for example in row";
 }
 
@@ -409,34 +452,26 @@ static void add_harm(const struct matrix *matrix, struct text *text)
 {
     enum harm_id harm = HARM_COUNT;
     uint32_t first = matrix_first_harm(matrix, &harm);
-    if (first == matrix->table.count)
+    if (first == matrix->table.count && matrix_verdict(matrix) == VERDICT_PASS)
         text_add(text, " No harm was found.");
-    else
+    else if (first < matrix->table.count)
         text_add(
             text, " %s %s, where %s %s.", harm_opening(matrix), row_name(matrix, first).text,
             runs_subject(matrix->outcomes[first].with_harm[harm].runs, matrix->report->runs->done)
                 .text,
-            harm_at(harm)->predicate);
+            harm_predicate(harm, runs_failed_library(matrix->report->runs)));
 }
 
-static void add_rows_with(const struct matrix *matrix, enum verdict verdict, const char *words,
-                          struct text *text)
+static void add_failed_checks(const struct matrix *matrix, struct text *text)
 {
-    size_t rows = 0;
-    for (size_t row = 0; row < matrix->table.count; row++)
-        rows += matrix->outcomes[row].verdict == verdict;
+    uint32_t first = 0, rows = count_rows(matrix, VERDICT_EXPECTATION, &first);
     if (!rows)
         return;
-    text_add(text, " %s in %zu of %zu rows", words, rows, matrix->table.count);
-    uint32_t row = 0;
-    while (matrix->outcomes[row].verdict != verdict)
-        row++;
-    if (verdict == VERDICT_EXPECTATION) {
-        text_add(text, "; one failing check is ");
-        text_escape(text, matrix_first_check(
-                              &matrix->outcomes[row],
-                              &matrix->report->variants[matrix->report->first_row + row].scenario));
-    }
+    text_add(text, " The scenario's checks fail in %u of %zu rows; one failing check is ", rows,
+             matrix->table.count);
+    text_escape(text, matrix_first_check(
+                          &matrix->outcomes[first],
+                          &matrix->report->variants[matrix->report->first_row + first].scenario));
     text_add(text, ".");
 }
 
@@ -451,11 +486,11 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
     if (!matrix->course_count)
         return;
     add_failure(matrix, text);
+    add_undecided(matrix, text);
     if (matrix->has_named && !matrix->courses[0].named)
         text_add(text, "These runs have no value for --metric, so nothing was judged. ");
     add_trend(matrix, text);
     add_extremes(matrix, text);
     add_harm(matrix, text);
-    add_rows_with(matrix, VERDICT_EXPECTATION, "The scenario's checks fail", text);
-    add_rows_with(matrix, VERDICT_UNDECIDED, "Some runs are undecided", text);
+    add_failed_checks(matrix, text);
 }

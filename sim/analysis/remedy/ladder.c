@@ -59,12 +59,10 @@ static void add_return(struct ladder *ladder, const struct trouble *trouble)
         text_add(text, "Fix the error that made the process exit. ");
     text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
     bool some = counts && needed - present < trouble->absent_count && trouble->is_simulated;
-    const char *last = strstr(trouble->absent, " and ");
-    if (some && needed - present == 1 && last)
-        text_add(text, "%.*s or %s", (int)(last - trouble->absent), trouble->absent,
-                 last + strlen(" and "));
-    else if (some)
-        text_add(text, "at least %u of %s", needed - present, trouble->absent);
+    if (some)
+        text_add(text, "at least %s of %s",
+                 needed - present == 1 ? "one" : short_count(needed - present).text,
+                 trouble->absent);
     else
         text_add(text, "%s", trouble->absent);
     text_add(text, "%s", is_down ? " again" : "");
@@ -199,10 +197,10 @@ static void add_replace(struct ladder *ladder, const struct case_words *words, c
                  which);
         return;
     }
-    text_add(ladder_add(ladder, RUNG_MEMBERS, "check"),
-             "Continue only if the members other than %s hold your data and have elected a "
-             "leader among themselves.",
-             which);
+    text_add(
+        ladder_add(ladder, RUNG_MEMBERS, "check"),
+        "Continue only if the other members hold your data and have elected a leader without %s.",
+        which);
     text_add(ladder_add(ladder, RUNG_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",
              words->says[HOW_REPLACE]);
@@ -284,7 +282,8 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
     add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), says[HOW_FORCE]);
-    warn(ladder, "This can lose acknowledged writes, especially the most recent ones.");
+    warn(ladder,
+         "This can lose acknowledged writes: all that the members you keep have not committed.");
     if (!says[HOW_RESTORE])
         return;
     text_add(ladder_add(ladder, RUNG_FORCE, "restore"),

@@ -188,10 +188,14 @@ void suite_seeds(const struct suite_case *one, struct text *text)
 static void add_heading(const struct suite_case *one, const struct suite_failure *failure,
                         struct text *text)
 {
+    if (failure->source == SUITE_OF_SWEEP) {
+        text_add(text, "    Checks over all seeds (%s):\n", name_of(failure));
+        return;
+    }
     text_add(text, "    Another failure (%s) on ", name_of(failure));
     text_add(text, "%s", failure->source == SUITE_OF_BASELINE && !failure->runs ? "the " : "");
     add_seeds(one, failure, text);
-    text_add(text, "%s:\n", failure->source == SUITE_OF_SWEEP ? " together" : "");
+    text_add(text, ":\n");
 }
 
 /* Harms that one seed shows share its command. */

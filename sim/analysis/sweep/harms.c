@@ -78,13 +78,8 @@ bool sweep_only_library_failed(const struct sweep *sweep)
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
-    bool library = id == HARM_safety && sweep_only_library_failed(sweep);
-    text_add(text, "%s ", runs_subject(harm->runs, sweep->runs).text);
-    if (library)
-        text_add(text, "stopped because the %s failed",
-                 only_elector_is_own(sweep->scenario) ? "elector" : "library");
-    else
-        text_add(text, "%s", harm_at(id)->predicate);
+    text_add(text, "%s %s", runs_subject(harm->runs, sweep->runs).text,
+             harm_predicate(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
     if (harm->unexpected == 0 && !all_are_expected(sweep))
         text_add(text, ", as expected");
     else if (harm->unexpected > 0 && harm->unexpected < harm->runs)
@@ -92,45 +87,54 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
                  short_count(harm->runs - harm->unexpected).text);
 }
 
-static void add_unknown(const struct sweep *sweep, struct text *text)
+/* Beside the bits of harms: an older store does not say which harms its runs had. */
+#define UNKNOWN_HARMS (1U << HARM_COUNT)
+
+static uint32_t with_unknown(const struct sweep *sweep, uint32_t harms)
 {
+    return sweep->harms_unknown ? harms | UNKNOWN_HARMS : harms;
+}
+
+/* Removes the most serious harm from `left`, and adds its clause. HARM_COUNT: the unknown ones. */
+static enum harm_id add_next(const struct sweep *sweep, uint32_t *left, struct text *text)
+{
+    enum harm_id id = harms_take(left, sweep->outweighed);
+    if (id != HARM_COUNT) {
+        sweep_harm_text(sweep, id, text);
+        return id;
+    }
     text_add(text, "%sharms are unknown", sweep_news(sweep) ? "other " : "");
     sweep_runs_text(sweep, sweep->harms_unknown, text);
     text_add(text,
              " (an older raftsim did not record them; repeat the sweep with a new --store file)");
+    return id;
 }
 
 void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                           enum paint paint, struct doc *doc)
 {
     const char *further = further_harm_words(all_are_expected(sweep));
-    for (bool unknown = sweep->harms_unknown; harms || unknown; opening = NULL) {
+    if (!opening)
+        opening = all_are_expected(sweep) ? "Expected harm: " : further;
+    for (uint32_t left = with_unknown(sweep, harms); left; opening = further) {
         struct text *text = doc_paragraph(doc, "", 0);
-        text_add(text, "%s", opening ? opening : further);
-        if (harms) {
-            sweep_harm_text(sweep, harms_take(&harms, sweep->outweighed), text);
-        } else {
-            add_unknown(sweep, text);
-            unknown = false;
-        }
+        text_add(text, "%s", opening);
+        enum harm_id id = add_next(sweep, &left, text);
         text_add(text, ".");
+        if (id != HARM_COUNT && !sweep->news[id].unexpected)
+            account_limit_text(sweep->scenario, id, text);
         doc_paint(doc, paint);
     }
 }
 
 void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
-    const char *gap = "";
     if (sweep->runs == 0)
         text_add(text, "there are no runs");
-    for (uint32_t left = sweep_news(sweep); left; gap = "; ") {
-        text_add(text, "%s", gap);
-        sweep_harm_text(sweep, harms_take(&left, sweep->outweighed), text);
+    for (uint32_t left = with_unknown(sweep, sweep_news(sweep)); left;) {
+        add_next(sweep, &left, text);
+        text_add(text, "%s", left ? "; " : "");
     }
-    if (!sweep->harms_unknown)
-        return;
-    text_add(text, "%s", gap);
-    add_unknown(sweep, text);
 }
 
 void sweep_judged_text(const struct sweep *sweep, struct text *text)
@@ -142,11 +146,9 @@ void sweep_judged_text(const struct sweep *sweep, struct text *text)
                  text->count ? " " : "", short_counted(sweep->recovered_late, "run").text);
     if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
         return;
-    text_add(
-        text,
-        "%s%s ended in conditions that do not guarantee a leader, so raftsim did not require one.",
-        text->count ? " " : "",
-        short_counted(sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED], "run").text);
+    text_add(text, "%sraftsim skipped the liveness check", text->count ? " " : "");
+    sweep_runs_text(sweep, sweep->runs - sweep->judged - sweep->verdicts[VERDICT_DIED], text);
+    text_add(text, ", which ended in conditions that do not guarantee a leader.");
 }
 
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)

@@ -229,6 +229,8 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     const struct summary *total = sweep_phase(sweep, group, "total_ms");
     if (!total)
         return false;
+    if (brief && total->count == 0) /* none finished, so the table would be empty */
+        return true;
     struct text caption = {0};
     text_add(&caption, "%s", group);
     if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */

@@ -17,6 +17,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/show/terminal/page.h"
 
 enum { FILES_MAX = 10000 };
 
@@ -140,6 +141,7 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
         printf("saved %s: seeds %s, %s\n", text_of(&shown), text_of(&seeds), metric);
         struct doc doc = doc_terminal();
         notes_print(&job->scenario, NULL, &doc);
+        settings_caveat(&job->scenario, doc_paragraph(&doc, "", 4));
         doc_write(&doc, stdout);
         for (uint32_t place = 0; place < HARM_ROWS; place++) {
             uint32_t row = harms_row_at(&harms, place);
@@ -218,6 +220,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_counted(check->pairs, "seed").text);
     struct doc doc = doc_terminal();
     notes_print(&job->scenario, NULL, &doc);
+    settings_caveat(&job->scenario, doc_paragraph(&doc, "", 4));
     baseline_veto_text(check, doc_paragraph(&doc, "", 4));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);

@@ -1,9 +1,11 @@
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "sim/analysis/diagnose/dates.h"
 #include "sim/analysis/diagnose/diagnose.h"
 #include "sim/base/file.h"
+#include "sim/base/paths.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
 #include "sim/cli/outputs.h"
@@ -15,6 +17,7 @@ enum { ADVICE_SEEDS = 200 };
 
 struct diagnose_flags {
     const char *scenario, *page;
+    const char *folder; /* the only operand, if it is a folder */
     struct stamp since, until;
     uint64_t advice_seeds;
     bool json, gone;
@@ -85,15 +88,32 @@ static void print_scenario(const char *program, const char *path, const char *to
     doc_write(&doc, stdout);
 }
 
-/* What was left out. With JSON it goes to standard error. */
-static void print_skipped(const struct logs *logs, FILE *out)
+/* The whole path if `folder` is NULL or does not hold the file. */
+static const char *path_within(const char *path, const char *folder)
+{
+    if (!folder || !starts_with(path, folder))
+        return path;
+    path += strlen(folder);
+    return path + strspn(path, "/");
+}
+
+/* What was left out. With JSON it goes to standard error. Paths are shown relative to `folder`. */
+static void print_skipped(const struct logs *logs, const char *folder, FILE *out)
 {
     enum { NAMED_MAX = 10 };
     struct doc doc = doc_terminal();
-    for (size_t i = 0; i < logs->skipped_count && i < NAMED_MAX; i++) {
-        struct text *text = doc_paragraph(&doc, i ? "" : "\nskipped", 11);
-        text_escape(text, logs->skipped[i].path);
-        text_add(text, ": %s", logs->skipped[i].why);
+    struct text *text = NULL;
+    size_t count = min_u64(logs->skipped_count, NAMED_MAX);
+    for (size_t i = 0; i < count; i++) {
+        const struct skipped *file = &logs->skipped[i];
+        text = text ? text : doc_paragraph(&doc, i ? "" : "skipped", 11);
+        text_escape(text, path_within(file->path, folder));
+        if (i + 1 < count && strcmp(file->why, file[1].why) == 0) {
+            text_add(text, ", ");
+        } else {
+            text_add(text, ": %s", file->why);
+            text = NULL;
+        }
     }
     if (logs->skipped_count > NAMED_MAX)
         text_add(doc_paragraph(&doc, "", 11), "and %s more",
@@ -180,7 +200,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         const struct diagnosis diagnosis = {&incident, terminal_columns(),
                                             colour_wanted(given->colour), stdout, given->verbose};
         (given->json ? diagnose_json : diagnose_page)(&diagnosis);
-        print_skipped(logs, given->json ? stderr : stdout);
+        print_skipped(logs, given->folder, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
             print_scenario(argv[0], given->scenario, text_of(&told));
         if (given->page && !given->json)
@@ -220,6 +240,8 @@ static int command(int argc, char **argv)
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;
     }
+    if (operands + 1 == argc && path_is_folder(argv[operands]))
+        given.folder = argv[operands];
     struct logs logs = {.since = given.since, .until = given.until};
     struct log_reader *reader = log_reader_new(&logs);
     bool read = true;

@@ -19,7 +19,7 @@ struct new_flags {
     bool has_values;
     struct settings_flag settings; /* only --settings */
     struct json deployed;          /* a small scenario with that file's settings */
-    struct text found;             /* what was read from the file */
+    struct deployed_file found;    /* what was read from the file */
 };
 
 static bool take_preset(void *field, const char *argument, struct error *error)
@@ -303,14 +303,14 @@ static int make_new(int argc, char **argv)
               (!given.has_values ||
                system_set_up(starter->preset->name, given.values, &starter->setup, &error)) &&
               print_new(starter, &error);
-    if (ok && given.found.count)
-        fprintf(stderr, "raftsim new: settings from %s\n", text_of(&given.found));
+    if (ok && given.found.summary.count)
+        fprintf(stderr, "raftsim new: settings from %s\n", text_of(&given.found.summary));
     if (ok)
         print_notes(starter);
     else
         fprintf(stderr, "raftsim new: %s\n", error.text);
     json_close(&given.deployed);
-    text_close(&given.found);
+    text_close(&given.found.summary);
     text_close(&starter->rtt);
     text_close(&starter->fsync);
     return ok ? STATUS_HELD : STATUS_USAGE;

@@ -8,6 +8,7 @@
 #include "sim/show/notes.h"
 #include "sim/show/output_name.h"
 #include "sim/show/plot/plot.h"
+#include "sim/show/terminal/page.h"
 
 struct plot_flags {
     struct seed_flag seed;
@@ -109,6 +110,7 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
         status = write_and_draw(&report, folder, text_of(&name));
     struct doc doc = doc_terminal();
     notes_print(scenario, NULL, &doc);
+    settings_caveat(scenario, doc_paragraph(&doc, "", 0));
     doc_write(&doc, stderr); /* stdout has the paths of files */
     text_close(&name);
     strip_free(strip);

@@ -17,6 +17,7 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/notes.h"
 #include "sim/show/output_name.h"
+#include "sim/show/terminal/page.h"
 
 struct report_flags {
     struct seeds_flag seeds;
@@ -252,6 +253,7 @@ static void print_verdict(const struct study *study)
     struct doc doc = {.columns = COLUMNS_USUAL};
     report_verdict(study, doc_paragraph(&doc, "", 0));
     notes_print(&study->own.scenario, NULL, &doc);
+    settings_caveat(&study->own.scenario, doc_paragraph(&doc, "", 0));
     results_lines(&study->sweep.results, &doc);
     sweep_harm_commands(&study->report, &doc);
     for (uint32_t i = 0; i < study->report.finding_count; i++) {

@@ -314,8 +314,10 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
 {
     if (operands > 0)
         return refuse(error, "expected --schedule or scenarios, got both");
-    return suite_swarm_write(suite->settings, seed, error) &&
-           suite_add(suite, suite_swarm_file(seed).text, error);
+    if (!suite_swarm_write(suite->settings, seed, error))
+        return false;
+    fprintf(stderr, "note: saved the schedule as %s\n", suite_swarm_file(seed).text);
+    return suite_add(suite, suite_swarm_file(seed).text, error);
 }
 
 static int command(int argc, char **argv)

@@ -29,6 +29,14 @@ static enum harm_id find_word(const char *name, size_t size)
     return id;
 }
 
+const char *harm_predicate(enum harm_id id, const struct scenario *failed)
+{
+    if (id != HARM_safety || !failed)
+        return harm_at(id)->predicate;
+    return only_elector_is_own(failed) ? "stopped because the elector failed"
+                                       : "stopped because the library failed";
+}
+
 enum harm_id harm_find(const char *name)
 {
     return find_word(name, strlen(name));

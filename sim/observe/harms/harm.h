@@ -76,6 +76,9 @@ struct harm {
 };
 
 const struct harm *harm_at(enum harm_id id);
+/* Its predicate. `failed`: the scenario, if its runs were unsafe only because the user's code
+ * failed; else NULL. */
+const char *harm_predicate(enum harm_id id, const struct scenario *failed);
 /* HARM_COUNT: there is none of that name. */
 enum harm_id harm_find(const char *name);
 /* What its row finds, or nothing if the driver cannot see it. */

@@ -194,7 +194,8 @@ static void close(void *state)
 const struct invariant invariant_acked_never_lost = {
     .name = "acked-never-lost",
     .help = "every later leader has each record that was acknowledged with acks=all and enough "
-            "in-sync replicas, at the same offset. Unclean elections and power failures are exempt",
+            "in-sync replicas, at the same offset, unless an unclean election or a power failure "
+            "destroyed it",
     .source = "Kafka documentation, 4.7: Replication",
     .of_topics = true,
     .needs = KNOWS_REPLICAS,

@@ -104,8 +104,8 @@ static void close(void *state)
 
 const struct invariant invariant_read_never_lost = {
     .name = "read-never-lost",
-    .help = "every later leader has each record that consumers could read. Unclean elections and "
-            "power failures are exempt",
+    .help = "every later leader has each record that consumers could read, unless an unclean "
+            "election or a power failure destroyed it",
     .source = "KIP-101: the high watermark",
     .of_topics = true,
     .needs = KNOWS_REPLICAS,

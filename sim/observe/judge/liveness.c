@@ -603,35 +603,32 @@ static void judgement_text(const struct liveness *liveness, const struct cluster
 {
     uint64_t until_ns = liveness->absent_until_ns, within_ns = 0;
     if (liveness->partition) {
-        snprintf(text, size, "absent: %s", liveness->partition);
+        snprintf(text, size, "%s", liveness->partition);
         return;
     }
     if (liveness->absent) {
         snprintf(text, size,
-                 "absent: a healthy quorum%s was connected but had no working leader from %s to %s",
+                 "a healthy quorum%s was connected but had no working leader from %s to %s",
                  bears_outsiders(cluster->scenario) ? " (not necessarily all voters)" : "",
                  short_at(liveness->absent_from_ns).text,
                  short_at(until_ns == NS_MAX ? cluster->now_ns : until_ns).text);
         return;
     }
-    bool served = liveness_holds(liveness, cluster);
-    const char *why = served ? NULL : objection(cluster, &within_ns);
+    const char *why = objection(cluster, &within_ns);
     if (why)
-        snprintf(text, size, "not required: %s", why);
-    else if (served)
-        snprintf(text, size, "holds");
+        snprintf(text, size, "%s", why);
     else
-        snprintf(text, size, "not required: the run ends less than %s after %s",
-                 short_span(within_ns).text, wait_began(liveness, cluster, within_ns));
+        snprintf(text, size, "the run ends less than %s after %s", short_span(within_ns).text,
+                 wait_began(liveness, cluster, within_ns));
 }
 
-void liveness_text(const struct liveness *liveness, const struct cluster_state *cluster, char *text,
-                   size_t size)
+void liveness_reason(const struct liveness *liveness, const struct cluster_state *cluster,
+                     char *text, size_t size)
 {
     uint32_t idle = liveness->absent ? liveness->idle_leader : idle_leader(cluster);
     judgement_text(liveness, cluster, text, size);
     size_t length = strlen(text);
-    if (idle && !liveness_holds(liveness, cluster))
+    if (idle)
         snprintf(text + length, size - length,
                  "; %s was elected but appended no empty entry, so it could commit nothing",
                  node_name(cluster, idle));

@@ -37,24 +37,31 @@ static bool is_same(const struct partition_outage *a, const struct partition_out
     return 2 * overlap_ns(a, b) > a->length_ns && 2 * overlap_ns(a, b) > b->length_ns;
 }
 
-/* Merges it with an equal outage, or inserts it by length. */
-static uint32_t add(struct partition_outage *outages, uint32_t count, struct partition_outage one)
+static bool is_worse(const struct partition_outage *a, const struct partition_outage *b,
+                     bool open_first)
+{
+    return open_first && a->open != b->open ? a->open : a->length_ns > b->length_ns;
+}
+
+/* Merges it with an equal outage, or inserts it in order. */
+static uint32_t add(struct partition_outage *outages, uint32_t count, struct partition_outage one,
+                    bool open_first)
 {
     uint32_t at = 0;
     while (at < count && !is_same(&outages[at], &one))
         at++;
     if (at < count) {
         one.alike = outages[at].alike + 1;
-        if (one.length_ns <= outages[at].length_ns) {
+        if (!is_worse(&one, &outages[at], open_first)) {
             outages[at].alike++;
             return count;
         }
     } else if (count < PARTITION_OUTAGES_MAX) {
         count++;
-    } else if (one.length_ns <= outages[--at].length_ns) {
+    } else if (!is_worse(&one, &outages[--at], open_first)) {
         return count;
     }
-    for (; at > 0 && outages[at - 1].length_ns < one.length_ns; at--)
+    for (; at > 0 && is_worse(&one, &outages[at - 1], open_first); at--)
         outages[at] = outages[at - 1];
     outages[at] = one;
     return count;
@@ -74,14 +81,13 @@ static struct partition_outage of_episode(const struct measures *measures,
                                      .episode = episode};
 }
 
-static struct partition_outage of_stall(const struct measures *measures, uint32_t partition)
+static struct partition_outage of_stall(struct stall stall, uint32_t partition)
 {
-    const struct stall longest = partition_longest_wait(measures, partition);
-    return (struct partition_outage){.from_ns = longest.from_ns,
-                                     .to_ns = longest.to_ns,
-                                     .length_ns = longest.to_ns - longest.from_ns,
+    return (struct partition_outage){.from_ns = stall.from_ns,
+                                     .to_ns = stall.to_ns,
+                                     .length_ns = stall.to_ns - stall.from_ns,
                                      .partition = partition,
-                                     .open = longest.open};
+                                     .open = stall.open};
 }
 
 static bool is_outage(const struct partition_episode *episode)
@@ -113,28 +119,56 @@ static bool is_part_of(const struct partition_outage *loss, const struct partiti
            loss->to_ns <= wait->to_ns + LONG_WAIT_NS;
 }
 
-uint32_t measures_partition_outages(const struct measures *measures,
+/* The episodes of each partition, as linked lists. A link is 1 + a position, or 0 at the end. */
+struct losses {
+    const struct measures *measures;
+    const struct partition_episode *episodes;
+    uint32_t *latest;  /* [partition] */
+    uint32_t *earlier; /* [episode] */
+};
+
+/* Is the wait long, although the partition had a leader for most of it? */
+static bool is_stall(const struct losses *losses, const struct partition_outage *wait)
+{
+    uint64_t leaderless_ns = 0;
+    for (uint32_t link = losses->latest[wait->partition]; link; link = losses->earlier[link - 1]) {
+        struct partition_outage loss = of_episode(losses->measures, &losses->episodes[link - 1]);
+        leaderless_ns += overlap_ns(&loss, wait);
+    }
+    return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
+}
+
+uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
-    const struct partition_episode *episodes;
-    uint32_t episode_count = measures_partitions(measures, &episodes), count = 0;
-    uint32_t partitions = measures_service(measures)->cluster->scenario->layout.partition_count;
-    uint64_t *leaderless_ns = allocate(partitions + 1u, sizeof *leaderless_ns);
+    const struct service *service = measures_service(measures);
+    struct losses losses = {.measures = measures};
+    uint32_t episode_count = measures_partitions(measures, &losses.episodes), count = 0;
+    losses.latest =
+        allocate(service->cluster->scenario->layout.partition_count + 1U, sizeof *losses.latest);
+    losses.earlier = allocate(episode_count + 1U, sizeof *losses.earlier);
     for (uint32_t i = 0; i < episode_count; i++) {
-        struct partition_outage outage = of_episode(measures, &episodes[i]);
-        struct partition_outage wait = of_stall(measures, episodes[i].partition);
-        if (is_part_of(&outage, &wait))
+        struct partition_outage loss = of_episode(measures, &losses.episodes[i]);
+        struct partition_outage wait =
+            of_stall(partition_longest_wait(measures, loss.partition), loss.partition);
+        if (is_part_of(&loss, &wait))
             continue;
-        leaderless_ns[outage.partition] += overlap_ns(&outage, &wait);
-        if (is_outage(&episodes[i]))
-            count = add(outages, count, outage);
+        losses.earlier[i] = losses.latest[loss.partition];
+        losses.latest[loss.partition] = i + 1;
+        if (is_outage(loss.episode))
+            count = add(outages, count, loss, open_first);
     }
-    for (uint32_t partition = 0; partition < partitions; partition++) {
-        struct partition_outage wait = of_stall(measures, partition);
-        if (wait.length_ns >= LONG_WAIT_NS && 2 * leaderless_ns[partition] < wait.length_ns)
-            count = add(outages, count, wait);
+    for (size_t i = 0; i < service->wait_count; i++) {
+        const struct service_wait *one = &service->waits[i];
+        if (one->flow.kind != FLOW_PARTITION || one->first)
+            continue;
+        struct partition_outage wait =
+            of_stall((struct stall){one->from_ns, one->to_ns, one->open}, one->flow.number);
+        if (is_stall(&losses, &wait))
+            count = add(outages, count, wait, open_first);
     }
-    free(leaderless_ns);
+    free(losses.latest);
+    free(losses.earlier);
     put_losses_first(outages, count);
     return count;
 }

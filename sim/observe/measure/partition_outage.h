@@ -21,8 +21,8 @@ enum { PARTITION_OUTAGES_MAX = 16 };
 
 /* Fills in the worst ones, the longest first, but for waits that a loss explains; returns how many.
  * The wait for the first leader counts only if none came. Leaders that moved without a gap come
- * last. */
-uint32_t measures_partition_outages(const struct measures *measures,
+ * last. `open_first`: outages that last to the end come before longer ones. */
+uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
 /* Did a fault cost the leader its leadership although it worked for some of the time? Then the

@@ -196,8 +196,18 @@ void account_close(struct run *run)
     for (uint32_t left = account->open_at_end; left; left &= left - 1)
         if (state_is_harm(run, harms_gravest(left)))
             account->harms |= 1U << harms_gravest(left);
+    if (account->lasted_on_ns[HARM_clients_unserved]) /* the sequel has shown that it was long */
+        account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed = account->harms ? harms_outweighed(account->harms, account->signs) : 0;
     account->expected = account->harms ? expected_of(run, account->harms) : 0;
+}
+
+uint32_t run_partition_outages(const struct run *run,
+                               struct partition_outage outages[PARTITION_OUTAGES_MAX])
+{
+    enum harm_id harm = account_most_serious(&run->account);
+    return measures_partition_outages(
+        run->measures, harm == HARM_partitions_down || harm == HARM_clients_unserved, outages);
 }
 
 /* ---- in words ---- */
@@ -217,6 +227,20 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
     else if (account->lasted_on_ns[id])
         text_add(text, " (and for about %s after the run ended)",
                  short_span(account->lasted_on_ns[id]).text);
+}
+
+void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
+{
+    if (harms_have(named_harms(scenario), id))
+        return;
+    for (uint32_t i = 0; i < scenario->expect.count; i++) {
+        const struct expectation *check = &scenario->expect.items[i];
+        if (check->bound_count != 1 || !is_upper(check->bounds) || !check->bounds->time ||
+            check->window || !lists(harm_at(id)->counts_in, check))
+            continue;
+        text_add(text, " The scenario's limit is %s %s.", check->text, check->bounds->text);
+        return;
+    }
 }
 
 uint32_t account_text(const struct run *run, struct text *text)

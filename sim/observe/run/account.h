@@ -5,6 +5,8 @@
 
 #include "sim/observe/run/state.h"
 
+#include "sim/observe/measure/partition_outage.h"
+
 /* Looks for all harms at the run's end, and which of them the findings so far admit. */
 void account_open(struct run *run);
 /* Decides, with what running on has shown and with the final findings. */
@@ -33,6 +35,13 @@ static inline enum harm_id account_most_serious(const struct account *account)
 /* The states that lasted at the run's duration, other than a request in flight. */
 uint32_t account_open_states(const struct account *account);
 
+/* The worst outages of partitions, beginning with those behind the most serious harm. */
+uint32_t run_partition_outages(const struct run *run,
+                               struct partition_outage outages[PARTITION_OUTAGES_MAX]);
+
+/* A time limit makes a shorter harm expected, which its author may not have meant. Adds a sentence
+ * with that limit, unless the scenario lists the harm by name. */
+void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
 /* Adds the phrase of one harm that the run has. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);
 /* Adds those of all, the most serious first, without those that follow from another. Returns the

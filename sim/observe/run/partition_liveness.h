@@ -11,7 +11,7 @@ struct partition_liveness {
     uint64_t due_ns;    /* when to look again; NS_MAX: never */
     uint16_t *eligible; /* [partition]: its latest ISR that was not empty */
     size_t room;
-    char stuck[200]; /* the first partition that got none, and why; "": there is none */
+    char stuck[280]; /* the first partition that got none, and why; "": there is none */
 };
 
 /* How long a partition may wait after the last change of the cluster. */

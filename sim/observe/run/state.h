@@ -46,7 +46,7 @@ struct asked {
 };
 
 struct liveness_words {
-    char text[240];
+    char text[320];
 };
 
 struct run_options {

@@ -34,12 +34,21 @@ static const struct run *liveness_source(const struct run *run)
     return ran_on && !run->liveness.absent ? run->sequel : run;
 }
 
+struct liveness_words run_liveness_reason(const struct run *run)
+{
+    struct liveness_words words = {""};
+    const struct run *source = liveness_source(run);
+    if (!run->liveness_holds)
+        liveness_reason(&source->liveness, source->cluster, words.text, sizeof words.text);
+    return words;
+}
+
 struct liveness_words run_liveness(const struct run *run)
 {
     struct liveness_words words = {"holds"};
-    const struct run *source = liveness_source(run);
     if (!run->liveness_holds)
-        liveness_text(&source->liveness, source->cluster, words.text, sizeof words.text);
+        snprintf(words.text, sizeof words.text, "%s: %.300s",
+                 run->liveness_absent ? "absent" : "not required", run_liveness_reason(run).text);
     return words;
 }
 

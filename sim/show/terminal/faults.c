@@ -108,3 +108,18 @@ void picture_faults(const struct page *page, const struct scope *scope)
     if (more)
         doc_print(page->doc, "  .. %s more actions\n", short_count(more).text);
 }
+
+void picture_later_faults(const struct page *page, const struct scope *scope)
+{
+    const struct span *spans;
+    size_t count = strip_spans(page->report->strip, &spans), first = 0;
+    while (first < count && in_scope(page, scope, &spans[first]))
+        first++;
+    if (first == count)
+        return;
+    struct text *text = doc_paragraph(page->doc, "", 2);
+    text_add(text, "Later, at %s: ", short_at(spans[first].begin_ns).text);
+    size_t more = count - first - add_joined(page, spans + first, count - first, text);
+    if (more)
+        text_add(text, ", followed by %s", short_counted(more, "action").text);
+}

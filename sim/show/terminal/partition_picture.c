@@ -170,7 +170,7 @@ static uint32_t choose(const struct scope *scope, struct partition_outage *outag
 bool page_partition_picture(const struct page *page)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(page->report->run->measures, outages);
+    uint32_t count = run_partition_outages(page->report->run, outages);
     if (!count)
         return false;
     struct scope scope = picture_scope(page, outages[0].from_ns, outages[0].to_ns);

@@ -361,7 +361,11 @@ bool page_partitions(const struct page *page)
         table.by_cause[table.episodes[i].cause]++;
         table.open[table.episodes[i].cause] += table.episodes[i].outcome == PARTITION_OPEN;
     }
-    bool all = !page->report->brief, has_summary = all || has_bad_elections(page);
+    bool all = !page->report->brief,
+         has_summary =
+             all || has_bad_elections(page) ||
+             fault_find(page->report->run->cluster,
+                        (struct fault_query){.running = true, .effects = EFFECT(REASSIGNS)});
     bool has_table = all || has_several_outages(&table);
     if (has_summary || has_table) {
         doc_heading(page->doc, "PARTITIONS");

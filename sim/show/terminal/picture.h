@@ -25,5 +25,7 @@ bool picture_answers(const struct page *page, const struct scope *scope, uint32_
                      struct lane_words *words);
 /* What the plan did then, a line each. */
 void picture_faults(const struct page *page, const struct scope *scope);
+/* Names the first action after a picture of the cold start. */
+void picture_later_faults(const struct page *page, const struct scope *scope);
 
 #endif

@@ -28,8 +28,16 @@ void page_snapshots(const struct page *page)
     bool wanted = !page->report->brief;
     for (size_t i = 0; i < all->count; i++)
         wanted |= all->items[i].end == CATCH_UP_OPEN || all->items[i].outdated;
-    if (!worst || !wanted)
+    if (!worst)
         return;
+    const char *caveat = is_free(page->report->run->cluster, &all->shipments[worst->shipment])
+                             ? "Snapshots have no size or restore time in this scenario. Set "
+                               "\"size\" and \"restore\" in cluster.raft.snapshot."
+                             : "";
+    if (!wanted) {
+        text_add(doc_paragraph(page->doc, "\n", 0), "%s", caveat);
+        return;
+    }
     doc_heading(page->doc, "SNAPSHOTS");
     doc_print(page->doc, "   %s sent\n", short_count(all->shipment_count).text);
     for (size_t i = 0; i < all->count; i++) {
@@ -42,8 +50,5 @@ void page_snapshots(const struct page *page)
     if (shown < all->count)
         doc_print(page->doc, "%*s.. %s more\n", AT_COLUMN, "",
                   short_count(all->count - shown).text);
-    if (is_free(page->report->run->cluster, &all->shipments[worst->shipment]))
-        text_add(doc_paragraph(page->doc, "", AT_COLUMN),
-                 "Snapshots have no size or restore time in this scenario. Set \"size\" and "
-                 "\"restore\" in cluster.raft.snapshot.");
+    text_add(doc_paragraph(page->doc, "", AT_COLUMN), "%s", caveat);
 }

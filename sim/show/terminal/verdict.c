@@ -47,7 +47,7 @@ static void add_loss(const struct run *run, const struct partition_outage *loss,
 static void add_partitions(const struct run *run, bool loss_is_told, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(run->measures, outages), at = 0;
+    uint32_t count = run_partition_outages(run, outages), at = 0;
     struct stall longest = {0};
     uint32_t worst = 0;
     uint64_t wait_ns = 0;
@@ -110,7 +110,11 @@ static void add_checks(const struct run *run, struct text *text)
         text_add(text, "safe (%zu of %zu rules could be checked), ", checked, rules);
     else if (!broken || library_failed(run))
         text_add(text, "safe, ");
-    if (run->liveness_holds)
+    else
+        text_add(text, "not safe, ");
+    if (run->liveness_absent)
+        text_add(text, "not live, ");
+    else if (run->liveness_holds)
         text_add(text,
                  run_stuck_partition(run) || harms_have(run->account.harms, HARM_partitions_down)
                      ? "Raft is live, "
@@ -136,15 +140,17 @@ static void add_checks(const struct run *run, struct text *text)
 /* A sentence on why the run is not called live; nothing if it is. */
 static void add_liveness(const struct run *run, struct text *text)
 {
-    const struct liveness_words words = run_liveness(run);
-    const char *stuck = run_stuck_partition(run), *colon = strstr(words.text, ": ");
-    const char *reason = colon ? colon + 2 : words.text;
+    const struct liveness_words words = run_liveness_reason(run);
+    const char *stuck = run_stuck_partition(run), *reason = words.text;
     if (run->liveness_holds && stuck)
         text_add(text, "%s.", stuck);
     else if (run->liveness_absent && stuck && strncmp(reason, stuck, strlen(stuck)) == 0)
         text_add(text, "%s.", reason); /* it begins with a partition's name */
     else if (run->liveness_absent)
         text_add(text, "%c%s.", toupper((unsigned char)*reason), reason + 1);
+    else if (!run->liveness_holds && run->cluster->stream->judge.broken &&
+             run->cluster->stream->stopped)
+        text_add(text, "The run stopped there, so liveness was not judged.");
     else if (!run->liveness_holds)
         text_add(text, "raftsim does not require a leader at the end, because %s.", reason);
 }
@@ -190,6 +196,8 @@ static void print_headline(const struct page *page)
                  first ? "" : further_harm_words(amber && !account_unexpected(account)));
         account_harm_text(run, id, text);
         text_add(text, ".");
+        if (harms_have(account->expected, id))
+            account_limit_text(run->scenario, id, text);
         if (amber)
             doc_paint(doc, PAINT_WARN);
         text = doc_paragraph(doc, "", 0);
@@ -197,9 +205,6 @@ static void print_headline(const struct page *page)
     if (harms) {
         add_liveness(run, text);
         text = doc_paragraph(doc, "Result: ", 0);
-        if (run->cluster->stream->judge.broken && !library_failed(run) && !run->liveness_holds &&
-            !run->finding_count)
-            text_add(text, "a safety rule was violated, and there are ");
     }
     add_checks(run, text);
     if (page->report->verified && run->verdict != VERDICT_NONDETERMINISTIC)

@@ -96,7 +96,7 @@ def traces() -> None:
           [one["count"] for one in said["unread"]] == [2, 1] and "Caused by: a.b.OneException" in said["unread"][0]["text"]
           and said["lines"]["continued"] == 12, said)
     claim("errors are quoted even if no line is known, with exit status 2",
-          ran.returncode == 2 and "2 errors, first at 02:10:01.000 (n1.log:1)" in ran.stdout and "recognises no line" in ran.stderr, ran)
+          ran.returncode == 2 and "2 errors, first at 02:10:01.000 (n1.log:1)" in ran.stdout and "no line was recognised" in ran.stderr, ran)
     odd: Files = {"m1.log": LEADS + [etcd(1, "E", "\x07\u202e</script><b>" + "w" * 500 + "é" * 300)]}
     out = run(odd, "--page", "page.html").stdout
     html = (FOLDER / "page.html").read_text()

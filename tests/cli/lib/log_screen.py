@@ -34,6 +34,10 @@ def omissions(page: str, cluster: pathlib.Path, *flags: str) -> list[str]:
 pages = {cluster: diagnose(cluster) for cluster in sorted([*FOLDER.glob("history/*"), *FOLDER.glob("miswired/*")])}
 long = [cluster.name for cluster, page in pages.items() if page.count("\n") > 40]
 claim("nine in ten pages fit 40 lines", pages and len(long) * 10 <= len(pages), long)
+folders = sorted(FOLDER.glob("history/*"))
+long = [folder.name for folder in folders
+        if subprocess.run([PROGRAM, "diagnose", "--runs", "1", folder], capture_output=True, check=False).stdout.count(b"\n") > 40]
+claim("so do those of whole folders, which list the files that are not logs", folders and len(long) * 10 <= len(folders), long)
 lost = [words for cluster, page in pages.items() for words in omissions(page, cluster)]
 claim("no step is shortened, and every warning is at least counted", not lost, lost)
 

@@ -75,7 +75,8 @@ struct cure {
     char own[CURE_TEXT]; /* the change in the words of the preset's system; "": there are none */
     enum effort effort;
     uint32_t traits;
-    bool by_command; /* an operator transfers leadership; no setting does */
+    bool names_version; /* `own` is another version, not a setting of this one */
+    bool by_command;    /* an operator transfers leadership; no setting does */
     bool softens; /* at best: it wishes an accident away, or is a timer that hides or shortens it */
     bool shortens; /* a timeout after which a leader counts as lost */
     bool lengthens;

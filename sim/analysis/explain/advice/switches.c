@@ -101,6 +101,7 @@ static void add_switch(struct cures *cures, const struct switch_row *row)
     if (json_member(json_member(json_member(cures->tree, "cluster"), "raft"), row->key))
         set_everywhere(cures, cure, row->key, "true");
     cure_say(cure, own, "%s or later", preset->pre_vote_since);
+    cure->names_version = true;
 }
 
 /* ---- the program around Raft ---- */

@@ -17,8 +17,9 @@ static void calm_text(const struct advice *advice, struct text *text)
 void necessary_text(const struct advice *advice, struct text *text)
 {
     const struct lines *parts = &advice->necessary;
-    if (!advice->before.tried || (!parts->count && advice->subject <= SUBJECT_BEGINNING &&
-                                  (advice->at_floor || !advice->scenario.item_count)))
+    if (!advice->before.tried || !advice->before.scores[0].decided ||
+        (!parts->count && advice->subject <= SUBJECT_BEGINNING &&
+         (advice->at_floor || !advice->scenario.item_count)))
         return;
     if (advice->subject == SUBJECT_PROBED)
         text_add(text, "raftsim added a client that waits for its writes, and found a problem that "
@@ -82,31 +83,7 @@ static const char *amount_name(const struct aim *aim)
         return "the measured latency";
     if (aim->gauge == GAUGE_LEADERLESS || aim->harm == HARM_no_leader)
         return "the time without a leader";
-    return aim->of_partitions ? "the longest write stall" : "the longest client wait";
-}
-
-/* "Most runs .." */
-static void harm_predicate(enum harm_id harm, struct text *text)
-{
-    static const char *const predicates[HARM_COUNT] = {
-        [HARM_safety] = "violate a safety rule",
-        [HARM_data_lost] = "lose acknowledged data",
-        [HARM_no_leader] = "end without a working leader",
-        [HARM_partitions_down] = "end with offline partitions",
-        [HARM_clients_unserved] = "leave clients without service",
-        [HARM_long_outage] = "go a long time without a leader",
-        [HARM_client_outage] = "keep clients waiting for a long time",
-        [HARM_term_churn] = "have too many elections",
-        [HARM_apply_stalled] = "have a stalled state machine",
-        [HARM_followers_behind] = "have followers that do not catch up",
-        [HARM_requests_failed] = "have many failed requests",
-        [HARM_step_unfinished] = "leave an operator's step unfinished",
-        [HARM_backlog] = "build up a backlog of requests",
-    };
-    if (predicates[harm])
-        text_add(text, "%s.", predicates[harm]);
-    else
-        text_add(text, "have another problem (%s).", harm_at(harm)->title);
+    return aim->of_partitions ? "the longest write stall" : "the longest client outage";
 }
 
 static const char *change_words(const struct cure *cure)
@@ -122,6 +99,16 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
              amount_text(aim, shown_amount(aim, score)).text);
 }
 
+/* A problem at the end of the run may be fixed although an earlier outage remains the longest. */
+static bool time_hides_gain(const struct advice *advice, const struct cure *cure)
+{
+    const struct score *after = cure->variant.scores, *before = advice->before.scores;
+    const struct aim *aim = &advice->trials.aim;
+    return aim->gauge == GAUGE_COUNT && amount_is_time(aim) &&
+           !harms_have(after->harms, aim->harm) &&
+           shown_amount(aim, after) >= shown_amount(aim, before);
+}
+
 static void effect_text(const struct advice *advice, const struct cure *cure, struct text *text)
 {
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
@@ -129,6 +116,10 @@ static void effect_text(const struct advice *advice, const struct cure *cure, st
     if (is_broken(after) || is_broken(before) || aim->harm == HARM_safety) {
         text_add(text, " With %s, the run %s a safety rule.", change_words(cure),
                  is_broken(after) ? "violates" : "no longer violates");
+        return;
+    }
+    if (time_hides_gain(advice, cure)) {
+        text_add(text, " With %s, the run no longer ends in an outage.", change_words(cure));
         return;
     }
     text_add(text, " In this run, %s goes from ", amount_name(aim));
@@ -158,6 +149,9 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
     else if (!judgement->seeds)
         text_add(text, " The problem did not occur with %s, so the improvement may be luck.",
                  short_counted(trials->count - 1, "other seed").text);
+    else if (time_hides_gain(advice, cure))
+        text_add(text, " The fix also helps on %u of %s.", judgement->better,
+                 short_counted(judgement->seeds, "other seed").text);
     else if (judgement->seeds == 1)
         text_add(text, " With one other seed, it goes from %s to %s.", before.text, after.text);
     else if (judgement->better == judgement->seeds)
@@ -169,15 +163,15 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
                  judgement->better, judgement->seeds, before.text, after.text);
     if (judgement->left == HARM_COUNT)
         return;
-    text_add(text, " Even with %s, most runs ", change_words(cure));
-    harm_predicate(judgement->left, text);
+    text_add(text, " Even with %s, most runs %s.", change_words(cure),
+             harm_at(judgement->left)->predicate);
 }
 
 /* The system's words if it has any, else a change that is short enough to read. */
 static void name_text(const struct advice *advice, const struct cure *cure, struct text *text)
 {
     enum { SHORT = 60 };
-    if (cure->kind->effort == EFFORT_VERSION && *cure->own && strchr(cure->own, '=') == NULL)
+    if (cure->names_version)
         text_add(text, " (%s)", cure->own);
     else if (*cure->own)
         text_add(text, " (%s%s%s)", advice->scenario.preset ? advice->scenario.preset : "",
@@ -243,10 +237,10 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
         else if (judgement->single_voter)
             text_add(text,
                      " But the cluster then has a single voter and cannot survive any failure.");
-        else if (gains && trades) {
-            text_add(text, " But the change causes a less serious problem: more runs ");
-            harm_predicate(judgement->added, text);
-        } else
+        else if (gains && trades)
+            text_add(text, " But the change caused a less serious problem: more runs %s.",
+                     harm_at(judgement->added)->predicate);
+        else
             text_add(
                 text,
                 " The change prevents the elections, but clients wait for the old leader instead.");
@@ -286,8 +280,8 @@ static bool may_help(const struct advice *advice, const struct cure *cure)
 static void tried_line(const struct advice *advice, const struct cure_kind *traded,
                        struct lines *lines)
 {
-    enum { PER_SENTENCE = 3 };
-    struct lines tried = {0};
+    struct text tried = {0};
+    bool several = false;
     for (size_t i = 0; i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
         bool told = cure->second || cure->kind == traded || may_help(advice, cure);
@@ -298,20 +292,14 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
         const char *does = *cure->kind->does && strstr(cure->does, cure->kind->does + 1)
                                ? cure->kind->does
                                : cure->does; /* without an "If .., " */
-        text_add(lines_add(&tried, ""), "%c%.*s", tolower((unsigned char)*does),
+        several = tried.count > 0;
+        text_add(&tried, "%s%c%.*s", several ? "; " : "", tolower((unsigned char)*does),
                  (int)strcspn(does + 1, ":"), does + 1);
     }
-    struct text *text = tried.count ? lines_add(lines, "no help") : NULL;
-    for (uint32_t i = 0; i < tried.count; i++) {
-        bool ends = i + 1 == tried.count || (i + 1) % PER_SENTENCE == 0;
-        const char *before = i % PER_SENTENCE ? ";"
-                             : i              ? (ends ? " This change did not help either:"
-                                                      : " These changes did not help either:")
-                             : ends           ? "This change did not help:"
-                                              : "These changes did not help:";
-        text_add(text, "%s %s%s", before, text_of(&tried.items[i].text), ends ? "." : "");
-    }
-    lines_close(&tried);
+    if (tried.count)
+        text_add(lines_add(lines, "no help"), "%s did not help: %s.",
+                 several ? "These changes" : "This change", text_of(&tried));
+    text_close(&tried);
 }
 
 /* Delays that outlast the timeout every week may still be too rare to show in the long run. */
@@ -414,7 +402,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     if (advice->veto.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->veto));
-    if (advice->untried)
+    if (advice->untried && advice->before.scores[0].decided)
         text_add(lines_add(lines, "not tried"),
                  "raftsim skipped %s because the run is long. Raise --runs to try more.",
                  short_counted(advice->untried, "change").text);

@@ -36,6 +36,8 @@ static bool is_told(const struct explain *explain, uint32_t at)
     const struct page *page = &explain->page;
     const struct episode *episode = &page->episodes[at];
     uint32_t longer = 0;
+    if (at == 0 && page->episode_count > 1 && worst_episode(explain) == 0)
+        return true;
     if (at == 0)
         return episode->terms > 1 || episode->outcome != OUTCOME_ELECTED ||
                (page->episode_count == 1 && !measures_of_topics(page->report->run->measures));
@@ -99,7 +101,7 @@ static void episodes(const struct explain *explain)
         episode_lines(explain, i, &lines);
         lines_print(&explain->page, &lines);
         lines_close(&lines);
-        if (i == longest_episode(explain) && explain->page.episodes[i].terms > 1)
+        if (i == worst_episode(explain) && explain->page.episodes[i].terms > 1)
             campaign_table(explain, i);
     }
     untold_line(explain, told);
@@ -136,8 +138,7 @@ static void head(const struct explain *explain, const struct advice *advice)
 static bool worst_partition_outage(const struct explain *explain, struct partition_outage *worst)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    if (!partitions_are_worst(explain) ||
-        !measures_partition_outages(explain->run->measures, outages))
+    if (!partitions_are_worst(explain) || !run_partition_outages(explain->run, outages))
         return false;
     *worst = outages[0];
     return true;
@@ -147,13 +148,15 @@ static bool worst_partition_outage(const struct explain *explain, struct partiti
 static const struct service_wait *worst_wait(const struct explain *explain)
 {
     const struct service_wait *wait = run_long_wait(explain->run);
-    const struct episode *episode = &explain->page.episodes[longest_episode(explain)];
+    const struct episode *episode = &explain->page.episodes[worst_episode(explain)];
+    if (harms_have(explain->run->account.harms, HARM_no_leader))
+        return NULL;
     return wait && wait->to_ns - wait->from_ns > lasted_ns(explain->run, episode) ? wait : NULL;
 }
 
 static uint64_t worst_instant_ns(const struct explain *explain)
 {
-    const struct episode *episode = &explain->page.episodes[longest_episode(explain)];
+    const struct episode *episode = &explain->page.episodes[worst_episode(explain)];
     const struct service_wait *wait = worst_wait(explain);
     struct partition_outage outage;
     if (explain->cluster->stream->judge.broken)
@@ -243,19 +246,21 @@ static void worst_section(const struct explain *explain)
     } else if (!worst_wait(explain)) {
         if (page->episode_count == 1)
             idle_lines(explain, &lines);
-        if (!lines.count && is_told(explain, longest_episode(explain)))
-            campaign_table(explain, longest_episode(explain));
+        if (!lines.count && is_told(explain, worst_episode(explain)))
+            campaign_table(explain, worst_episode(explain));
         section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);
     }
 }
 
-/* The summary describes the longest outage, which need not be the last. */
 static void open_end_section(const struct explain *explain)
 {
     const struct page *page = &explain->page;
     struct lines lines = {0};
-    if (page->episode_count > 1 && page->episodes[page->episode_count - 1].outcome == OUTCOME_OPEN)
-        ended_line(explain, page->episode_count - 1, &lines);
+    uint32_t last = page->episode_count - 1;
+    bool is_in_summary =
+        worst_episode(explain) == last && harms_have(explain->run->account.harms, HARM_no_leader);
+    if (last && page->episodes[last].outcome == OUTCOME_OPEN && !is_in_summary)
+        ended_line(explain, last, &lines);
     section(page, "NO LEADER AT THE END", &lines);
 }
 

@@ -67,6 +67,9 @@ static struct harm_sign find(const struct harm_view *view)
         return search.sign;
     search.sign.count = max_u64(search.sign.count, 1);
     search.sign.limit_ns = search.due_ns - (cluster->now_ns - search.sign.length_ns);
+    /* A wait that has not reached its limit says less about the run than a longer outage. */
+    if (search.sign.length_ns <= search.sign.limit_ns)
+        search.sign.cost_ns = max_u64(search.sign.length_ns, 1);
     return search.sign;
 }
 

@@ -186,7 +186,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     const struct item *item = &view->cluster->scenario->items[sign->subject];
     const struct evidence run = evidence_of(view);
     const char *why = why_idle(&run, sign->subject);
-    text_add(text, "the %s at %s %s", item->action->name, item->place.path,
+    text_add(text, "the %s in %s %s", item->action->name, item->place.path,
              *why ? "had no effect" : "never fired");
     if (!*why && item->when.given)
         text_add(text, " (its trigger is %s event number %u)", record_info(item->when.kind)->name,

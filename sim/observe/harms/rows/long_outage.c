@@ -48,7 +48,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     if (!sign->subject)
         harm_leaderless_text(view, text);
     else
-        text_add(text, "%s had no leader for %s",
+        text_add(text, "%s had no working leader for %s",
                  partition_name(view->cluster->scenario, sign->subject - 1).text,
                  short_span(sign->length_ns).text);
 }

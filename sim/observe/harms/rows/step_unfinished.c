@@ -83,7 +83,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     else if (action_does(deed->action, REPEATED_REQUESTS) && !deed->running)
         text_add(text, "was abandoned after %s", short_span(deed->ended_ns - deed->began_ns).text);
     else
-        text_add(text, "had not completed after %s", short_span(sign->length_ns).text);
+        text_add(text, "remained unfinished for %s", short_span(sign->length_ns).text);
     if (sign->count > 1)
         text_add(text, ", and %s did not finish either",
                  short_counted(sign->count - 1, "other step").text);

@@ -97,7 +97,7 @@ static void add_told(const struct facts *facts, const struct partition_episode *
                      const cJSON *told, cJSON *item)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(facts->report->run->measures, outages);
+    uint32_t count = run_partition_outages(facts->report->run, outages);
     for (uint32_t i = 0; i < count && i < (uint32_t)cJSON_GetArraySize(told); i++)
         if (outages[i].episode && outages[i].from_ns == episode->begin_ns) {
             cJSON_AddItemToObject(item, "told",
@@ -154,7 +154,7 @@ static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outa
 {
     const struct run *run = facts->report->run;
     struct partition_outage stalls[PARTITION_OUTAGES_MAX];
-    uint32_t count = measures_partition_outages(run->measures, stalls);
+    uint32_t count = run_partition_outages(run, stalls);
     for (uint32_t i = 0; i < count; i++) {
         const struct partition_outage *stall = &stalls[i];
         struct text cause = {0};
