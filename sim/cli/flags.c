@@ -26,6 +26,11 @@ bool take_output(void *field, const char *argument, struct error *error)
     return take_text(field, argument, error);
 }
 
+bool take_scenario_output(void *field, const char *argument, struct error *error)
+{
+    return take_text(field, argument, error);
+}
+
 bool take_store(void *field, const char *argument, struct error *error)
 {
     return take_text(field, argument, error);
@@ -196,9 +201,9 @@ static enum flags_end check_operands(const struct usage *usage, uint32_t given, 
     return wrong(usage, error.text);
 }
 
-static bool is_written(const struct given_flag *given)
+static bool is_output(const struct given_flag *given)
 {
-    return given->flag->take == take_output || given->flag->take == take_store;
+    return given->flag->take == take_output || given->flag->take == take_scenario_output;
 }
 
 /* In `--format trace --out trace`, the first argument names no file. */
@@ -213,18 +218,20 @@ static bool check_output(const struct given_flag *output, const struct given_fla
     const char *flag = output->flag->name, *path = output->argument;
     bool is_input = false;
     for (; *operands; operands++)
-        is_input |= argument_names(*operands, path);
+        is_input |= operand_names(*operands, path);
     for (const struct given_flag *other = given->items; other < given->items + given->count;
          other++)
-        if (!is_written(other))
+        if (!is_output(other) && other->flag->take != take_store)
             is_input |= may_name_file(other) && argument_names(other->argument, path);
         else if (!replaces(other, output) && is_same_file(path, other->argument))
             return refuse(error, "--%s and --%s would both write %.200s", flag, other->flag->name,
                           path);
+    const char *kind = protected_kind(path);
+    if (kind && output->flag->take == take_scenario_output)
+        return true;
     if (is_input)
         return refuse(error, "--%s would overwrite the input file %.200s", flag, path);
     /* An input may also follow a flag whose argument was forgotten: `test --junit *.json`. */
-    const char *kind = protected_kind(path);
     return !kind || refuse(error, "--%s would overwrite %.200s, which is %s", flag, path, kind);
 }
 
@@ -233,8 +240,7 @@ static enum flags_end check_outputs(const struct usage *usage, const struct give
 {
     struct error error;
     for (size_t i = 0; i < given->count; i++)
-        if (given->items[i].flag->take == take_output &&
-            !check_output(&given->items[i], given, operands, &error))
+        if (is_output(&given->items[i]) && !check_output(&given->items[i], given, operands, &error))
             return wrong(usage, error.text);
     return FLAGS_GO;
 }

@@ -28,6 +28,8 @@ bool take_text(void *field, const char *argument, struct error *error); /* const
 /* The same for a file that the command replaces. flags_read refuses an input, another output, or a
  * file that outputs.h protects. */
 bool take_output(void *field, const char *argument, struct error *error);
+/* The same for a scenario. Protected files are left to the command's check_scenario_output. */
+bool take_scenario_output(void *field, const char *argument, struct error *error);
 /* The same for a results file that the command adds to. */
 bool take_store(void *field, const char *argument, struct error *error);
 

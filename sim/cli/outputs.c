@@ -1,10 +1,13 @@
 #include "sim/cli/outputs.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/store/store.h"
+#include "sim/base/paths.h"
+#include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
 
 /* Reading anything else, such as a pipe, could block or use up the input. */
@@ -73,19 +76,46 @@ static bool tree_names(const cJSON *parent, const char *scenario, const char *pa
     return found;
 }
 
+static bool scenario_names(const char *scenario, const char *path)
+{
+    struct json json;
+    bool found = false;
+    if (open_scenario(&json, scenario)) /* its own strings, such as "name", are no paths */
+        for (const cJSON *part = json.root->child; part && !found; part = part->next)
+            found = tree_names(part, scenario, path);
+    json_close(&json);
+    return found;
+}
+
 bool argument_names(const char *argument, const char *path)
 {
     const char *equals = strchr(argument, '=');
+    return is_regular(path) &&
+           (has_same_inode(path, argument) || (equals && has_same_inode(path, equals + 1)) ||
+            scenario_names(argument, path));
+}
+
+static bool may_be_scenario(const char *path)
+{
+    return ends_with(path, ".json") || ends_with(path, ".yaml") || ends_with(path, ".yml");
+}
+
+bool operand_names(const char *operand, const char *path)
+{
+    struct paths scenarios = {0};
+    struct error ignored; /* the command reports it */
+    char *file = NULL;
     if (!is_regular(path))
         return false;
-    if (has_same_inode(path, argument) || (equals && has_same_inode(path, equals + 1)))
-        return true;
-    struct json json;
-    bool found = false;
-    if (open_scenario(&json, argument)) /* its own strings, such as "name", are no paths */
-        for (const cJSON *part = json.root->child; part && !found; part = part->next)
-            found = tree_names(part, argument, path);
-    json_close(&json);
+    if (path_is_folder(operand))
+        paths_below(&scenarios, operand, may_be_scenario, &ignored);
+    else if (scenario_find(operand, &file, &ignored))
+        paths_add(&scenarios, file);
+    bool found = has_same_inode(path, operand);
+    for (size_t i = 0; i < scenarios.count && !found; i++)
+        found = scenario_names(scenarios.items[i], path);
+    paths_close(&scenarios);
+    free(file);
     return found;
 }
 
@@ -103,12 +133,12 @@ const char *protected_kind(const char *path)
     return is_scenario ? "a scenario" : NULL;
 }
 
-bool check_scenario_output(const char *path, const char *key, const char *mark, struct error *error)
+bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
+                           struct error *error)
 {
     struct json json;
-    const char *text =
-        open_scenario(&json, path) ? cJSON_GetStringValue(json_member(json.root, key)) : NULL;
-    const char *kind = text && strstr(text, mark) ? NULL : protected_kind(path);
+    const char *kind =
+        open_scenario(&json, path) && is_own(json.root) ? NULL : protected_kind(path);
     json_close(&json);
     return !kind ||
            refuse(error, "%.200s is %s that this command did not write; choose another output file",

@@ -24,6 +24,12 @@ shrink=(shrink --set 'expect={"leaders.count": "== 1"}' --budget 100ms)
 diagnose=(diagnose history/etcd-3.4-json-21 --runs 1)
 refused "shrink keeps a scenario that it did not write" "did not write" "${shrink[@]}" sub/a.json --out sub/a.json
 refused "  and so does diagnose" "did not write" "${diagnose[@]}" --scenario sub/a.json
+sed 's/a.txt/backlogged/' sub/a.json >b.json
+refused "  whatever its name" "did not write" "${diagnose[@]}" --scenario b.json
+refused "  nor does it share a file with its page" "would both write" "${diagnose[@]}" --scenario new --out new
+refused "shrink keeps the scenario's settings" "the input file" "${shrink[@]}" sub/a.json --out sub/etcd.yml
+refused "  as does a scenario that is given by name" "the input file" run sub/a --out sub/etcd.yml
+refused "  or by its folder" "the input file" test sub --junit sub/etcd.yml
 holds "none of these changed a file" test "$before" = "$(cksum sub/* other.yml runs)" -a ! -e new
 
 "$program" "${shrink[@]}" sub/a.json --out min.json >/dev/null

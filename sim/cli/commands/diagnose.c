@@ -44,7 +44,7 @@ static const struct flag flags[] = {
     {"page", "FILE", "same as --out", take_output, .offset = AT(page)},
     {"scenario", "FILE",
      "also write a scenario that replays the incident, so that you can try other settings",
-     take_text, .offset = AT(scenario)},
+     take_scenario_output, .offset = AT(scenario)},
     {"runs", "N", "test each recommendation by simulating N seeds (default: 200)", take_count,
      .offset = AT(advice_seeds)},
     {"advice-seeds", "N", "same as --runs", take_count, .offset = AT(advice_seeds)},
@@ -227,6 +227,12 @@ static bool check_output(const char *path, struct error *error)
            refuse(error, "the output file %.200s is a log, and would be overwritten", path);
 }
 
+static bool is_replay(const cJSON *scenario)
+{
+    const char *name = cJSON_GetStringValue(json_member(scenario, "name"));
+    return name && strcmp(name, REPLAY_NAME) == 0;
+}
+
 static int command(int argc, char **argv)
 {
     struct diagnose_flags given = {.advice_seeds = ADVICE_SEEDS};
@@ -236,7 +242,7 @@ static int command(int argc, char **argv)
         return flags_status(end);
     struct error error;
     if (!check_output(given.page, &error) || !check_output(given.scenario, &error) ||
-        (given.scenario && !check_scenario_output(given.scenario, "name", REPLAY_NAME, &error))) {
+        (given.scenario && !check_scenario_output(given.scenario, is_replay, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;
     }

@@ -36,7 +36,8 @@ static const struct flag flags[] = {
      "(see the "
      "scenario key continue_after)",
      take_text, .offset = AT(rule)},
-    {"out", "MIN.json", "write the reduced scenario to this file", take_text, .offset = AT(out)},
+    {"out", "MIN.json", "write the reduced scenario to this file", take_scenario_output,
+     .offset = AT(out)},
     FLAGS_SCENARIO(AT(settings)),
     FLAG_STRICT(AT(settings)),
     {"budget", "TIME", "end the search after this time (default: 60s)", take_duration,
@@ -293,6 +294,12 @@ static int work(struct shrink *shrink, const char *program, const struct shrink_
     return caught ? STATUS_SIGNAL + caught : STATUS_HELD;
 }
 
+static bool is_shrunk(const cJSON *scenario)
+{
+    const char *description = cJSON_GetStringValue(json_member(scenario, "description"));
+    return description && strstr(description, SHRUNK_MARK);
+}
+
 static int command(int argc, char **argv)
 {
     struct shrink_flags given = {.budget_ns = 60 * NS_PER_S};
@@ -304,7 +311,7 @@ static int command(int argc, char **argv)
         return flags_status(end);
     if (!given.out)
         return fault("expected --out MIN.json, the file for the reduced scenario", STATUS_USAGE);
-    if (!check_scenario_output(given.out, "description", SHRUNK_MARK, &error))
+    if (!check_scenario_output(given.out, is_shrunk, &error))
         return fault(error.text, STATUS_USAGE);
     interrupt_watch();
     int status = STATUS_USAGE;
