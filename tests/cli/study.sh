@@ -62,7 +62,7 @@ tells "  have their first harm at the lowest" "Harm first appears at 700ms"
 # ---- the headline claims only what is significant, and large enough to matter ----
 
 expect "harm in a few runs" 0 report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
-tells "  is named" "Some runs had problems, for example in row all"
+tells "  is named" "Harm occurred at all"
 holds "  but ranks no row" lacks "Worst"
 expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'
@@ -135,3 +135,7 @@ holds "  and are not called harmless" lacks "No harm was found"
 holds "a row that is worse is not put down to chance" lacks -E "no clear change|which could be chance"
 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --both 'accept=["read-never-stale"]' >"$folder/out"
 tells "accepted rules are noted" "accepted rules do not fail a run: read-never-stale"
+"$program" new --preset etcd-3.6 --fault zone >"$folder/zone.json"
+"$program" report "$folder/zone.json" --runs 60 --matrix election-timeout=1000,1500 --out "$folder/zone" >/dev/null 2>"$folder/out"
+tells "a longer timeout raises the limit for the same client outage" "left clients without service"
+holds "  which does not make it the best" lacks -E "Best: 1500|Worst: 1000"

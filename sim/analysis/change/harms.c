@@ -7,9 +7,10 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Other tails of the sign test. With the same seeds, 7 seeds against B and none against A are a
- * reason for doubt. With other seeds on each side, all rows together take chance for a
+/* Tails of the sign test. With the same seeds, 10 seeds against B and none against A are enough,
+ * and 7 are a reason for doubt. With other seeds on each side, all rows together take chance for a
  * change in 1 of 100,000 comparisons at most. */
+#define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
 /* Amounts of harm that differ by a smaller share are the same, whatever the tolerance. */

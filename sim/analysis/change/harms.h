@@ -5,9 +5,6 @@
 
 #include "sim/analysis/change/comparison.h"
 
-/* The tail of the sign test: 10 seeds against B and none against A are significant. */
-#define TAIL_SAME_SEEDS 1e-3
-
 /* The rows: those of enum harm_id, then missed expectations. */
 enum { ROW_MISSED = HARM_COUNT, HARM_ROWS };
 _Static_assert(HARM_ROWS < 32, "a set of rows is one word");

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "sim/analysis/matrix/matrix.h"
-#include "sim/base/statistics.h"
 #include "sim/show/light.h"
 
 enum { RISES = 1, FALLS = 2 };
@@ -129,25 +128,14 @@ static bool find_lead(const struct matrix *matrix, struct lead *lead)
 
 /* ---- the best and the worst ---- */
 
-/* Higher is worse: the verdict of the run, then whether it has a harm. */
-static uint32_t badness_of(const struct run_facts *facts)
-{
-    return 2 * (VERDICT_PASS - facts->verdict) + (facts->account.harms != 0);
-}
-
-/* Does the row fail, or have a harm, on significantly more seeds than the other? */
+/* As `compare` judges harms, failed checks and undecided runs. Counting the runs with a harm would
+ * favour long timeouts, which raise the limits of harms. */
 static bool is_more_harmed(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
-    const struct runs *runs = matrix->report->runs;
-    const struct side *sides = runs->sides + matrix->report->first_row;
-    uint64_t worse = 0, better = 0;
-    for (uint64_t at = 0; at <= runs->last - runs->first; at++) {
-        if (!runs_has(runs, runs->first + at))
-            continue;
-        worse += badness_of(&sides[row].facts[at]) > badness_of(&sides[other].facts[at]);
-        better += badness_of(&sides[row].facts[at]) < badness_of(&sides[other].facts[at]);
-    }
-    return worse > better && coin_leans(better, worse, TAIL_SAME_SEEDS);
+    const struct compare_report *report = matrix->report;
+    struct harm_comparison harms =
+        harms_compare(report->runs, report->first_row + other, report->first_row + row, 0);
+    return harms.verdict == WORTH_WORSE || harms.undecided.worth != WORTH_SAME;
 }
 
 /* By the row's verdict against A: 1 for worse, -1 for better, else 0. */
@@ -444,8 +432,8 @@ static const char *harm_opening(const struct matrix *matrix)
             depends = !matrix->outcomes[other].harms && is_more_harmed(matrix, row, other);
     }
     if (harmed == count)
-        return "Every row has problems, for example row";
-    return depends ? "Harm first appears at" : "Some runs had problems, for example in row";
+        return "Every row has harm, starting with";
+    return depends ? "Harm first appears at" : "Harm occurred at";
 }
 
 static void add_harm(const struct matrix *matrix, struct text *text)
