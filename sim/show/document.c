@@ -91,7 +91,7 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
     }
     size_t begin = column->right ? room_before((size_t)at, &cell->words) : (size_t)at;
     size_t latest = room_before(doc->columns, &cell->words);
-    if (column->breaks && doc_cursor(doc) >= begin)
+    if (column->breaks && doc_cursor(doc) >= min_u64(begin, latest))
         text_add(&doc->text, "\n");
     move_to(doc, begin < latest ? begin : latest);
     add_painted(doc, cell->paint, text_of(&cell->words));

@@ -68,7 +68,7 @@ plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do":
  {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
 explain slow-start.json
 tells "a long startup comes before a normal failover" "The election at startup took 20.3 s" \
-    "no two voters could reach each other" "later lost its leader once"
+    "no two voters could reach each other" "later lost its leader once, for 1.37 s"
 
 after_broker_crash() # a second fault
 {
@@ -80,10 +80,13 @@ after_broker_crash() # a second fault
     explain kafka.json
 }
 after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
-tells "a second, shorter stall of a partition is reported" "also stalled from 45.000 s to 52.004 s"
+tells "a second, shorter stall of a partition is reported" "orders/0 stalled from 45.000 s to 52.004 s"
 after_broker_crash '{"at": "54s", "do": "stop", "node": ["b1", "b3"]}'
 tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 57250ms"
 tells "  and its fix is not measured by that failover" "the run no longer ends in an outage"
 
 explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"
+
+explain "$PWD/scenarios/random-members-partitions.json"
+tells "a passing outage at the end does not displace the longest" "The longest outage began" "NO LEADER AT THE END"

@@ -269,7 +269,7 @@ tells "a leader that refuses its vote hears no leader but itself" \
     "n2 and n3 had recently heard from the leader n1" "n1 was still the leader."
 cluster full etcd-3.5 3 '{"at": "10s", "do": "disk-full", "node": "n1", "for": "5s"}'
 explain "$folder/full.json"
-tells "a disk that is full stops the leader" "n1 stopped after a failed disk write (line 4)."
+tells "a disk that is full stops the leader" "n1 stopped when a disk write failed (line 4)."
 cluster busy etcd-3.5 3 '{"at": "10s", "do": "slow", "node": "n1", "add": "5s", "for": "5s"}'
 explain "$folder/busy.json"
 tells "a leader that is too slow was not paused" "n1 was blocked by slow processing" "the slow processing on n1 (line 4)."

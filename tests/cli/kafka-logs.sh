@@ -159,7 +159,7 @@ seq 5000 | while read -r i; do
 done
 timed_out 00:20,000 0
 diagnose "$folder"/*.log
-tells "thousands of partitions are counted" "5,000 partitions moved to broker 1 (2,500) and broker 2 (2,500)" \
+tells "thousands of partitions are counted" "5,000 partitions moved to broker 1 (2,500 of them) and broker 2 (2,500)" \
     "5,000 of 5,001 partitions have an out-of-sync replica"
 expect "and their page stays short" 0 test "$(wc -l <"$folder/out")" -lt 50
 

@@ -24,6 +24,8 @@ for change in "--set network.latency=2ms" "--matrix network.latency=2ms,3ms"; do
     tells "  with the same words" 'LIBRARY FAILED'
     holds "  and no violation" lacks -E 'SAFETY BROKEN|violated a safety rule|breaks a rule'
 done
+expect "so does a report" 3 "$program" report storm-of-cuts --runs 30 --backend "$asserts" --out "$folder/report"
+holds "  with the same words" complained 'Failed. LIBRARY FAILED.'
 library at-once "$(in_step 'abort();')"
 expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
 tells "  as one of the library" 'LIBRARY FAILED at'

@@ -130,7 +130,7 @@ apart() # command, timeline: on four brokers and three controllers; the page is 
     "$program" "$1" "$folder/apart.json" -v | tr -s '\n ' ' ' >"$folder/out"
 }
 apart run '{"at": "20s", "do": "disk-stall", "node": "n2", "for": "100s"}'
-holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] had no leader for 100 s.* producers waited up to 99[.0-9]* s'
+holds "the verdict names a partition that acknowledges nothing" said 'PASS, but t/[0-3] had no working leader for 100 s.* producers waited up to 99[.0-9]* s'
 holds "a broker whose disk hangs is not paused" lacks 'pause'
 apart run '{"at": "80s", "do": "crash", "node": "all", "power": true, "for": "20s"}'
 holds "the verdict names lost records" said 'PASS, but [0-9,]* acknowledged records were lost'
@@ -179,3 +179,6 @@ explain_faults '{"at": "5s", "do": "crash", "node": "b2", "for": "25s"},
     {"at": "5s", "do": "crash", "node": "b3"}, {"at": "16s", "do": "crash", "node": "b1"}'
 holds "replicas are said to be down only until one restarts" \
     eval 'says "were down until b2 restarted" && says "but that broker was no longer in the ISR"'
+
+"$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
+holds "overlapping stalls count each of the 9 partitions at most once" says_like "clicks/1 and [1-8] more: 44.8 s"

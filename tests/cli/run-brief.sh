@@ -50,3 +50,6 @@ for command in run sweep; do
     "$program" $command "$folder/zone.json" --set seed=11 --set sweep.seeds=11..11 >"$folder/out"
     tells "$command names the limit that makes a harm expected" "limit is client.outage_ms <= 26s"
 done
+"$program" run scenarios/majority-lost.json >"$folder/out" \
+    --set 'expect={"startup.total_ms.max": "<= 5s", "failover.total_ms.max": "<= 100s"}'
+holds "  but no limit on another part of the run" lacks "limit is startup"

@@ -220,3 +220,6 @@ plan lossy '{"duration": "12s", "cluster": {"nodes": 5, "raft": {"preset": "etcd
 expect "a sweep in which some leaders resume" 0 "$program" sweep "$folder/lossy.json" --seeds 1..200 -v
 tells "  accounts for each failover of the headline" "(n = 6)" "failover[link], n = 3, excluding 3 where the old leader resumed"
 tells "  and a mean that rounds to 1 is singular" "1 leader change;"
+
+expect "CSV of too few runs for a check is undecided" 6 "$program" sweep scenarios/leader-crash.json --runs 3 --format csv
+holds "  and standard error says why" complained "2 sweep checks could not be judged"

@@ -14,3 +14,7 @@ find scenarios -name '*.json' | sort | while read -r plan; do
 done >"$folder/pages"
 holds "the pages of all $(grep -c '^scenarios/' "$folder/pages") scenarios" fits "$folder/pages"
 holds "and all that stands in them is said" sh -c "! grep -F '(null)' '$folder/pages'"
+
+"$program" new --preset paper --fault loss >"$folder/loss.json"
+"$program" compare "$folder/loss.json" --set network.loss=1% >"$folder/out"
+holds "three long times for each side of a comparison fit 80 columns" fits

@@ -643,7 +643,7 @@ def was_under_way(page):
         "became_follower", page.campaign["at_ns"] + 1, page.begin - 1, node=page.node)
 
 
-@claim("^{n} started term .* and had been campaigning since {t}")
+@claim("^{n} started term .*, after campaigning since {t}")
 def campaigned_since(page, node, since):
     return page.name_campaign(node, since)
 
@@ -908,7 +908,7 @@ def part_within_whole(_page, whole, part):
     return part.low <= whole.high
 
 
-@claim("^(?:Failure detection|Voting) took {d}", "had no quorum for {d}", "leader needed {d}")
+@claim("^Failure detection took {d}", "^The election ended {d} after", "had no quorum for {d}", "leader needed {d}")
 def within_outage(page, part):
     return part.low <= page.end - page.begin
 

@@ -147,8 +147,8 @@ static void print_beside(const struct runs *runs, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"", .at = 0},
                                                 {"times: p50, p99, max", .at = 12},
-                                                {"A", .at = 34},
-                                                {"B", .at = 58, .breaks = true},
+                                                {"A", .at = 33},
+                                                {"B", .at = 57, .breaks = true},
                                                 {0}};
     struct beside table = {doc, {&runs->sides[0].results, &runs->sides[1].results}, ""};
     doc_table(doc, columns);

@@ -116,7 +116,7 @@ static void add_takers(const struct handover *handover, struct text *text)
         else
             text_add(text, "broker %" PRId32, taker->broker);
         if (count > 1)
-            text_add(text, " (%s)", short_count(taker->count).text);
+            text_add(text, i ? " (%s)" : " (%s of them)", short_count(taker->count).text);
         rest -= taker->count;
     }
     if (rest)

@@ -408,7 +408,7 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
         return;
     }
     if (first != campaign_timed_out(explain, deposing))
-        text_add(text, " and had been campaigning since %s",
+        text_add(text, ", after campaigning since %s",
                  short_at(explain->page.campaigns[first].at_ns).text);
     text_add(text, ".");
     waited_text(explain, first, text);

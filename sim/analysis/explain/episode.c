@@ -311,7 +311,10 @@ static void rest_line(const struct explain *explain, const uint32_t *told, uint3
     for (uint32_t i = 0; i < FAILURE_COUNT; i++)
         if (failures[i])
             text_add(text, " %s failed because %s.",
-                     short_counted(failures[i], term ? "campaign" : "pre-vote").text,
+                     failures[i] < count
+                         ? short_counted(failures[i], term ? "campaign" : "pre-vote").text
+                     : count > 1 ? "They all"
+                                 : "It",
                      failure_words((enum failure)i));
     answers_text(&answers, text);
 }

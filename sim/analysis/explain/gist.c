@@ -18,7 +18,7 @@ uint32_t worst_episode(const struct explain *explain)
     const struct episode *episodes = explain->page.episodes;
     uint32_t last = explain->page.episode_count - 1;
     bool ends_leaderless = harms_have(run->account.harms, HARM_no_leader);
-    if (last == 0 || (ends_leaderless && quorum_missing_now(explain)))
+    if (last == 0)
         return last;
     bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
                       !run->account.signs[HARM_long_outage].subject;
@@ -238,7 +238,7 @@ static void phase_text(const struct explain *explain, uint32_t at, struct text *
                  first_commit_ns(explain, episode) == episode->end_ns ? "commit its first entry"
                                                                       : "start serving");
     else
-        text_add(text, " Voting took %s.",
+        text_add(text, " The election ended %s after the first campaign began.",
                  short_span(episode->elected_ns - episode->detect_ns).text);
 }
 
@@ -365,7 +365,7 @@ static void liveness_reason_text(const struct run *run, struct text *text)
 {
     text_add(text,
              run->liveness_absent ? "Liveness was violated: %s. "
-                                  : " raftsim does not require a leader in this run, because %s.",
+                                  : " Liveness was not checked at the end, because %s.",
              run_liveness_reason(run).text);
 }
 
@@ -433,8 +433,9 @@ void gist_text(const struct explain *explain, struct text *text)
         failures_text(explain, 0, text);
     }
     if (count && at == 0)
-        text_add(text, " The cluster later lost its %s %s.", office ? "controller" : "leader",
-                 short_times(count).text);
+        text_add(text, " The cluster later lost its %s %s, for %s%s.",
+                 office ? "controller" : "leader", short_times(count).text,
+                 count > 1 ? "a total of " : "", short_span(without_ns(explain)).text);
     if (!run->liveness_absent && !run->liveness_holds)
         liveness_reason_text(run, text);
     partition_gist(explain, told, text);

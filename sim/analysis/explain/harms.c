@@ -25,8 +25,6 @@ static void faults_text(const struct explain *explain, struct fault_query query,
         text_add(text, ", plus %s", short_others(count - FAULTS_NAMED_MAX, "fault").text);
     if (count)
         text_add(text, ".");
-    else if (!fault_find(explain->cluster, query))
-        text_add(text, "No injected fault was active at that time.");
     else
         drop_last(text, ' ');
 }

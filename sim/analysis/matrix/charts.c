@@ -49,9 +49,11 @@ static void finish(struct canvas *canvas, const char *suffix, const char *captio
         text_file_name(&file, suffix);
     if (!matrix_is_complete(canvas->matrix))
         text_add(&diagram->title, " (INCOMPLETE)");
-    text_add(next_note(canvas), "%s%s, seeds %" PRIu64 "..%" PRIu64,
-             compare_is_unsafe(runs) ? "SAFETY BROKEN; " : "",
-             canvas->report->variants[0].scenario.name, runs->first, runs->last);
+    struct text *note = next_note(canvas);
+    if (compare_is_unsafe(runs))
+        text_add(note, "%s; ", runs_unsafe_headline(runs));
+    text_add(note, "%s, seeds %" PRIu64 "..%" PRIu64, canvas->report->variants[0].scenario.name,
+             runs->first, runs->last);
     if (!diagram->count) {
         draw_forget(canvas->folder, text_of(&file));
     } else if (canvas->drawn != DRAWN_FAILED) {

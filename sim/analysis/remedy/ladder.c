@@ -282,8 +282,8 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
     add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), says[HOW_FORCE]);
-    warn(ladder,
-         "This can lose acknowledged writes: all that the members you keep have not committed.");
+    warn(ladder, "This can lose acknowledged writes. Any write that the remaining members have not "
+                 "committed may be lost.");
     if (!says[HOW_RESTORE])
         return;
     text_add(ladder_add(ladder, RUNG_FORCE, "restore"),

@@ -9,7 +9,8 @@ static void add_source(const struct study *study, const struct source *source, s
     must(summary != NULL);
     struct text *name = doc_row(doc, text_of(&source->name));
     if (sweep->unsafe)
-        text_add(name, ": SAFETY BROKEN in %s", short_counted(sweep->unsafe, "run").text);
+        text_add(name, ": %s in %s", sweep_unsafe_headline(sweep),
+                 short_counted(sweep->unsafe, "run").text);
     doc_cell(doc, short_count(summary->count + summary->unended).text);
     for (size_t i = 0; i < TOLD; i++)
         sweep_cell(sweep_quantile(summary, i), doc);

@@ -85,7 +85,7 @@ static enum light add_headline(const struct study *study, struct text *words)
         text_add(words,
                  status_of(study) == verdict_status(VERDICT_UNDECIDED) ? "Undecided." : "Failed.");
     if (sweep->verdicts[VERDICT_SAFETY])
-        text_add(words, " SAFETY BROKEN.");
+        text_add(words, " %s.", sweep_unsafe_headline(sweep));
     if (!whole)
         text_add(words, " The sweep has only %s.", text_of(&incomplete));
     if (harms.count && !says_but)

@@ -129,7 +129,7 @@ void overview_title(const struct suite *suite, struct text *text)
         text_add(text, failed ? ", and %u more %s a harm" : ", but %u %s a harm", amber,
                  amber == 1 ? "has" : "have");
     else if (expected && !failed)
-        text_add(text, ", but %u fail%s as expected", expected, expected == 1 ? "s" : "");
+        text_add(text, ", %u with expected harm", expected);
     if (vetoed)
         text_add(text, "; a shorter timeout is not advised in %u", vetoed);
 }

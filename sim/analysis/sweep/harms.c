@@ -73,6 +73,12 @@ bool sweep_only_library_failed(const struct sweep *sweep)
     return runs > 0 && runs == sweep->unsafe;
 }
 
+const char *sweep_unsafe_headline(const struct sweep *sweep)
+{
+    return sweep_only_library_failed(sweep) ? rule_headline(sweep->scenario, LIBRARY_FAILED)
+                                            : "SAFETY BROKEN";
+}
+
 /* If every harm is expected, a passing headline has said so; beside an unexpected one, each does.
  */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)

@@ -99,7 +99,7 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
 static void add_failure(const struct sweep_report *report, int status, struct text *text)
 {
     static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "TWO RUNS FROM ONE SEED",
-                                        [VERDICT_SAFETY] = "SAFETY BROKEN",
+
                                         [VERDICT_LIVENESS] = "LIVENESS ABSENT",
                                         [VERDICT_EXPECTATION] = "EXPECTATION MISSED",
                                         [VERDICT_UNDECIDED] = "UNDECIDED",
@@ -110,9 +110,7 @@ static void add_failure(const struct sweep_report *report, int status, struct te
     while (verdict < VERDICT_DIED && verdict_status((enum verdict)verdict) != status)
         verdict++;
     must(verdict != VERDICT_PASS);
-    bool only_library = verdict == VERDICT_SAFETY && sweep_only_library_failed(sweep);
-    text_add(text, "%s",
-             only_library ? rule_headline(sweep->scenario, LIBRARY_FAILED) : words[verdict]);
+    text_add(text, "%s", verdict == VERDICT_SAFETY ? sweep_unsafe_headline(sweep) : words[verdict]);
     if (sweep->verdicts[verdict])
         sweep_runs_text(sweep, sweep->verdicts[verdict], text);
     const char *gap = sweep->verdicts[verdict] ? "; " : ": ";
@@ -414,11 +412,14 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
         doc_print(doc, "Add -v for the settings, all tables and histograms.\n");
 }
 
-/* Rows cannot say that some are missing, so stderr does. */
+/* Rows cannot say that some are missing, or why the exit status is not 0, so stderr does. */
 static void print_csv(const struct sweep_report *report)
 {
     struct doc doc = doc_terminal();
     print_incomplete(report, &doc);
+    if (sweep_status(report->sweep, report->findings, report->finding_count) !=
+        verdict_status(VERDICT_PASS))
+        print_headline(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
     sweep_csv(report->columns, report->store, &report->sweep->range, report->out);

@@ -161,6 +161,8 @@ enum light sweep_light(const struct sweep *sweep, int status);
 const char *sweep_amber_words(const struct sweep *sweep);
 /* Is each of the unsafe runs one in which the library failed, and no rule broke before? */
 bool sweep_only_library_failed(const struct sweep *sweep);
+/* For the unsafe runs: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
+const char *sweep_unsafe_headline(const struct sweep *sweep);
 /* Adds "term churn in 3 of 40 runs" for one of sweep->news. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
 /* Adds that for all of them, the gravest first, and what an older store lacks; or nothing. */

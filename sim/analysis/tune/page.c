@@ -296,7 +296,10 @@ void tune_table(const struct tune *tune, bool all, struct doc *doc)
 void add_trouble(const struct tune *tune, struct text *text)
 {
     if (tune->broken)
-        text_add(text, "SAFETY BROKEN in %s. Use raftsim sweep to find the cause.",
+        text_add(text, "%s in %s. Use raftsim sweep to find the cause.",
+                 tune->broken == tune->library_failures
+                     ? rule_headline(tune->scenario, LIBRARY_FAILED)
+                     : "SAFETY BROKEN",
                  short_counted(tune->broken, "run").text);
     if (tune->lost)
         text_add(text, "%sraftsim crashed on %s.", tune->broken ? " " : "",

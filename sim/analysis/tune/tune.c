@@ -49,9 +49,11 @@ static void execute(struct tune *tune, struct runs *runs, const char *what)
     runs->metrics_only = true;
     runs_execute(runs, tune->jobs, what);
     tune->lost += runs->lost;
-    for (uint32_t side = 0; side < runs->side_count; side++)
+    for (uint32_t side = 0; side < runs->side_count; side++) {
+        tune->library_failures += runs->sides[side].library_failures;
         for (uint64_t i = 0; i <= runs->last - runs->first; i++)
             tune->broken += runs->sides[side].facts[i].broken;
+    }
 }
 
 /* ---- crashes ---- */

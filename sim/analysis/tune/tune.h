@@ -128,6 +128,7 @@ struct tune {
     struct harm_change harms[HARM_COUNT]; /* in which A and B are the same side */
     uint32_t outweighed;                  /* of those: see harms_outweighed */
     uint64_t broken;                      /* runs that broke safety */
+    uint64_t library_failures;            /* those of them in which only the user's code failed */
     uint64_t lost;                        /* runs at which raftsim itself ended */
 };
 

@@ -30,7 +30,7 @@ bool partition_outage_is_late(const struct partition_outage *outage)
 /* Waits begin with a record each, so those that mostly overlap are one. */
 static bool is_same(const struct partition_outage *a, const struct partition_outage *b)
 {
-    if (!a->episode != !b->episode)
+    if (!a->episode != !b->episode || a->open != b->open)
         return false;
     if (a->episode)
         return partition_outage_has(a, b->episode);
@@ -138,6 +138,38 @@ static bool is_stall(const struct losses *losses, const struct partition_outage 
     return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
 }
 
+static int longest_first(const void *a, const void *b)
+{
+    const struct partition_outage *one = a, *other = b;
+    if (one->length_ns != other->length_ns)
+        return one->length_ns < other->length_ns ? 1 : -1;
+    return (one->partition > other->partition) - (one->partition < other->partition);
+}
+
+/* The longest are added first, so that each stall is compared with the one that stands for it. In
+ * any other order, a chain of overlapping stalls would merge into one. */
+static uint32_t add_stalls(const struct losses *losses, struct partition_outage *outages,
+                           uint32_t count, bool open_first)
+{
+    const struct service *service = measures_service(losses->measures);
+    struct partition_outage *stalls = allocate(service->wait_count + 1, sizeof *stalls);
+    size_t stall_count = 0;
+    for (size_t i = 0; i < service->wait_count; i++) {
+        const struct service_wait *wait = &service->waits[i];
+        if (wait->flow.kind != FLOW_PARTITION || wait->first)
+            continue;
+        struct partition_outage one =
+            of_stall((struct stall){wait->from_ns, wait->to_ns, wait->open}, wait->flow.number);
+        if (is_stall(losses, &one))
+            stalls[stall_count++] = one;
+    }
+    stable_sort(stalls, stall_count, sizeof *stalls, longest_first);
+    for (size_t i = 0; i < stall_count; i++)
+        count = add(outages, count, stalls[i], open_first);
+    free(stalls);
+    return count;
+}
+
 uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
@@ -158,15 +190,7 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
         if (is_outage(loss.episode))
             count = add(outages, count, loss, open_first);
     }
-    for (size_t i = 0; i < service->wait_count; i++) {
-        const struct service_wait *one = &service->waits[i];
-        if (one->flow.kind != FLOW_PARTITION || one->first)
-            continue;
-        struct partition_outage wait =
-            of_stall((struct stall){one->from_ns, one->to_ns, one->open}, one->flow.number);
-        if (is_stall(&losses, &wait))
-            count = add(outages, count, wait, open_first);
-    }
+    count = add_stalls(&losses, outages, count, open_first);
     free(losses.latest);
     free(losses.earlier);
     put_losses_first(outages, count);

@@ -229,18 +229,25 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
                  short_span(account->lasted_on_ns[id]).text);
 }
 
+/* A limit on one kind of episode, or on a window, may have nothing to do with the harm. */
+static bool limits_whole_run(const struct expectation *check, enum harm_id id)
+{
+    struct metric_ref ref;
+    const char *statistic = NULL;
+    return check->bound_count == 1 && is_upper(check->bounds) && check->bounds->time &&
+           !check->window && lists(harm_at(id)->counts_in, check) &&
+           expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
+}
+
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
 {
-    if (harms_have(named_harms(scenario), id))
-        return;
-    for (uint32_t i = 0; i < scenario->expect.count; i++) {
-        const struct expectation *check = &scenario->expect.items[i];
-        if (check->bound_count != 1 || !is_upper(check->bounds) || !check->bounds->time ||
-            check->window || !lists(harm_at(id)->counts_in, check))
-            continue;
-        text_add(text, " The scenario's limit is %s %s.", check->text, check->bounds->text);
-        return;
-    }
+    const struct expectation *limit = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->expect.count; i++)
+        if (limits_whole_run(&scenario->expect.items[i], id) && count++ == 0)
+            limit = &scenario->expect.items[i];
+    if (count == 1 && !harms_have(named_harms(scenario), id))
+        text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 
 uint32_t account_text(const struct run *run, struct text *text)

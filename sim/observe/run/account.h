@@ -40,7 +40,7 @@ uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
 /* A time limit makes a shorter harm expected, which its author may not have meant. Adds a sentence
- * with that limit, unless the scenario lists the harm by name. */
+ * with that limit, if there is just one and the scenario does not list the harm by name. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text);
 /* Adds the phrase of one harm that the run has. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text);

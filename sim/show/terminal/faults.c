@@ -121,5 +121,5 @@ void picture_later_faults(const struct page *page, const struct scope *scope)
     text_add(text, "Later, at %s: ", short_at(spans[first].begin_ns).text);
     size_t more = count - first - add_joined(page, spans + first, count - first, text);
     if (more)
-        text_add(text, ", followed by %s", short_counted(more, "action").text);
+        text_add(text, ", and %s more action%s", short_count(more).text, more == 1 ? "" : "s");
 }

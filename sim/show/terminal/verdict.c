@@ -150,9 +150,9 @@ static void add_liveness(const struct run *run, struct text *text)
         text_add(text, "%c%s.", toupper((unsigned char)*reason), reason + 1);
     else if (!run->liveness_holds && run->cluster->stream->judge.broken &&
              run->cluster->stream->stopped)
-        text_add(text, "The run stopped there, so liveness was not judged.");
+        text_add(text, "The run stopped there, so liveness was not checked.");
     else if (!run->liveness_holds)
-        text_add(text, "raftsim does not require a leader at the end, because %s.", reason);
+        text_add(text, "Liveness was not checked at the end, because %s.", reason);
 }
 
 void verdict_text(const struct run *run, struct text *text)
