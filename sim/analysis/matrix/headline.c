@@ -130,12 +130,30 @@ static bool find_lead(const struct matrix *matrix, struct lead *lead)
 
 /* As `compare` judges harms, failed checks and undecided runs. Counting the runs with a harm would
  * favour long timeouts, which raise the limits of harms. */
-static bool is_more_harmed(const struct matrix *matrix, uint32_t row, uint32_t other)
+static struct harm_comparison harms_against(const struct matrix *matrix, uint32_t row,
+                                            uint32_t other)
 {
     const struct compare_report *report = matrix->report;
-    struct harm_comparison harms =
-        harms_compare(report->runs, report->first_row + other, report->first_row + row, 0);
+    return harms_compare(report->runs, report->first_row + other, report->first_row + row, 0);
+}
+
+/* Is the row significantly worse in any respect? Two rows can each be so. */
+static bool is_more_harmed(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    struct harm_comparison harms = harms_against(matrix, row, other);
     return harms.verdict == WORTH_WORSE || harms.undecided.worth != WORTH_SAME;
+}
+
+/* Does only this row have a harm that counts against it, however rarely? */
+static bool is_harmed_alone(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    if (!matrix->outcomes[row].harms || matrix->outcomes[other].harms)
+        return false;
+    struct harm_comparison harms = harms_against(matrix, row, other);
+    for (enum harm_id id = 0; id < HARM_COUNT; id++)
+        if (harms.rows[id].against[1] > harms.rows[id].against[0])
+            return true;
+    return false;
 }
 
 /* By the row's verdict against A: 1 for worse, -1 for better, else 0. */
@@ -166,6 +184,8 @@ static bool is_surely_worse(const struct matrix *matrix, struct lead lead, uint3
     bool rises = lead.course->worse == WORSE_HIGHER;
     if (outcome)
         return outcome > 0;
+    if (is_more_harmed(matrix, other, row)) /* each is worse in its own way */
+        return false;
     if (matrix->outcomes[row].vetoed && !matrix->outcomes[other].vetoed)
         return true;
     return lead.course->worse != WORSE_NEITHER && verdicts_allow_trend(matrix, lead) &&
@@ -188,7 +208,8 @@ static bool is_worse(const struct matrix *matrix, struct lead lead, const uint32
         return outcome > 0;
     if (by_veto && one->vetoed != other->vetoed)
         return one->vetoed;
-    if (by_veto && (one->harms != 0) != (other->harms != 0))
+    if (by_veto &&
+        (is_harmed_alone(matrix, rows[0], rows[1]) || is_harmed_alone(matrix, rows[1], rows[0])))
         return one->harms != 0;
     if (first.known != second.known || first.at_least != second.at_least)
         return first.known != second.known ? first.known : first.at_least;
@@ -364,8 +385,7 @@ static void add_trend(const struct matrix *matrix, struct text *text)
 static bool rivals_best(const struct matrix *matrix, struct lead lead, uint32_t row, uint32_t best)
 {
     return matrix->outcomes[row].verdict == matrix->outcomes[best].verdict &&
-           (matrix->outcomes[row].harms != 0) == (matrix->outcomes[best].harms != 0) &&
-           !is_surely_worse(matrix, lead, row, best);
+           !is_harmed_alone(matrix, row, best) && !is_surely_worse(matrix, lead, row, best);
 }
 
 /* Names the best or worst row, and those that the runs cannot tell from it: " Best: 5 or 7". False:
@@ -432,7 +452,7 @@ static const char *harm_opening(const struct matrix *matrix)
             depends = !matrix->outcomes[other].harms && is_more_harmed(matrix, row, other);
     }
     if (harmed == count)
-        return "Every row has harm, starting with";
+        return "Every row has harm, for example at";
     return depends ? "Harm first appears at" : "Harm occurred at";
 }
 
