@@ -95,11 +95,6 @@ bool argument_names(const char *argument, const char *path)
             scenario_names(argument, path));
 }
 
-static bool may_be_scenario(const char *path)
-{
-    return ends_with(path, ".json") || ends_with(path, ".yaml") || ends_with(path, ".yml");
-}
-
 bool operand_names(const char *operand, const char *path)
 {
     struct paths scenarios = {0};
@@ -108,7 +103,7 @@ bool operand_names(const char *operand, const char *path)
     if (!is_regular(path))
         return false;
     if (path_is_folder(operand))
-        paths_below(&scenarios, operand, may_be_scenario, &ignored);
+        scenarios_below(&scenarios, operand, &ignored);
     else if (scenario_find(operand, &file, &ignored))
         paths_add(&scenarios, file);
     bool found = has_same_inode(path, operand);

@@ -64,6 +64,9 @@ plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "cras
 explain fatal.json
 tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 29750ms"
 holds "  and a longer run is not offered as the fix" lacks 'Increase "duration"'
+explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
+    --set 'timeline[1].at=395s'
+tells "  however long that one was" "The last outage began at 395.000 s"
 plan slow-start '{"duration": "60s", '"$etcd"', "timeline": [{"at": "40s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "0s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]], "for": "20s"}]}'
 explain slow-start.json

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # Sentences that no claim can judge are not checked. Lower this number when claims are added.
-unclaimed=221
+unclaimed=216
 holds "the sentences about random runs are true, and no more than $unclaimed of them are unchecked" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$unclaimed"
 

@@ -165,6 +165,11 @@ def was_removed(page, at, node):
     return any(node in fault.nodes for fault in page.facts.faults_between(0, at.high, "remove-node", "replace-node"))
 
 
+@claim("^A quorum is {i} of the {i} voters")
+def quorum_is_majority(_page, quorum, voters):
+    return quorum == voters // 2 + 1
+
+
 @claim("[Tt]he election at startup took {d}")
 def first_leader_served(page, length):
     first = next(one for one in page.facts.find("serving") if one["node"])

@@ -18,7 +18,9 @@ uint32_t worst_episode(const struct explain *explain)
     const struct episode *episodes = explain->page.episodes;
     uint32_t last = explain->page.episode_count - 1;
     bool ends_leaderless = harms_have(run->account.harms, HARM_no_leader);
-    if (last == 0)
+    bool stays_leaderless =
+        ends_leaderless && run->account.ran_on_ns && harms_have(run->account.open, HARM_no_leader);
+    if (last == 0 || (stays_leaderless && quorum_missing_now(explain)))
         return last;
     bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
                       !run->account.signs[HARM_long_outage].subject;
@@ -433,9 +435,11 @@ void gist_text(const struct explain *explain, struct text *text)
         failures_text(explain, 0, text);
     }
     if (count && at == 0)
-        text_add(text, " The cluster later lost its %s %s, for %s%s.",
+        text_add(text, " The cluster later lost its %s %s, for %s%s%s.",
                  office ? "controller" : "leader", short_times(count).text,
-                 count > 1 ? "a total of " : "", short_span(without_ns(explain)).text);
+                 count > 1 ? "a total of " : "",
+                 explain->page.episodes[count].outcome == OUTCOME_OPEN ? "at least " : "",
+                 short_span(without_ns(explain)).text);
     if (!run->liveness_absent && !run->liveness_holds)
         liveness_reason_text(run, text);
     partition_gist(explain, told, text);

@@ -14,8 +14,9 @@ bool has_controller(const struct run *run);
 bool partitions_are_worst(const struct explain *explain);
 /* Did a follower need snapshots for longer than leaders were missing, and cost no leader? */
 bool catch_up_is_worst(const struct explain *explain);
-/* The episode that the summary describes: the longest, including its time after the run ended. The
- * start counts only if it is the only one, or part of a long outage. */
+/* The episode that the summary describes: a loss of quorum that outlasts the sequel, else the
+ * longest, including its time in the sequel. The start counts only if it is alone, or part of a
+ * long outage. */
 uint32_t worst_episode(const struct explain *explain);
 
 /* Says so if a limit stopped the run before its end; else adds nothing. */

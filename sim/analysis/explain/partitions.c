@@ -236,7 +236,8 @@ static void other_stall_text(const struct explain *explain, struct text *text)
     uint32_t count = run_partition_outages(explain->run, outages);
     for (const struct partition_outage *one = outages + 1; one < outages + count; one++)
         if (!one->episode && (one->from_ns > outages->to_ns || one->to_ns < outages->from_ns)) {
-            text_add(text, " In a separate incident, writes to %s stalled from %s to %s.",
+            text_add(text, " %s, writes to %s stalled from %s to %s.",
+                     one->from_ns < outages->from_ns ? "Earlier" : "Later",
                      partition_name(explain->page.scenario, one->partition).text,
                      short_at(one->from_ns).text, short_at(one->to_ns).text);
             return;

@@ -99,7 +99,6 @@ void sweep_harm_commands(const struct sweep_report *report, struct doc *doc)
 static void add_failure(const struct sweep_report *report, int status, struct text *text)
 {
     static const char *const words[] = {[VERDICT_NONDETERMINISTIC] = "TWO RUNS FROM ONE SEED",
-
                                         [VERDICT_LIVENESS] = "LIVENESS ABSENT",
                                         [VERDICT_EXPECTATION] = "EXPECTATION MISSED",
                                         [VERDICT_UNDECIDED] = "UNDECIDED",

@@ -122,7 +122,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
             !bound_holds(bound, answer->at_most))
             doubt(finding);
         if (finding->held && needed) {
-            snprintf(finding->got_text, sizeof finding->got_text, "? (needs %.20s runs)",
+            snprintf(finding->got_text, sizeof finding->got_text, "- (needs %.20s runs)",
                      short_count(needed).text);
             finding->runs_needed = needed;
             doubt(finding);
