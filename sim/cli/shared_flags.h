@@ -125,7 +125,7 @@ struct settings_flag {
         status, meaning                                                                            \
     }
 #define EXIT_INPUT EXIT_ROW(2, "the input is invalid")
-#define EXIT_SAFETY EXIT_ROW(3, "a safety rule was violated")
+#define EXIT_SAFETY EXIT_ROW(3, "a safety rule was violated, or your own code failed")
 #define EXIT_LIVENESS EXIT_ROW(4, "no leader was elected although a healthy quorum was connected")
 #define EXIT_DETERMINISM EXIT_ROW(5, "two runs with the same seed gave different results")
 #define EXIT_UNDECIDED(why) EXIT_ROW(6, "undecided: " why)

@@ -207,6 +207,11 @@ bool only_elector_is_own(const struct scenario *scenario)
     return scenario->elector && scenario->elector->build && !scenario->nodes[1].backend.build;
 }
 
+bool judge_library_failed(const struct judge *judge)
+{
+    return judge->broken && strcmp(judge->rule, LIBRARY_FAILED) == 0;
+}
+
 const char *rule_headline(const struct scenario *scenario, const char *rule)
 {
     if (strcmp(rule, LIBRARY_FAILED) != 0)

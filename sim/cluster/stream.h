@@ -28,6 +28,9 @@ struct judge {
     uint16_t own_from, own_to; /* the part of `detail` that a failed library wrote, or 0 and 0 */
 };
 
+/* True if the run stopped because the user's code failed, rather than at a safety rule. */
+bool judge_library_failed(const struct judge *judge);
+
 /* Who wants to see records. */
 struct subscription {
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);

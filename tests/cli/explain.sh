@@ -134,6 +134,7 @@ tells "a leader that hangs is told from one that works" "n1 is the leader, but i
     "It is still sending heartbeats."
 explain scenarios/split-vote.json --at 2.09s
 tells "an instant includes all that happens in it" "n2 is a candidate in term 2" "n3 is a candidate in term 2"
+tells "after a summary" "summary There is no leader."
 tells "and the end of each log" "Its log ends at index 1 (term 1)."
 explain scenarios/leader-crash.json --at 99s
 tells "an instant after the end is that of the end" "at 12.000 s (the run ended before 99.000 s)"

@@ -18,14 +18,21 @@ holds "  not as broken safety" lacks -E 'safety broken|violated a safety rule'
 holds "  and marks no earlier record as the cause" lacks 'broken here'
 expect "so does a sweep" 3 "$program" sweep storm-of-cuts --runs 30 --jobs 2 --backend "$asserts"
 tells "  with the same words" 'LIBRARY FAILED in' 'node->state.term != 17'
+holds "  and no violation" lacks "safety rule"
 holds "  which are printed at most once for each worker" test "$(grep -c 'term != 17' "$folder/err")" -le 2
 for change in "--set network.latency=2ms" "--matrix network.latency=2ms,3ms"; do
     expect "so does compare ${change% *}" 3 "$program" compare storm-of-cuts --runs 30 --backend "$asserts" "${change% *}" "${change#* }"
     tells "  with the same words" 'LIBRARY FAILED'
-    holds "  and no violation" lacks -E 'SAFETY BROKEN|violated a safety rule|breaks a rule'
+    holds "  and no violation" lacks -E 'SAFETY BROKEN|violate[ds] a safety rule'
 done
 expect "so does a report" 3 "$program" report storm-of-cuts --runs 30 --backend "$asserts" --out "$folder/report"
 holds "  with the same words" complained 'Failed. LIBRARY FAILED.'
+plan churn '{"duration": "9s", "cluster": {"nodes": 3}, "network": {"latency": "200ms"}}'
+expect "explain finds a setting that avoids the crash" 0 "$program" explain follower-isolated-rejoins --backend "$asserts" -v
+tells "  and calls the crash a failure" 'the run no longer ends with a failure in your code'
+holds "  not a violation" lacks -iE 'safety|rule was broken'
+expect "no baseline is saved of it" 3 "$program" baseline save "$folder/churn.json" --runs 30 --backend "$asserts"
+holds "  and the message blames the library" complained 'not saved: your code failed'
 library at-once "$(in_step 'abort();')"
 expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
 tells "  as one of the library" 'LIBRARY FAILED at'

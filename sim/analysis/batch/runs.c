@@ -127,8 +127,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
 {
     const struct account *account = &run->account;
     judged->verdict = run->only_unjudged ? VERDICT_PASS : run->verdict;
-    const struct judge *judge = &run->cluster->stream->judge;
-    judged->library_failed = judge->broken && strcmp(judge->rule, LIBRARY_FAILED) == 0;
+    judged->library_failed = judge_library_failed(&run->cluster->stream->judge);
     judged->absent = run->liveness_absent;
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;

@@ -189,7 +189,7 @@ static void add_rate(struct text *text, const struct comparison *c, int row)
     static const char *const words[RATES] = {[RATE_TERMS] = "an election takes more than one term",
                                              [RATE_RISING] = "terms keep rising",
                                              [RATE_DISRUPTED] = "a working leader is replaced",
-                                             [RATE_BROKEN] = "B breaks a rule",
+                                             [RATE_BROKEN] = "B violates a safety rule",
                                              [RATE_UNENDED] = "no leader is elected"};
     const struct rate *rate = &c->rates[row];
     if (row == RATE_UNENDED && rate->sides[1].hits == 0) {

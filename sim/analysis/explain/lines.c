@@ -22,12 +22,27 @@ void lines_close(struct lines *lines)
     *lines = (struct lines){0};
 }
 
+/* Labels are released values of the JSON field "what". People see a clearer name for these. */
+static const char *shown_label(const char *label)
+{
+    static const struct {
+        const char *label, *shown;
+    } names[] = {{"so", "summary"},
+                 {"on the way", "messages"},
+                 {"nobody", "replicas"},
+                 {"ordinary", "impact"}};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(label, names[i].label) == 0)
+            return names[i].shown;
+    return label;
+}
+
 void lines_print(const struct page *page, const struct lines *lines)
 {
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct labelled_line *line = &lines->items[i];
         char label[sizeof line->label + 2];
-        snprintf(label, sizeof label, "  %s", line->label);
+        snprintf(label, sizeof label, "  %s", shown_label(line->label));
         text_add(line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
                                : doc_paragraph(page->doc, label, TEXT_COLUMN),
                  "%s", text_of(&line->text));

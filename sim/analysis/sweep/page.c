@@ -286,7 +286,7 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
 {
     static const char *const words[] = {[VERDICT_NONDETERMINISTIC] =
                                             "The results were not repeatable",
-                                        [VERDICT_SAFETY] = "A safety rule broke",
+                                        [VERDICT_SAFETY] = "A safety rule was violated",
                                         [VERDICT_LIVENESS] = "Liveness failed",
                                         [VERDICT_EXPECTATION] = "A check failed",
                                         [VERDICT_UNDECIDED] = "The verdict is undecided",
@@ -294,7 +294,9 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
         struct text *text = doc_paragraph(doc, i == 0 || report->verbose ? "\n" : "", 0);
-        text_add(text, "%s in %s", words[group->verdict], short_counted(group->runs, "run").text);
+        bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+        text_add(text, "%s in %s", own_code ? "Your code failed" : words[group->verdict],
+                 short_counted(group->runs, "run").text);
         if (group->rule)
             text_add(text, " (%s)", group->rule);
         if (group->harm == HARM_COUNT)

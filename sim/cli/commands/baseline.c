@@ -106,11 +106,11 @@ static bool is_broken(enum verdict verdict)
     return verdict == VERDICT_SAFETY || verdict == VERDICT_LIVENESS;
 }
 
-static const char *broken_words(enum verdict verdict)
+static const char *broken_words(const struct runs *runs, enum verdict verdict)
 {
-    return verdict == VERDICT_SAFETY
-               ? "safety is broken"
-               : "no leader was elected although a healthy quorum was connected";
+    if (verdict != VERDICT_SAFETY)
+        return "no leader was elected although a healthy quorum was connected";
+    return runs_failed_library(runs) ? "your code failed" : "a safety rule was violated";
 }
 
 static int refused(const struct job *job, int status)
@@ -179,7 +179,7 @@ static int save(struct job *job, cJSON *saved)
         refuse(&job->error, "%s: not saved: %s", path,
                runs->lost           ? "raftsim crashed on a seed"
                : interrupt_signal() ? "interrupted"
-                                    : broken_words(verdict));
+                                    : broken_words(runs, verdict));
         refused(job, status);
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         status = refused(job, STATUS_OUTPUT);
@@ -203,7 +203,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     if (check->verdict == VERDICT_UNDECIDED)
         printf("undecided  %s  %s\n", name, check->why);
     else if (is_broken(check->verdict))
-        printf("not ok  %s  %s\n", name, broken_words(check->verdict));
+        printf("not ok  %s  %s\n", name, broken_words(check->runs, check->verdict));
     else if (check->verdict == VERDICT_EXPECTATION)
         printf("not ok  %s  WORSE than the baseline\n", name);
     else if (check->same_runs)
@@ -251,7 +251,7 @@ static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
         print_check(job, check);
     status = verdict_status(check->verdict);
     if (is_broken(check->verdict)) {
-        refuse(&job->error, "%s: %s", job->file, broken_words(check->verdict));
+        refuse(&job->error, "%s: %s", job->file, broken_words(check->runs, check->verdict));
         refused(job, status);
     }
     return status;

@@ -10,13 +10,6 @@
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
-/* No rule is broken: the library that is tested cannot go on. */
-static bool library_failed(const struct run *run)
-{
-    return run->cluster->stream->judge.broken &&
-           strcmp(run->cluster->stream->judge.rule, LIBRARY_FAILED) == 0;
-}
-
 const char *verdict_headline(const struct run *run)
 {
     static const char *const words[VERDICT_COUNT] = {
@@ -108,7 +101,7 @@ static void add_checks(const struct run *run, struct text *text)
         text_add(text, "safe except for accepted rules, ");
     else if (!broken && checked < rules)
         text_add(text, "safe (%zu of %zu rules could be checked), ", checked, rules);
-    else if (!broken || library_failed(run))
+    else if (!broken || judge_library_failed(&run->cluster->stream->judge))
         text_add(text, "safe, ");
     else
         text_add(text, "not safe, ");

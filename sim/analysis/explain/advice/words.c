@@ -114,8 +114,11 @@ static void effect_text(const struct advice *advice, const struct cure *cure, st
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
     const struct aim *aim = &advice->trials.aim;
     if (is_broken(after) || is_broken(before) || aim->harm == HARM_safety) {
-        text_add(text, " With %s, the run %s a safety rule.", change_words(cure),
-                 is_broken(after) ? "violates" : "no longer violates");
+        const struct score *broken = is_broken(after) ? after : before;
+        text_add(text, " With %s, the run %s%s.", change_words(cure),
+                 is_broken(after) ? "" : "no longer ",
+                 broken->library_failed ? "ends with a failure in your code"
+                                        : "violates a safety rule");
         return;
     }
     if (time_hides_gain(advice, cure)) {
@@ -140,8 +143,8 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
                             after = amount_text(&trials->aim, judgement->median);
     if (trials->aim.harm == HARM_safety)
         text_add(text,
-                 " raftsim tried %u more runs with the faults shifted by up to %s. Safety was "
-                 "violated in %s of them before the fix, and in none after it.",
+                 " raftsim tried %u more runs with the faults shifted by up to %s. The problem "
+                 "occurred in %s of them before the fix, and in none after it.",
                  trials->count - 1, short_span(trials->moved_ns).text,
                  judgement->better == trials->count - 1 ? "all"
                  : judgement->better                    ? short_count(judgement->better).text

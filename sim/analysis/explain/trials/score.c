@@ -115,6 +115,7 @@ struct score score_of(const struct run *run, const struct aim *aim)
         .terms = measures_terms(run->measures, &terms),
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
+        .library_failed = judge_library_failed(&run->cluster->stream->judge),
         .hash = run->trace_hash,
         .events = run->events + (run->account.ran_on_ns ? run->sequel->events : 0),
     };

@@ -41,6 +41,7 @@ struct score {
     uint32_t fewest_voters; /* at any time */
     bool ordinary;          /* no more was lost than in an ordinary failover for each accident */
     bool decided, missed;   /* missed: an expectation of the scenario */
+    bool library_failed;    /* the reason for HARM_safety, instead of a rule */
     uint64_t hash, events;
 };
 
