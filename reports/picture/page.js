@@ -160,12 +160,12 @@ function writeTables(scene) {
   fill(scene, $('outages'), facts.outages, outage => [outagePlace(facts, facts.outages.indexOf(outage)),
     clock(outage.at),
     origin !== null && outage.end === null ? 'no end is logged' : lasting((outage.end ?? facts.end) - outage.at),
-    outage.cause || (outage.startup ? 'start-up' : ''), name(outage.leader)]);
+    outage.cause || (outage.startup ? 'start-up' : ''), outage.stall ? '' : name(outage.leader)]);
   fill(scene, $('campaigns'), facts.campaigns, campaign => {
     const {at, node, term, votes, needs, won, failure, prevote} = campaign;
     return [`record=${campaignRecord(scene.run, campaign)}`, clock(at), name(node),
-      prevote ? `${term}, pre-vote` : term, `${votes.length} of ${needs}`,
-      won ? 'won' : failure || 'open'];
+      prevote ? `${term}, pre-vote` : term, `${votes.length} (${needs} needed)`,
+      won ? 'won' : FAILURES[failure] ?? (failure || 'unfinished')];
   });
 }
 

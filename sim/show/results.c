@@ -405,7 +405,7 @@ static void convergence_caption(const struct results *results, struct text *text
     const struct result_times *times = &leaders->convergence;
     text_add(text, "%s", subject(results, leaders));
     if (times->count)
-        text_add(text, "p50 of %s%s; longest %s", short_count(times->count).text,
+        text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
                  leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
                  result_time_text(times->longest).text);
     add_unconverged(leaders, times->count, text);
@@ -435,7 +435,7 @@ static void failover_caption(const struct results *results, struct text *text)
         bool of_partitions = cause == results->partitions.failover;
         text_add(text, "%sp50 of %s (%s); ",
                  subject(results, of_partitions ? &results->partitions : &results->raft),
-                 short_count(cause->times.count).text, cause->words.text);
+                 short_counted(cause->times.count, "failover").text, cause->words.text);
         add_p99_and_longest(&cause->times, text);
     } else {
         text_add(text, "%s", why_no_failover(results));

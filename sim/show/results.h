@@ -107,7 +107,7 @@ void results_lines(const struct results *results, struct doc *doc);
 /* Adds all that results_lines says of one of them, as one line without the name. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text);
 /* For a tile: the figure ("1.13 s", "2.1 terms"), and the line below it, which says what the
- * figure is ("p50 of 1,000 (crash); p99 2.4 s, longest 3.1 s"). */
+ * figure is ("p50 of 1,000 failovers (crash); p99 2.4 s, longest 3.1 s"). */
 struct short_text results_figure(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
 /* The same for the clients' wait, if results->waits has any. */

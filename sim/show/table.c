@@ -263,7 +263,7 @@ static void print_row(const struct results_table *table, const struct layout *la
     struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
     if (details && row->unconverged)
         text_add(details, "%s%s did not converge", details->count ? "; " : "",
-                 short_count(row->unconverged).text);
+                 short_counted(row->unconverged, "election").text);
     if (layout->command)
         doc_cell(doc, text_of(&row->command));
     text_close(&keys);
@@ -327,6 +327,9 @@ void table_legend(const struct results_table *table, struct doc *doc)
              marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] ||
              marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
         text_add(text, "Times are medians.");
+    if (marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] && doc->format != DOC_TEXT)
+        text_add(next_sentence(text), "Convergence includes leadership transfers, but not outages "
+                                      "that ended without an election.");
     if (marks.lacks_tail)
         text_add(next_sentence(text), "A row with fewer than %d failovers has no p99.",
                  RESULT_P99_SAMPLES);

@@ -67,7 +67,7 @@ holds "a message that a cut loses in the end never arrived" says_like 'acknowled
 
 scenario nomad "$tcp" '{"at": "4s", "do": "block-dial"}, {"at": "5s", "do": "reset-connection"}'
 ask explain --at 5.3s
-holds "--at does not call a leader working whose outage has begun" says_like 'so n. is the leader, but has waited for answers'
+holds "--at does not call a leader working whose outage has begun" says_like 'summary n. is the leader, but has waited for answers'
 
 scenario etcd "$tcp" '{"at": "5s", "do": "crash", "node": "leader"}'
 ask explain -v

@@ -11,6 +11,7 @@ done
 expect "pre-vote alone is found out without a hint, and exits 4" 4 \
     "$program" explore "$hole" --seeds "$seeds" --out "$folder/found"
 holds "the page fits 80 columns, but for the paths of files" fits <(grep -v "^ *$folder/found/" "$folder/out")
+holds "it counts the runs that failed" said "^$(awk '/^  LIVENESS/ { n += $(NF - 1) } END { print n }' "$folder/out") of [0-9]* runs did not pass"
 holds "a file was written" sh -c "ls '$folder'/found/liveness-*.json >/dev/null"
 expect "that fails as it is expected to" 0 "$program" run "$(ls "$folder"/found/*.json | head -n 1)"
 expect "with both extensions the same schedules hold" 0 \
@@ -86,7 +87,7 @@ expect "a cluster that sends nothing is found out under small loss" 4 \
     "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true
 expect "a search that could never judge liveness is undecided" 6 \
     "$program" explore "$folder/lossy.json" --runs 10 --set cluster.raft.no_transport=true --set network.loss=0.3
-tells "and says so" UNDECIDED "could check for recovery in 0 of 10 schedules"
+tells "and says so" UNDECIDED "Recovery could not be checked in 10 of 10 schedules"
 expect "a harm that outlasts the repair passes, though the file is strict" 0 \
     "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
 tells "and is reported" "PASS, but harm found in 40 schedules" "HARM clients not served"

@@ -47,7 +47,7 @@ swarm alone 60 --jobs 2 >"$folder/out"
 holds "  alike by any number of workers" diff <(failures "$folder/page") <(failures "$folder/out")
 expect "  the command that explains it works before any other" 0 inside sh -c "$(command_of why)"
 rm "$folder"/swarm-*.json
-expect "  so does the one that shrinks it" 0 inside sh -c "$(command_of small) --budget 1s --jobs 1"
+expect "  so does the one that shrinks it" 0 inside sh -c "$(command_of shrink) --budget 1s --jobs 1"
 expect "  its command replays it" 3 inside sh -c "$(command_of again)"
 holds "  to the same instant" said "$(grep -m 1 '^    rule ' "$folder/page")"
 

@@ -21,7 +21,7 @@ holds "  what it cannot run is named" said '^skipped .* reads-in-a-storm'
 holds "  with the reason" said 'does not support reads'
 holds "  and counted" said '^15 passed, 0 failed, 13 skipped$'
 holds "  also for JUnit" grep -q 'skipped="13"' "$folder/junit.xml"
-tells "  and so is an option that it ignores" 'Not tested, because the library ignores these options: step_down_on_removal, max_entries.'
+tells "  and so is an option that it ignores" 'These options were not tested, because the library ignores them: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
 expect "a scenario that is named is never skipped" 2 "$program" test reads-in-a-storm --backend "$plain"
 mkdir "$folder/some"

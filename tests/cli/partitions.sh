@@ -91,7 +91,7 @@ holds "one that only the controller cannot reach leads until it is replaced" \
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db"
 holds "a sweep begins with the failover of partitions, the producer's wait and the outages" said \
     "Failover partitions (isolate): p50 $session.* producer wait: p50 $timeout.* OUTAGES A partition was unavailable for writes in 10 of 10 runs"
-holds "and names the runs in which they were worst" said "WORST seed [0-9]* $timeout without an acknowledgement"
+holds "and names the runs in which they were worst" said "WORST seed [0-9]* $timeout of partition outage or producer wait"
 silent sweep --seeds 1..10 --jobs 1 --store "$folder/silent.db" --format json
 holds "programs get them beside the outages of the controller" python3 -c "
 import json

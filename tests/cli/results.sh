@@ -149,7 +149,7 @@ singular() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
 holds "compare counts one seed in the singular" singular
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
 holds "and so does a report" singular
-holds "whose tile says what convergence counts" grep -q "p50 of 1 (cold start)" "$folder/one/index.html"
+holds "whose tile says what convergence counts" grep -q "p50 of 1 election (cold start)" "$folder/one/index.html"
 tells "which calls the failure of a strict run a harm" "1 had an unexpected harm"
 "$program" sweep "$folder/dead.json" --runs 2 --strict >"$folder/out"
 tells "as a sweep does" "0 failed a check 2 had an unexpected harm"

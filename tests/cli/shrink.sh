@@ -18,10 +18,11 @@ expect "a broken rule is shrunk" 0 shrink unsafe --seed 3
 holds "the page fits 80 columns" fits <(grep -v "$folder" "$folder/out")
 holds "and says by how much, and what to run" sh -c "
     grep -q 'faults' '$folder/out' && grep -q 'again .* run ' '$folder/out'"
+tells "and warns that no fault is left" "needs no fault, so the original run may have another cause"
 expect "what was written expects what is broken, and holds" 0 "$program" run "$folder/min.json"
 shrunk_to "it is smaller" "plan['cluster']['nodes'] < 5 and 'clients' not in plan and 'chaos' not in plan"
-shrunk_to "it keeps its name, and says that it was shrunk" \
-    "plan['name'] == 'unsafe' and plan['description'].startswith('Faults at random. Shrunk from seed 3')"
+shrunk_to "it keeps its name, but not the description of faults that are gone" \
+    "plan['name'] == 'unsafe' and plan['description'].startswith('Shrunk from seed 3')"
 shrunk_to "it keeps the preset, and what the failure hangs on" \
     "plan['cluster']['raft'] == {'preset': 'etcd-3.4', 'persist_after_send': True}"
 shrunk_to "it expects the same rule to be broken" \

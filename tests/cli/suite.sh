@@ -132,7 +132,7 @@ expect "what loses its leader may pass" 0 "$program" test lost --summary lost.md
 holds "but the summary tells the failovers of its sweep" \
     grep -q '^| sweep | passed | .* m\?s ([0-9.]*-[0-9.]*)|.* 40 seeds' lost.md
 holds "or of its own seed" grep -q '^| own | passed | .* [0-9.]* m\?s | seed 1' lost.md
-holds "also one without an end" grep -q '^| for-ever | .* | &#62;=6 s | .*1 did not converge' lost.md
+holds "also one without an end" grep -q '^| for-ever | .* | &#62;=6 s | .*1 election did not converge' lost.md
 
 # ---- harms ----
 
@@ -179,6 +179,12 @@ expect "a missed expectation stays one under --strict" 1 \
     "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
 tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms all 4 runs ended without a working leader"
 
+unclean=(unclean-election --runs 2 --strict --set 'expect={}' --set 'sweep={}')
+expect "a scenario with two unexpected harms fails" 1 "$program" test "${unclean[@]}" --set 'expected_harms=[]'
+tells "and the advice names both" 'add "data-lost", "long-outage" to'
+holds "data that is lost without a violation is named at the end too" said '^DATA LOST in unclean-election$'
+expect "following the advice is enough" 0 "$program" test "${unclean[@]}" --set 'expected_harms=["data-lost", "long-outage"]'
+
 quorum_lost unjudged '"expect": {"liveness": "holds"}'
 expect "liveness that could not be judged is undecided" 6 "$program" test unjudged.json
 expect "also in all runs of a sweep" 6 "$program" test unjudged.json --runs 4
@@ -212,6 +218,10 @@ cp held.json gate
 expect "a baseline that is held passes" 0 "$program" test gate -v --summary gate.md
 holds "and is named" grep -q '40 seeds, baseline' out
 holds "in the summary too" grep -q 'Baselines checked: 1' gate.md
+cp -r gate partly
+cp harms/silent.json partly
+expect "baseline check skips a scenario that has no baseline" 0 "$program" baseline check partly
+holds "and says so" complained '^partly: skipped 1 scenario without a baseline$'
 slower='network.latency={"uniform": ["8ms", "9ms"]}'
 expect "what fails the baseline fails the suite" 1 "$program" test gate --set "$slower" \
     --junit gate.xml --summary gate.md

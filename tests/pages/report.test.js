@@ -220,7 +220,7 @@ for (const width of [1200, 390])
   test(`at ${width} px a click on a ring that gnuplot drew opens the picture of that run`, async () => {
     const page = await open(report('leader-crash'), width), svg = page.locator('.scatter svg:visible');
     await svg.scrollIntoViewIfNeeded();
-    const ring = await svg.locator('g:has(> title:text-is("has a picture")) use').first().boundingBox();
+    const ring = await svg.locator('g:has(> title:text-is("has a timeline")) use').first().boundingBox();
     const [x, y] = [ring.x + ring.width / 2, ring.y + ring.height / 2];
     await page.mouse.move(x, y);
     const cursor = await page.locator('.cursor:visible').boundingBox();

@@ -90,7 +90,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         return false;
     if (check->is_fresh &&
         check->fresh_last - check->fresh_first != baseline->last - baseline->first)
-        return refuse(error, "--seeds must cover as many seeds as the baseline (%s)",
+        return refuse(error, "--seeds or --runs must cover as many seeds as the baseline (%s)",
                       short_count(baseline->last - baseline->first + 1).text);
     /* With the same text, only the build of a user's program differs, and the old one is gone. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;

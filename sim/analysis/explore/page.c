@@ -80,8 +80,7 @@ static void print_discovery(const struct explore_report *report, size_t i, struc
               : one->end == EXPLORE_HARMED ? harm_at(harm_find(one->rule))->title
                                            : one->rule);
     text_column(doc_text(doc), doc_is_narrow(doc) ? 42 : 62, 2);
-    doc_print(doc, "%s schedule%s\n", short_count(one->schedules).text,
-              one->schedules == 1 ? "" : "s");
+    doc_print(doc, "%s\n", short_counted(one->schedules, "run").text);
     text_add(doc_paragraph(doc, "", INDENT), "triggered by: %s", one->cause);
     text_add(doc_paragraph(doc, "", INDENT), "%s", one->detail);
     add_replay(report, i, doc_command(doc, "", INDENT));
@@ -91,8 +90,8 @@ static void print_headline(const struct explore *explore, struct doc *doc)
 {
     const struct explore_counts *counts = &explore->counts;
     enum light light = search_light(explore);
-    bool failed = counts->schedules + counts->storms >
-                  counts->by_end[EXPLORE_HELD] + counts->by_end[EXPLORE_HARMED];
+    uint64_t runs = counts->schedules + counts->storms;
+    uint64_t failed = runs - counts->by_end[EXPLORE_HELD] - counts->by_end[EXPLORE_HARMED];
     const char *words = failed                                  ? "FOUND"
                         : explore->strict && counts->unexpected ? "HARM FOUND"
                         : light == LIGHT_RED                    ? "UNDECIDED"
@@ -102,10 +101,13 @@ static void print_headline(const struct explore *explore, struct doc *doc)
               doc_colour(doc, PAINT_NONE), short_counted(counts->schedules, "schedule").text);
     if (counts->storms)
         doc_print(doc, " and %s of repeated faults", short_counted(counts->storms, "storm").text);
-    doc_print(doc, "\n%s", failed ? "The failures are grouped by rule and cause.\n" : "");
+    doc_print(doc, "\n");
+    if (failed)
+        doc_print(doc, "%s of %s did not pass.\n", short_count(failed).text,
+                  short_counted(runs, "run").text);
     if (counts->accepted)
-        doc_print(doc, "An accepted rule was violated in %s of them.\n",
-                  short_count(counts->accepted).text);
+        doc_print(doc, "An accepted rule was violated in %s.\n",
+                  short_counted(counts->accepted, "run").text);
 }
 
 static void print_found(const struct explore_report *report, struct doc *doc)
@@ -123,9 +125,10 @@ static void print_found(const struct explore_report *report, struct doc *doc)
     if (failures > SHOWN_MAX)
         doc_print(doc, "  and %zu more causes (--format json lists them all)\n",
                   failures - SHOWN_MAX);
-    doc_print(doc, "raftsim could check for recovery in %s of %s schedule%s.\n",
-              short_count(counts->liveness_judged).text, short_count(counts->schedules).text,
-              counts->schedules == 1 ? "" : "s");
+    if (counts->liveness_judged < counts->schedules)
+        doc_print(doc, "Recovery could not be checked in %s of %s.\n",
+                  short_count(counts->schedules - counts->liveness_judged).text,
+                  short_counted(counts->schedules, "schedule").text);
 }
 
 /* A name with its count, on a new line if this one is full. */
@@ -145,8 +148,8 @@ static void print_coverage(const struct explore *explore, struct doc *doc)
         all += coverage_of_fault(coverage, i);
     text_add(doc_paragraph(doc, "\nCOVERAGE", INDENT),
              "%s states were reached (a state combines a node's role, an incoming message and an "
-             "active fault)",
-             short_count(all).text);
+             "active fault).%s",
+             short_count(all).text, all ? " States per fault and message type:" : "");
     if (all == 0)
         return;
     doc_print(doc, "  fault");

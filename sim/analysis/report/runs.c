@@ -94,7 +94,7 @@ void part_runs(const struct leaf *leaf, struct doc *doc)
     bool drawn = leaf->pictures->drawn && scatter.count;
     if (drawn)
         add_chooser(leaf, &scatter, doc);
-    doc_print(doc, "<h3>Runs with a picture</h3>\n<ul>\n");
+    doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");
     for (uint32_t i = 0; i < study->kept_count; i++) {
         doc_print(doc, "<li>");
         add_seed(leaf, study->kept[i], doc);

@@ -333,18 +333,10 @@ static void add_sentence(const struct shrink *shrink, struct text *text)
     }
 }
 
-/* The description of what was shrunk, and what is left of it; said once. */
+/* Replaces the description, which may name faults and nodes that are gone. */
 static void describe(const struct shrink *shrink, cJSON *plan)
 {
-    const cJSON *old = json_member(plan, "description");
     struct text text = {0};
-    if (old) {
-        const char *shrunk = strstr(old->valuestring, SHRUNK_MARK);
-        size_t size = shrunk ? (size_t)(shrunk - old->valuestring) : strlen(old->valuestring);
-        text_bytes(&text, old->valuestring, size);
-        if (text.count > 0 && text.data[text.count - 1] != ' ')
-            text_add(&text, strchr(".!?", text.data[text.count - 1]) ? " " : ". ");
-    }
     add_sentence(shrink, &text);
     tree_insert(plan, "description", cJSON_CreateString(text_of(&text)),
                 json_member(plan, "name") ? 1 : 0);

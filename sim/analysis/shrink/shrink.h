@@ -29,7 +29,7 @@ void shrink_run_gently(struct shrink *shrink);
 struct shrink_size shrink_size_now(const struct shrink *shrink);
 /* The plan as people write it; the caller frees it. */
 char *shrink_text(const struct shrink *shrink);
-#define SHRUNK_MARK "Shrunk from seed " /* begins the last sentence of its description */
+#define SHRUNK_MARK "Shrunk from seed " /* begins its description */
 /* The same, but it does not expect the failure, and so fails until the cause is fixed. */
 char *shrink_failing_text(const struct shrink *shrink);
 /* Does the text, read as that file, fail as the plan does? */

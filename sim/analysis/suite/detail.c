@@ -124,15 +124,20 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
 
 /* ---- a harm under "strict" ---- */
 
-static void write_harm(const struct page *page, enum harm_id id)
+static void write_harms(const struct page *page)
 {
     const struct run *run = page->report->run;
     struct text *text = doc_paragraph(page->doc, "", 4);
     text_add(text, "seed %" PRIu64 ": ", run->seed);
     account_text(run, text);
-    text_add(doc_paragraph(page->doc, "", 4),
-             "If that is intended, add \"%s\" to the scenario's \"expected_harms\".",
-             harm_at(id)->name);
+    text = doc_paragraph(page->doc, "", 4);
+    text_add(text, "If that is intended, add");
+    uint32_t unexpected = run->account.harms & account_unexpected(&run->account);
+    for (uint32_t left = unexpected & ~harms_implied(unexpected); left;) {
+        enum harm_id id = harms_take(&left, run->account.outweighed);
+        text_add(text, " \"%s\"%s", harm_at(id)->name, left ? "," : "");
+    }
+    text_add(text, " to the scenario's \"expected_harms\".");
 }
 
 /* ---- an item that hit nothing, or a limit ---- */
@@ -205,7 +210,7 @@ static void write_commands(const struct suite *suite, const struct suite_case *o
         text_add(again, "%s", verdict == VERDICT_NONDETERMINISTIC ? " --verify" : "");
     }
     if (verdict == VERDICT_SAFETY && suite->can_shrink) {
-        struct text *small = file_command(suite, one, page, "    small");
+        struct text *small = file_command(suite, one, page, "    shrink");
         const struct stream *stream = page->report->run->cluster->stream;
         const struct judge *loss = stream_find_loss(stream);
         page_seed_command(page, "shrink", small);
@@ -239,7 +244,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
         break;
     case VERDICT_EXPECTATION:
         if (run_failure(run).harm < HARM_COUNT)
-            write_harm(&page, run_failure(run).harm);
+            write_harms(&page);
         else
             write_all_missed(one, &page);
         break;

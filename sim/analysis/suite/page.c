@@ -85,6 +85,8 @@ static void print_kind(const struct suite *suite, enum suite_kind kind, int stat
     text_add(doc_cell(doc, ""), "%d", status);
     if (kind == suite_gravest(suite) && kind != SUITE_PASSED)
         doc_cell(doc, doc_is_narrow(doc) ? "<- most serious" : "<- the most serious");
+    else if (kind == SUITE_AS_EXPECTED)
+        doc_cell(doc, "counts as passed");
 }
 
 static void print_kinds(const struct suite *suite, const struct suite_end *end, FILE *out)
@@ -110,13 +112,14 @@ static void print_losses(const struct suite *suite, FILE *out)
     struct doc doc = doc_terminal();
     struct text *names = NULL;
     for (uint32_t i = 0; i < suite->count; i++) {
-        if (!suite_loses(&suite->cases[i]))
+        const struct suite_case *one = &suite->cases[i];
+        if (!suite_loses(one) && !harms_have(one->unexpected, HARM_data_lost))
             continue;
         if (names)
             text_add(names, ", ");
         else
             names = doc_paragraph(&doc, "DATA LOST in", 13);
-        text_escape(names, suite_name(&suite->cases[i]));
+        text_escape(names, suite_name(one));
     }
     doc_write(&doc, out);
 }

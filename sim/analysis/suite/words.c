@@ -107,8 +107,8 @@ void suite_ignored(const struct suite *suite, const char *before, struct text *t
                 ignored_options_add(&all, option);
     ignored_options_text(&all, "", &names);
     if (names.count > 0)
-        text_add(text, "%sNot tested, because the library ignores these options: %s.", before,
-                 text_of(&names));
+        text_add(text, "%sThese options were not tested, because the library ignores them: %s.",
+                 before, text_of(&names));
     text_close(&names);
     add_deployed(suite, before, text);
 }

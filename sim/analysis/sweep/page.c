@@ -329,7 +329,7 @@ void sweep_worst_text(const struct worst *worst, struct text *text)
 {
     text_add(text, "%s%s", worst->open ? "at least " : "", short_span_ms(worst->ms).text);
     if (worst->of_partition)
-        text_add(text, " without an acknowledgement");
+        text_add(text, " of partition outage or producer wait");
     else if (!worst->open)
         text_add(text, ", %u term%s", worst->terms, worst->terms == 1 ? "" : "s");
 }

@@ -230,7 +230,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
         struct text command = {0};
         settings_add_command(&job->given->settings.settings, job->program, "baseline save",
                              job->file, &command);
-        printf("    %s  %s\n", check->model_changed && check->why ? "save again" : "intended?",
+        printf("    %s  %s\n", check->model_changed && check->why ? "save again" : "to accept",
                text_of(&command));
         text_close(&command);
     }
@@ -337,6 +337,11 @@ static bool add_files(struct paths *files, const char *path, bool saves)
             free(files->items[i]);
     }
     if (folder && !saves) {
+        if (kept > first && kept < files->count) {
+            refuse(&error, "%.300s: skipped %s without a baseline", path,
+                   short_counted(files->count - kept, "scenario").text);
+            fprintf(stderr, "%s\n", error.text);
+        }
         files->count = kept;
         read = kept > first ||
                refuse(&error,

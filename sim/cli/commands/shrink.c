@@ -177,6 +177,9 @@ static void print_page(const struct shrink *shrink, const char *out)
               shrink->ended_early
                   ? "the search ended early, so a longer --budget may find a smaller scenario"
                   : "nothing more can be removed");
+    if (shrink->before.faults && !shrink_size_now(shrink).faults)
+        doc_print(&doc,
+                  "The reduced run needs no fault, so the original run may have another cause.\n");
     if (shrink->keeps)
         doc_print(
             &doc,

@@ -86,7 +86,7 @@ void run_outages_text(const struct run *run, struct text *text)
     if (!harms_have(told, HARM_no_leader) && (!long_outage || of_partition))
         harm_leaderless_text(&view, &leaderless);
     if (leaderless.count)
-        text_add(text, "%s%s", text->count ? ", " : "", text_of(&leaderless));
+        text_add(text, "%s%s (including startup)", text->count ? ", " : "", text_of(&leaderless));
     text_close(&leaderless);
 }
 

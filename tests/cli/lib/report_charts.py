@@ -105,7 +105,7 @@ def runs():
     same(max(ms for _, ms in dots), wanted["max"])
     same(sum(ms for _, ms in dots) / len(dots), wanted["mean"])
     pictures = sorted(int(re.findall(r"seed(\d+)", path.name)[0]) for path in (folder / "runs").iterdir())
-    assert [seed for seed, _ in series["has a picture"]] == pictures
+    assert [seed for seed, _ in series["has a timeline"]] == pictures
 
 
 def terms():

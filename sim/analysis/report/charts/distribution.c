@@ -95,7 +95,7 @@ static void fill(const struct study *study, struct diagram *diagram)
 const struct chart chart_distribution = {
     .name = "distribution",
     .caption = "The steeper the curve, the more predictable the time. The marks refer to the blue "
-               "curve. A wait curve shows the longest wait in each run.",
+               "curve. If there is a wait curve, it shows the longest wait in each run.",
     .place = PLACE_LEAD,
     .fill = fill,
 };

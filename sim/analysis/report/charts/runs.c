@@ -10,7 +10,7 @@ static const struct layer {
     bool failed;
 } layers[] = {{SERIES_DOTS, BLUE, "passed", false},
               {SERIES_DOTS, VERMILION, "did not pass", true},
-              {SERIES_RINGS, BLACK, "has a picture", false}};
+              {SERIES_RINGS, BLACK, "has a timeline", false}};
 
 static void add_layer(struct diagram *diagram, const struct scatter *scatter,
                       const struct layer *layer)

@@ -160,7 +160,7 @@ static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outa
         struct text cause = {0};
         if (stall->episode)
             continue;
-        text_add(&cause, "no acknowledgement for %s",
+        text_add(&cause, "writes stalled on %s",
                  partition_name(run->scenario, stall->partition).text);
         if (stall->alike)
             text_add(&cause, " and %u more", stall->alike);
