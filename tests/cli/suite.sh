@@ -179,7 +179,7 @@ expect "a missed expectation stays one under --strict" 1 \
     "$program" test harms/silent.json --strict --set 'expect={"leaders.count": "> 5"}'
 tells "and the harm is named before it" "EXPECTATION MISSED 4 of 4 seeds harms all 4 runs ended without a working leader"
 
-unclean=(unclean-election --runs 2 --strict --set 'expect={}' --set 'sweep={}')
+unclean=("$top/scenarios/unclean-election.json" --runs 2 --strict --set 'expect={}' --set 'sweep={}')
 expect "a scenario with two unexpected harms fails" 1 "$program" test "${unclean[@]}" --set 'expected_harms=[]'
 tells "and the advice names both" 'add "data-lost", "long-outage" to'
 holds "data that is lost without a violation is named at the end too" said '^DATA LOST in unclean-election$'
