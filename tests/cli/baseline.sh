@@ -146,3 +146,13 @@ holds "and more seeds are asked for" says_like "too few runs; save more seeds .*
 baseline "a baseline of 12 seeds is saved" 0 save "$folder/few.json" --runs 12
 baseline "a failover that triples fails it" 1 check "$folder/few.json" --set cluster.raft.election_ticks=30
 baseline "one that is halved passes it" 0 check "$folder/few.json" --set cluster.raft.election_ticks=5
+
+cp "$folder/few.json" "$folder/kept.json"
+baseline "a baseline with its own seeds and metric is saved" 0 \
+    save "$folder/kept.json" --seeds 101..160 --metric 'failover[crash].vote_ms'
+for gate in "baseline check" test; do
+    read -ra words <<<"$gate"
+    expect "$gate fails a slower failover" 1 "$program" "${words[@]}" "$folder/kept.json" --set cluster.raft.election_ticks=30
+    holds "and the command to accept it keeps the seeds and the metric" \
+        says_like "baseline save .*--seeds 101\.\.160 .*--metric 'failover\[crash\]\.vote_ms'"
+done

@@ -39,8 +39,8 @@ void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline 
 
 /* `gated` is what baseline_gates made, and then the named metric. Its totals are used as they were
  * saved, so that no run is needed to find them. */
-void baseline_criteria(const struct baseline *baseline, struct runs *runs,
-                       struct criteria *criteria)
+const char *baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                              struct criteria *criteria)
 {
     struct usual_episodes usual = {0};
     uint32_t end = 0;
@@ -54,11 +54,14 @@ void baseline_criteria(const struct baseline *baseline, struct runs *runs,
             end = i + 1 + PHASE_COUNT;
         }
     }
-    if (end < baseline->gated_count)
-        criteria_add_named(criteria, runs, baseline->gated[baseline->gated_count - 1]);
+    const char *named =
+        end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
+    if (named)
+        criteria_add_named(criteria, runs, named);
     if (usual.raft.count)
         criteria_add_table(criteria, runs, &usual);
     usual_episodes_close(&usual);
+    return named;
 }
 
 void baseline_close(struct baseline *baseline)

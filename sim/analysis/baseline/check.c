@@ -108,7 +108,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
-    baseline_criteria(baseline, check->runs, &check->criteria);
+    check->named = baseline_criteria(baseline, check->runs, &check->criteria);
     return baseline_read(baseline, check->path, check->runs, error);
 }
 

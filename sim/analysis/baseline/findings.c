@@ -121,3 +121,13 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
             return;
         }
 }
+
+void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
+{
+    text_add(command, " --seeds %" PRIu64 "..%" PRIu64, check->baseline.first,
+             check->baseline.last);
+    if (check->named) {
+        text_add(command, " --metric ");
+        text_shell(command, check->named);
+    }
+}

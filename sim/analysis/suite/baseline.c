@@ -94,7 +94,9 @@ static char *words_for(const struct suite *suite, const struct suite_case *one)
             doc_print(&doc, "    %s\n", one->baseline->why);
         baseline_write_changes(one->baseline, &doc);
         suite_command(suite, one, "baseline check", suite_command_line("again", &doc));
-        suite_command(suite, one, "baseline save", suite_command_line("accept", &doc));
+        struct text *accept = suite_command_line("accept", &doc);
+        suite_command(suite, one, "baseline save", accept);
+        baseline_add_save_flags(one->baseline, accept);
     }
     return doc_take(&doc);
 }

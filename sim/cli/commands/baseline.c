@@ -230,6 +230,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
         struct text command = {0};
         settings_add_command(&job->given->settings.settings, job->program, "baseline save",
                              job->file, &command);
+        baseline_add_save_flags(check, &command);
         printf("    %s  %s\n", check->model_changed && check->why ? "save again" : "to accept",
                text_of(&command));
         text_close(&command);
