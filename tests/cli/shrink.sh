@@ -18,7 +18,7 @@ expect "a broken rule is shrunk" 0 shrink unsafe --seed 3
 holds "the page fits 80 columns" fits <(grep -v "$folder" "$folder/out")
 holds "and says by how much, and what to run" sh -c "
     grep -q 'faults' '$folder/out' && grep -q 'again .* run ' '$folder/out'"
-tells "and warns that no fault is left" "needs no fault, so the original run may have another cause"
+tells "and warns that no fault is left" "fails without any fault, so the original may have another cause"
 expect "what was written expects what is broken, and holds" 0 "$program" run "$folder/min.json"
 shrunk_to "it is smaller" "plan['cluster']['nodes'] < 5 and 'clients' not in plan and 'chaos' not in plan"
 shrunk_to "it keeps its name, but not the description of faults that are gone" \

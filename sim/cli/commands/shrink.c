@@ -178,8 +178,9 @@ static void print_page(const struct shrink *shrink, const char *out)
                   ? "the search ended early, so a longer --budget may find a smaller scenario"
                   : "nothing more can be removed");
     if (shrink->before.faults && !shrink_size_now(shrink).faults)
-        doc_print(&doc,
-                  "The reduced run needs no fault, so the original run may have another cause.\n");
+        doc_print(
+            &doc,
+            "The reduced run fails without any fault, so the original may have another cause.\n");
     if (shrink->keeps)
         doc_print(
             &doc,
