@@ -138,7 +138,7 @@ struct seeds_flag range_of(const struct seeds_flag *flag, const struct scenario 
         return *flag;
     if (scenario->seeds_given)
         return (struct seeds_flag){true, scenario->sweep_first, scenario->sweep_last, SEEDS_RANGE};
-    return (struct seeds_flag){true, 1, 1000, SEEDS_RANGE};
+    return (struct seeds_flag){true, 1, SWEEP_DEFAULT_SEEDS, SEEDS_RANGE};
 }
 
 static bool add_setting(struct settings_flag *flag, const char *item, struct error *error)

@@ -12,6 +12,8 @@
 #include "sim/scenario/connections.h"
 #include "sim/scenario/options.h"
 
+enum { SWEEP_DEFAULT_SEEDS = 1000 }; /* if the scenario has no sweep.seeds */
+
 struct cJSON;
 
 enum start_kind { NODE_STARTS, NODE_NEVER };

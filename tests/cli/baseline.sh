@@ -147,12 +147,19 @@ baseline "a baseline of 12 seeds is saved" 0 save "$folder/few.json" --runs 12
 baseline "a failover that triples fails it" 1 check "$folder/few.json" --set cluster.raft.election_ticks=30
 baseline "one that is halved passes it" 0 check "$folder/few.json" --set cluster.raft.election_ticks=5
 
-cp "$folder/few.json" "$folder/kept.json"
+jq '.sweep.seeds = "1..40"' "$folder/few.json" >"$folder/kept.json"
 baseline "a baseline with its own seeds and metric is saved" 0 \
     save "$folder/kept.json" --seeds 101..160 --metric 'failover[crash].vote_ms'
-for gate in "baseline check" test; do
+for gate in "baseline check" test "test --runs 100"; do
     read -ra words <<<"$gate"
     expect "$gate fails a slower failover" 1 "$program" "${words[@]}" "$folder/kept.json" --set cluster.raft.election_ticks=30
     holds "and the command to accept it keeps the seeds and the metric" \
         says_like "baseline save .*--seeds 101\.\.160 .*--metric 'failover\[crash\]\.vote_ms'"
 done
+baseline "it can be replaced by a smaller one" 0 save "$folder/kept.json" --runs 3
+holds "with a warning about the seeds" complained "had 60 seeds, and the new one has only 3"
+holds "and one about the metric" complained "checked an extra metric"
+baseline "3 seeds cannot decide" 6 check "$folder/kept.json" --set cluster.raft.election_ticks=20
+holds "and the suggested command does not save them again" eval 'says "baseline save" && lacks " --seeds"'
+baseline "it can be replaced by a larger one" 0 save "$folder/kept.json"
+holds "without a warning" [ ! -s "$folder/err" ]

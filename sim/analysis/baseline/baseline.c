@@ -37,31 +37,38 @@ void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline 
     usual_episodes_close(&usual);
 }
 
-/* `gated` is what baseline_gates made, and then the named metric. Its totals are used as they were
- * saved, so that no run is needed to find them. */
-const char *baseline_criteria(const struct baseline *baseline, struct runs *runs,
-                              struct criteria *criteria)
+/* `gated` is what baseline_gates made, which ends with a total and its phases, and then the extra
+ * metric. */
+const char *baseline_extra_metric(const struct baseline *baseline)
+{
+    uint32_t end = 0;
+    for (uint32_t i = 0; i < baseline->gated_count && !end; i++) {
+        struct metric_ref ref;
+        if (metric_resolve(baseline->gated[i], &ref, NULL) && ref.metric->kind == METRIC_EPISODE)
+            end = i + 1 + PHASE_COUNT;
+    }
+    return end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
+}
+
+/* The totals are used as they were saved, so that no run is needed to find them. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria)
 {
     struct usual_episodes usual = {0};
-    uint32_t end = 0;
     for (uint32_t i = 0; i < baseline->gated_count && !usual.raft.count; i++) {
         const char *name = baseline->gated[i];
         enum metric_kind kind = runs->metrics[runs_ask(runs, name)].ref.metric->kind;
         if (kind == METRIC_PARTITION && i == 0)
             text_add(&usual.partitions, "%s", name);
-        if (kind == METRIC_EPISODE) {
+        if (kind == METRIC_EPISODE)
             text_add(&usual.raft, "%s", name);
-            end = i + 1 + PHASE_COUNT;
-        }
     }
-    const char *named =
-        end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
-    if (named)
-        criteria_add_named(criteria, runs, named);
+    const char *extra = baseline_extra_metric(baseline);
+    if (extra)
+        criteria_add_named(criteria, runs, extra);
     if (usual.raft.count)
         criteria_add_table(criteria, runs, &usual);
     usual_episodes_close(&usual);
-    return named;
 }
 
 void baseline_close(struct baseline *baseline)

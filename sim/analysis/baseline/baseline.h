@@ -44,10 +44,11 @@ bool baseline_file_exists(const char *path);
  * Adds them to `gated`; the caller frees each. */
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline);
 
-/* Requests the criteria of a check: the metric that the user named when saving, and the table.
- * Returns that metric, or NULL. */
-const char *baseline_criteria(const struct baseline *baseline, struct runs *runs,
-                              struct criteria *criteria);
+/* The --metric that it was saved with, or NULL. */
+const char *baseline_extra_metric(const struct baseline *baseline);
+/* Requests the criteria of a check: the metric that the user named when saving, and the table. */
+void baseline_criteria(const struct baseline *baseline, struct runs *runs,
+                       struct criteria *criteria);
 
 /* Values as they are kept: in steps of a microsecond, of 1, or of a millionth. Both sides of a
  * check are rounded alike. */
@@ -86,7 +87,6 @@ struct baseline_check {
     struct scenario saved; /* as it was saved; runs only if `now` or its seeds are others */
     struct runs *runs;     /* sides: saved values, `now`, `saved` */
     uint32_t metrics[GATED_MAX];
-    const char *named; /* the --metric that it was saved with, or NULL */
     struct criteria criteria;
     struct change_verdict change;
     double tolerance;
@@ -114,7 +114,7 @@ void baseline_check_close(struct baseline_check *check);
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 /* Adds the name of the harm, or the metric and its statistic, that became worse. */
 void baseline_add_worst(const struct baseline_check *check, struct text *text);
-/* Adds the flags that make `baseline save` keep the seeds and the metric of this baseline. */
+/* Adds the flags that `baseline save` needs to keep the extra metric and at least as many seeds. */
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command);
 
 /* ---- json.c ---- */

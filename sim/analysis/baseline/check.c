@@ -108,7 +108,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
-    check->named = baseline_criteria(baseline, check->runs, &check->criteria);
+    baseline_criteria(baseline, check->runs, &check->criteria);
     return baseline_read(baseline, check->path, check->runs, error);
 }
 
@@ -189,7 +189,8 @@ static const char *doubt_of(const struct baseline_check *check)
     if (harms->verdict == WORTH_UNSURE)
         return harms->rows[harms_leading_row(harms)].unseen
                    ? "cannot tell: the saved runs stopped too early for a comparison"
-                   : "cannot tell: too few runs have the new harm; save more seeds";
+                   : "cannot tell: too few runs have the new harm; save more seeds without the "
+                     "change";
     if (change_is_unsafe_and_slower(change))
         return "cannot tell: times are longer, but runs that break safety end early";
     if (change->worth == WORTH_MIXED)
@@ -198,8 +199,9 @@ static const char *doubt_of(const struct baseline_check *check)
         return "more runs are undecided than in the baseline";
     if (change->unexercised.count)
         return "no run exercised a changed setting";
-    return change->decider->seeds_needed ? "cannot tell: too few runs; save more seeds"
-                                         : "cannot tell: a metric has no values to compare";
+    return change->decider->seeds_needed
+               ? "cannot tell: too few runs; save more seeds without the change"
+               : "cannot tell: a metric has no values to compare";
 }
 
 /* Both scenarios may have a harm under a new model, although the saved runs did not. */

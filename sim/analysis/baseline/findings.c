@@ -124,10 +124,15 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
 
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
 {
-    text_add(command, " --seeds %" PRIu64 "..%" PRIu64, check->baseline.first,
-             check->baseline.last);
-    if (check->named) {
+    const struct baseline *saved = &check->baseline;
+    const struct scenario *now = check->now;
+    uint64_t by_default =
+        now->seeds_given ? now->sweep_last - now->sweep_first + 1 : SWEEP_DEFAULT_SEEDS;
+    if (saved->last - saved->first + 1 > by_default)
+        text_add(command, " --seeds %" PRIu64 "..%" PRIu64, saved->first, saved->last);
+    const char *extra = baseline_extra_metric(saved);
+    if (extra) {
         text_add(command, " --metric ");
-        text_shell(command, check->named);
+        text_shell(command, extra);
     }
 }

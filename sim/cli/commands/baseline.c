@@ -155,6 +155,25 @@ static void print_saved(const struct job *job, const struct runs *runs, const ch
     text_close(&shown);
 }
 
+/* A new baseline that checks less than the one it replaces makes the gate weaker. */
+static void warn_if_weaker(const struct job *job, const struct baseline *old, uint64_t seeds)
+{
+    const char *extra = baseline_extra_metric(old), *metric = job->given->metric;
+    uint64_t old_seeds = old->last - old->first + 1;
+    struct doc doc = doc_terminal();
+    if (seeds < old_seeds)
+        text_add(doc_paragraph(&doc, "warning:", 9),
+                 "The old baseline had %s, and the new one has only %s.",
+                 short_counted(old_seeds, "seed").text, short_count(seeds).text);
+    if (extra && (!metric || strcmp(metric, extra) != 0)) {
+        struct text *text = doc_paragraph(&doc, "warning:", 9);
+        text_add(text,
+                 "The old baseline checked an extra metric. To keep it, save again with --metric ");
+        text_shell(text, extra);
+    }
+    doc_write(&doc, stderr);
+}
+
 static int save(struct job *job, cJSON *saved)
 {
     struct seeds_flag seeds = range_of(&job->given->seeds, &job->scenario);
@@ -164,6 +183,9 @@ static int save(struct job *job, cJSON *saved)
     struct runs *runs = allocate(1, sizeof *runs);
     uint32_t metrics[GATED_MAX];
     char *path = baseline_path(job->file);
+    struct baseline old;
+    struct error ignored;
+    bool replaces = baseline_open(&old, path, &ignored);
     baseline_gates(&job->scenario, seeds.first, &baseline);
     if (job->given->metric)
         baseline.gated[baseline.gated_count++] = copy_text(job->given->metric);
@@ -185,9 +207,12 @@ static int save(struct job *job, cJSON *saved)
         status = refused(job, STATUS_OUTPUT);
     } else {
         print_saved(job, runs, path, baseline.gated[0], saved);
+        if (replaces)
+            warn_if_weaker(job, &old, runs->done);
     }
     runs_close(runs);
     free(runs);
+    baseline_close(&old);
     baseline_close(&baseline);
     free(path);
     return status;
