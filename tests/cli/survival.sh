@@ -39,6 +39,17 @@ has "a running replica that never rejoins is a harm" replica-out-of-sync kafka \
     '{"at": "60s", "do": "drop", "from": "b3", "kinds": ["fetch"]}' --set acks=1
 has "a power loss every minute is a harm" client-outage kafka '' --set duration=295s \
     --set 'chaos=[{"every": "60s", "do": "crash", "node": "partition-leader:t/0", "for": "20s", "power": true}]'
+pauses='chaos=[{"every": "10s", "do": "pause", "node": "leader", "for": "4s"}]'
+has "so are frequent short pauses" client-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s
+has "  also without a client" long-outage consul '' --set "$pauses" --set cluster.raft.preset=k3s --set clients=null
+has "stopping a stuck leader does not hide that it was stuck" not-survived consul \
+    "$(fault disk-stall leader 25s), $(fault stop leader 5s 54s)"
+has "another fault does not excuse a client that was cut off" not-survived consul \
+    "$(fault isolate n1 35s), $(fault pause n1 1ms 40s)" --set 'clients[0].at=n1'
+expect "a partition that never fails over misses a limit on failover" 1 "$program" sweep "$folder/kafka.json" --runs 2 \
+    --set 'timeline=[{"at": "30s", "do": "disk-stall", "node": "b1"}]' --objective 'failover_ms<=5s'
+expect "data that is found lost in the extra time misses an objective" 1 "$program" run "$folder/consul.json" "${etcd[@]}" \
+    --set duration=10s --set "timeline=[$(fault disk-lie all 4s 4s), $(fault crash all 2900ms 7s)]" --objective data.lost==0
 
 # ---- healthy clusters ----
 

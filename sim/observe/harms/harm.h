@@ -135,7 +135,7 @@ uint32_t harms_read_outweighed(const char *names);
 enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
 /* That time; with topics, also the time until a controller ends a broker's session. */
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
-/* The same before any run; that of a partition if the scenario has topics. */
+/* Returns the same limit before any run. With topics, the limit is for a partition. */
 uint64_t scenario_failover_ns(const struct scenario *scenario);
 /* "leader", or "controller" where partitions have leaders of their own. */
 const char *harm_office(const struct harm_view *view);

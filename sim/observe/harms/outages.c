@@ -1,6 +1,7 @@
 #include "sim/observe/harms/outages.h"
 
 #include "sim/cluster/faults.h"
+#include "sim/observe/harms/series.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
@@ -42,9 +43,15 @@ bool outages_are_many(const struct harm_view *view)
     const struct episode *episodes;
     uint32_t count = measures_episodes(view->measures, &episodes);
     uint64_t all_ns = 0;
+    /* Without clients or partitions, the leader's outages stand for the clients' waits. */
+    bool stands_in = !view->cluster->scenario->client_count && !view->cluster->brokers;
+    struct outage_series series = {0};
     for (uint32_t i = 0; count > MANY_OUTAGES && i < count; i++) {
         struct interval outage = outage_of_episode(view, i);
         all_ns += outage.to_ns - outage.from_ns;
+        if (stands_in && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
+            outage_series_add(&series, outage, harm_failover_ns(view, false)))
+            return true;
     }
     return all_ns > MANY_OUTAGES * harm_failover_ns(view, false) &&
            all_ns > view->cluster->now_ns / 3;
@@ -82,16 +89,31 @@ uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
     return limit_without_timeout_ns(view, id) + timeout_ns(view->cluster->scenario, id);
 }
 
-bool node_fell_silent(const struct harm_view *view, struct interval during)
+static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
+{
+    from_ns = max_u64(from_ns, during.from_ns);
+    return max_u64(from_ns, min_u64(to_ns, during.to_ns)) - from_ns;
+}
+
+/* Adds up the outages of the leader and of the partitions, until they fill that time. */
+static uint64_t outages_ns(const struct harm_view *view, struct interval during)
 {
     const struct episode *episodes;
     const struct partition_gap *gaps;
+    uint64_t total_ns = 0;
     for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
-        if (episodes[i].begin_ns < during.to_ns && episodes[i].end_ns > during.from_ns)
-            return true;
-    for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
-        if (gaps[i].from_ns < during.to_ns && gaps[i].to_ns > during.from_ns)
-            return true;
+        total_ns += overlap_ns(during, episodes[i].begin_ns, episodes[i].end_ns);
+    for (size_t i = measures_partition_gaps(view->measures, &gaps);
+         i-- > 0 && total_ns < during.to_ns - during.from_ns;)
+        total_ns += overlap_ns(during, gaps[i].from_ns, gaps[i].to_ns);
+    return total_ns;
+}
+
+/* Did a node stop, or a leader fail, in that time? */
+static bool node_fell_silent(const struct harm_view *view, struct interval during)
+{
+    if (outages_ns(view, during))
+        return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
     for (const struct deed *deed = NULL; (deed = fault_previous(view->cluster, &query, deed));)
@@ -108,6 +130,14 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
     bool excused = wait_length_ns(wait) > limit_ns && node_fell_silent(view, during);
     return excused ? flow_limit_ns(view, wait->flow) : limit_ns;
+}
+
+uint64_t wait_failover_ns(const struct harm_view *view, const struct service_wait *wait)
+{
+    const struct interval during = {wait->from_ns, wait->to_ns};
+    if (!node_fell_silent(view, during))
+        return 0;
+    return outages_ns(view, during) + timeout_ns(view->cluster->scenario, wait->flow);
 }
 
 /* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a

@@ -17,8 +17,6 @@
 
 /* The earliest start by which a quorum of the first voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario);
-/* Did a node stop, or a leader fail, in that time? */
-bool node_fell_silent(const struct harm_view *view, struct interval during);
 /* The time that counts of the episode at this position. The cold start begins when a majority of
  * the voters has been started. */
 struct interval outage_of_episode(const struct harm_view *view, uint32_t position);
@@ -29,6 +27,8 @@ bool outages_are_many(const struct harm_view *view);
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id);
 /* The same for one wait. It is less if no failover explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
+/* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
+uint64_t wait_failover_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Since when the flow of a client has waited; NS_MAX: its last request succeeded, or it has stopped
  * sending. One that stopped still waits if it was never served, or if its requests kept failing
  * under the faults that are in effect now. */

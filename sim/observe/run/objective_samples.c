@@ -61,9 +61,13 @@ static bool is_growing(const struct run *run, const struct expectation *objectiv
            harms_that_lengthen(ref->metric);
 }
 
-/* Such a run has no failover, but must not meet a limit on one. */
-static bool never_had_leader(const struct run *run)
+/* If no leader was ever elected, or a partition's stuck leader is never replaced, the run has no
+ * failover, but must not meet a limit on one. */
+static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
 {
+    if (ref->metric->kind != METRIC_EPISODE &&
+        harms_have(run->account.harms & run->account.open, HARM_partitions_down))
+        return true;
     const struct episode *episodes;
     return measures_completed_episodes(run->measures, &episodes) &&
            episodes[0].outcome == OUTCOME_OPEN;
@@ -84,7 +88,7 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     at_least =
         at_least || run_was_cut_short(run, objective, ref) || is_growing(run, objective, ref);
     if (!samples.count && !samples.unended && metric_is_completed(ref))
-        samples.unended = never_had_leader(run);
+        samples.unended = lacks_failover(run, ref);
     for (uint32_t i = 0; i < samples.count; i++)
         add(run, position, at_least ? ASKED_AT_LEAST : ASKED_SAMPLE, samples.items[i]);
     for (uint32_t i = 0; finished && i < samples.unended; i++)

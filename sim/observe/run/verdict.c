@@ -175,6 +175,10 @@ struct samples run_samples(struct run *run, const struct expectation *expectatio
     uint32_t states = states_bounded_by(run, expectation);
     struct samples own = measure_samples(run->measures, ref, expectation->window);
     *at_least = false;
+    /* Data that the run's faults lost may show only in the extra time. */
+    if (harms_have(account->from_sequel, HARM_data_lost) &&
+        strcmp(ref->metric->name, harm_at(HARM_data_lost)->metric) == 0)
+        return measure_samples(run->sequel->measures, ref, expectation->window);
     if (!states || !account->ran_on_ns)
         return own;
     struct samples later = measure_samples(run->sequel->measures, ref, expectation->window);

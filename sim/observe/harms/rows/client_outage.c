@@ -2,30 +2,17 @@
 #include <stdlib.h>
 
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/harms/series.h"
 #include "sim/observe/measure/partition_episode.h"
-
-/* Ordinary outages are a harm together if, in some part of the run, they take a tenth of the time
- * and so many ordinary failovers more. */
-enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2 };
-/* However long the timeouts are, so many outages get no more than this time beyond that tenth. */
-enum { RECURRING_LEAST = 4 };
-#define RECURRING_MAX_NS (60 * NS_PER_S)
 
 /* The time in which a partition could not acknowledge is judged like a flow, beside its records. */
 enum { FLOW_ABILITY = FLOW_KINDS, JUDGED_KINDS };
 
-/* The latest ordinary outages of a flow, while they take more than the tolerated share. */
-struct series {
-    uint64_t from_ns, unserved_ns;
-    uint64_t limit_ns; /* the highest of theirs */
-    uint64_t count;
-};
-
 struct search {
     const struct harm_view *view;
-    struct intervals leaderless;           /* the outages that are the harm long-outage */
-    bool leader_has_many;                  /* so are the leader's short ones together */
-    struct series (*series)[JUDGED_KINDS]; /* [client or partition] */
+    struct intervals leaderless;                  /* the outages that are the harm long-outage */
+    bool leader_has_many;                         /* so are the leader's short ones together */
+    struct outage_series (*series)[JUDGED_KINDS]; /* [client or partition] */
     struct harm_sign worst;
 };
 
@@ -75,7 +62,7 @@ static void note(struct search *search, struct harm_sign sign)
 }
 
 /* `sign` names the flow and its limit. Waits must come in the order of time. */
-static void judge(struct search *search, struct series *series, struct interval wait,
+static void judge(struct search *search, struct outage_series *series, struct interval wait,
                   struct harm_sign sign)
 {
     uint64_t told_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
@@ -85,18 +72,12 @@ static void judge(struct search *search, struct series *series, struct interval 
         note(search, sign);
         return;
     }
-    if (told_ns || search->leader_has_many)
+    if (told_ns || search->leader_has_many || !outage_series_add(series, wait, sign.limit_ns))
         return;
-    if (series->unserved_ns <= (wait.from_ns - series->from_ns) / TOLERATED_ONE_IN)
-        *series = (struct series){.from_ns = wait.from_ns};
-    series->unserved_ns += sign.length_ns;
-    sign.limit_ns = series->limit_ns = max_u64(series->limit_ns, sign.limit_ns);
-    sign.count = ++series->count;
-    sign.length_ns = series->unserved_ns;
-    uint64_t extra_ns = min_u64(TOLERATED_FAILOVERS * sign.limit_ns,
-                                series->count >= RECURRING_LEAST ? RECURRING_MAX_NS : NS_MAX);
-    if (series->unserved_ns > (wait.to_ns - series->from_ns) / TOLERATED_ONE_IN + extra_ns)
-        note(search, sign);
+    sign.limit_ns = series->limit_ns;
+    sign.count = series->count;
+    sign.length_ns = series->total_ns;
+    note(search, sign);
 }
 
 /* A wait that has not ended adds to a series. By itself it is for clients-unserved to judge. */

@@ -58,7 +58,7 @@ const struct harm harm_long_outage = {
     .title = "long time without a leader",
     .predicate = "went a long time without a leader",
     .help = "the cluster or a partition had no leader for longer than an ordinary failover, or "
-            "many short outages added up to a third of the run",
+            "many short outages added up to a large part of the run",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,

@@ -90,6 +90,23 @@ static uint64_t quorum_hindered_ns(const struct cluster_state *cluster, struct i
     return length_ns <= STALL_MAX_NS && spares_quorum(cluster, outage) ? 0 : length_ns;
 }
 
+/* Returns how long a stuck leader stayed in office: until it resumed, or until another fault took
+ * it down. Followers of a leader that is down or cut off are only waiting for their timeouts. */
+static uint64_t stuck_ns(const struct cluster_state *cluster, const struct episode *episode,
+                         struct interval outage)
+{
+    if (episode->outcome == OUTCOME_RESUMED && episode->cause != CAUSE_UNPLANNED)
+        return outage.to_ns - outage.from_ns;
+    if (!episode->item || !episode->lost)
+        return 0;
+    const struct fault_query removal = {
+        .during = timespan(outage.from_ns, min_u64(episode->detect_ns, outage.to_ns)),
+        .node = episode->lost,
+        .effects = EFFECT(KEEPS_DOWN) | EFFECT(PARTITIONS)};
+    const struct deed *deed = fault_next(cluster, &removal, NULL);
+    return deed && deed->began_ns > outage.from_ns ? deed->began_ns - outage.from_ns : 0;
+}
+
 static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -110,8 +127,8 @@ static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
             without_ns = quorum_hindered_ns(cluster, outage, episode->item);
         if (without_ns > IMPOSSIBLE_MAX_NS)
             note(sign, NO_QUORUM, 0, without_ns);
-        else if (episode->outcome == OUTCOME_RESUMED && episode->cause != CAUSE_UNPLANNED)
-            note(sign, LEADER_STUCK, episode->lost, outage.to_ns - outage.from_ns);
+        else
+            note(sign, LEADER_STUCK, episode->lost, stuck_ns(cluster, episode, outage));
     }
 }
 
@@ -134,8 +151,8 @@ static void find_of_clients(const struct harm_view *view, struct harm_sign *sign
     for (size_t i = 0; i < service->wait_count; i++) {
         const struct service_wait *wait = &service->waits[i];
         struct interval during = {wait->from_ns, wait->to_ns};
-        if (wait_length_ns(wait) > STALL_MAX_NS && !node_fell_silent(view, during) &&
-            outlasted_ns(view->cluster, during, 0) > STALL_MAX_NS)
+        if (wait_length_ns(wait) > STALL_MAX_NS &&
+            outlasted_ns(view->cluster, during, 0) > STALL_MAX_NS + wait_failover_ns(view, wait))
             note(sign, FLOW_STUCK, flow_subject(wait->flow), wait_length_ns(wait));
     }
 }

@@ -1,0 +1,21 @@
+#include "sim/observe/harms/series.h"
+
+/* A series may exceed a tenth of the time by two ordinary failovers. Longer timeouts must not hide
+ * it, so the excess is also limited to three outages of the measured mean length. Restarting three
+ * nodes in turn causes no more than that. */
+enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
+/* A few brief outages may fall close together by chance. */
+#define TOLERATED_BURST_NS (10 * NS_PER_S)
+
+bool outage_series_add(struct outage_series *series, struct interval outage, uint64_t limit_ns)
+{
+    if (series->total_ns <= (outage.from_ns - series->from_ns) / TOLERATED_ONE_IN)
+        *series = (struct outage_series){.from_ns = outage.from_ns};
+    series->total_ns += outage.to_ns - outage.from_ns;
+    series->limit_ns = max_u64(series->limit_ns, limit_ns);
+    series->count++;
+    uint64_t measured_ns = TOLERATED_OUTAGES * (series->total_ns / series->count);
+    uint64_t excess_ns =
+        min_u64(TOLERATED_FAILOVERS * series->limit_ns, max_u64(measured_ns, TOLERATED_BURST_NS));
+    return series->total_ns > (outage.to_ns - series->from_ns) / TOLERATED_ONE_IN + excess_ns;
+}
