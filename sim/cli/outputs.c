@@ -7,7 +7,6 @@
 #include "sim/analysis/store/store.h"
 #include "sim/base/paths.h"
 #include "sim/cli/command.h"
-#include "sim/scenario/bind.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
@@ -22,29 +21,13 @@ static bool open_scenario(struct json *json, const char *path)
            !json_member(json->root, "schema");
 }
 
-/* Any string below `parent` may name a file. */
-static void add_tree_files(struct paths *files, const cJSON *parent, const char *scenario)
-{
-    for (const cJSON *value = parent->child; value; value = value->next) {
-        if (!cJSON_IsString(value)) {
-            add_tree_files(files, value, scenario);
-        } else if (strpbrk(value->valuestring, "./")) { /* not a word such as "crash" */
-            char *named = path_beside(scenario, value->valuestring);
-            if (path_is_regular(named))
-                paths_add(files, named);
-            free(named);
-        }
-    }
-}
-
 /* Adds the file and, if it is a scenario, the files that it names. */
 static void add_file(struct paths *files, const char *path)
 {
     struct json json;
     paths_add(files, path);
-    if (open_scenario(&json, path)) /* its own strings, such as "name", are no paths */
-        for (const cJSON *part = json.root->child; part; part = part->next)
-            add_tree_files(files, part, path);
+    if (open_scenario(&json, path))
+        scenario_add_inputs(files, path, json.root);
     json_close(&json);
 }
 

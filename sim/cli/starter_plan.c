@@ -74,6 +74,11 @@ struct limits {
     uint64_t wait_ns;
 };
 
+static uint64_t raft_failover_limit_ns(const struct timing *timing)
+{
+    return 5 * timing->slowest_ns;
+}
+
 /* The objectives have no percentile, so a sweep of any size decides them. No time is bounded in
  * "expect", because that would allow a fault that the cluster does not survive. */
 static void add_objectives(struct text *text, const struct starter *given, struct limits limits)
@@ -167,7 +172,7 @@ static void describe(struct text *text, const struct starter *given)
 
 /* ---- Raft ---- */
 
-/* With a timeout the client waits for its answers, as a real one does, and as that of `live`. */
+/* With a timeout the client waits for its answers, like a real client and the one in `live`. */
 static void add_client(struct text *text, const struct node_options *options, uint64_t every_ns)
 {
     text_add(text, "  \"clients\": [{\"propose\": {\"every\": \"%s\"}, \"timeout\": \"%s\"}],\n",
@@ -193,7 +198,7 @@ static uint64_t add_crash(struct text *text, const struct starter *given, const 
              "  \"until\": {\"recovered\": \"%s\"},\n",
              duration_write(at->heartbeat_ns).text, duration_write(at->first_ns).text);
     const struct node_options *options = &given->setup.options;
-    uint64_t failover_ns = 5 * at->slowest_ns;
+    uint64_t failover_ns = raft_failover_limit_ns(at);
     uint64_t retry_ns = 3 * at->slowest_ns + client_timeout_ns(&options->host, &options->raft);
     add_objectives(text, given, (struct limits){failover_ns, max_u64(failover_ns, retry_ns)});
     return whole_seconds(15 * at->slowest_ns);
@@ -207,7 +212,7 @@ static uint64_t add_lasting_fault(struct text *text, const struct starter *given
     const struct node_options *options = &given->setup.options;
     bool zone = given->fault == STARTER_ZONE;
     uint64_t silent = zone ? starter_zone_voters(given) : 1;
-    uint64_t failover_ns = 5 * at->slowest_ns;
+    uint64_t failover_ns = raft_failover_limit_ns(at);
     uint64_t wait_ns = failover_ns + silent * client_timeout_ns(&options->host, &options->raft);
     uint64_t for_ns = whole_seconds(wait_ns + at->slowest_ns) + NS_PER_S;
     add_begin(text, SERVING, 2 * at->slowest_ns, at->phase_ns);
@@ -226,7 +231,7 @@ static uint64_t add_rolling_restart(struct text *text, const struct starter *giv
                                     const struct timing *at)
 {
     const struct node_options *options = &given->setup.options;
-    uint64_t failover_ns = 5 * at->slowest_ns;
+    uint64_t failover_ns = raft_failover_limit_ns(at);
     uint64_t end_ns = add_restarts(text, given, whole_seconds(3 * at->slowest_ns),
                                    2 * RESTART_NS + whole_seconds(3 * at->slowest_ns));
     text_add(text, "\n  ],\n");
@@ -383,6 +388,14 @@ static uint64_t add_kafka_plan(struct text *text, const struct starter *given,
     text_add(text, "\n  ],\n");
     add_objectives(text, given, limits);
     return end_ns;
+}
+
+uint64_t starter_failover_limit_ns(const struct starter *given)
+{
+    struct timing timing = timing_of(&given->setup.options);
+    if (given->brokers)
+        return whole_seconds(kafka_limits_of(given, &timing).failover_ns);
+    return given->changes.count ? 0 : whole_seconds(raft_failover_limit_ns(&timing));
 }
 
 struct starter_plan starter_plan_of(const struct starter *given)

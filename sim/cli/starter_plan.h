@@ -42,6 +42,8 @@ struct starter_plan {
 
 /* The number of voters in the first zone, which is the largest; 0 without zones. */
 uint64_t starter_zone_voters(const struct starter *given);
+/* Returns the starter's objective for failovers, or 0 if it has none. */
+uint64_t starter_failover_limit_ns(const struct starter *given);
 struct starter_plan starter_plan_of(const struct starter *given);
 
 #endif

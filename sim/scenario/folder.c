@@ -39,7 +39,7 @@ static bool has_scenario_keys(const char *text)
     return found && has_key(text, "cluster", true);
 }
 
-/* The ending that a scenario of this name needs; NULL: the name is not that of JSON or YAML. */
+/* Returns the ending that this scenario needs, or NULL unless it has a JSON or YAML ending. */
 static const char *needed_ending(const char *path)
 {
     const char *dot = strrchr(path, '.');
@@ -125,11 +125,16 @@ static void add_inputs(struct paths *inputs, const char *scenario, const cJSON *
         add_inputs(inputs, scenario, value, is_file);
         if (is_file && cJSON_IsString(value)) {
             char *path = path_beside(scenario, value->valuestring);
-            if (!path_is_same(path, scenario))
+            if (path_is_regular(path) && !path_is_same(path, scenario))
                 paths_add(inputs, path);
             free(path);
         }
     }
+}
+
+void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root)
+{
+    add_inputs(inputs, path, root, false);
 }
 
 /* What the content of a folder's files says about them. */
@@ -149,7 +154,7 @@ static void survey_files(struct survey *survey, const struct paths *files)
         if (is_output(path, root))
             paths_add(&survey->others, path);
         else if (root)
-            add_inputs(&survey->others, path, root, false);
+            scenario_add_inputs(&survey->others, path, root);
         if (json_member(json_member(root, "cluster"), "nodes"))
             paths_add(&survey->certain, path);
         json_close(&json);

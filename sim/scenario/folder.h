@@ -1,7 +1,8 @@
-/* Decides which files of a folder are scenarios. */
+/* Decides which files of a folder are scenarios, and which are their inputs. */
 #ifndef SIM_SCENARIO_FOLDER_H
 #define SIM_SCENARIO_FOLDER_H
 
+#include "sim/base/json.h"
 #include "sim/base/paths.h"
 #include "sim/scenario/scenario.h"
 
@@ -11,6 +12,9 @@
  * files that have a scenario's keys but another ending, such as ".yml". */
 bool folder_scenarios(const char *folder, const struct settings *settings, struct paths *scenarios,
                       struct paths *misnamed, struct error *error);
+
+/* Adds the existing settings files and sample files that the scenario at `path` names. */
+void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root);
 
 /* A sentence that says which name a misnamed scenario needs. */
 struct error scenario_renaming(const char *path);

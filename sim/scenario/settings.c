@@ -321,7 +321,7 @@ bool setting_is_objective(const char *item)
     return starts_with(item, SETTING_OBJECTIVE) || setting_affects(item, OBJECTIVES_KEY);
 }
 
-/* The flag replaces the file's limits on its metric, and adds to those of earlier flags. */
+/* The flag replaces the file's limits on its metric, and adds to the limits of earlier flags. */
 static void put_limit(const struct change *change, cJSON *objectives, const struct step *metric,
                       const char *limit)
 {

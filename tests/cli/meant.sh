@@ -87,6 +87,22 @@ green "making it a learner" "$etcd, $(at '"do": "add-node", "node": "follower", 
 idle "removing a node that is no member" "$spare, $(at '"do": "remove-node", "node": "n5"')"
 idle "a transfer to the leader" "$etcd, $(at '"do": "transfer", "to": "leader"')"
 
+# ---- steps that change nothing ----
+
+first='{"at": "10ms", "do": "campaign", "node": "n1"}'
+for step in '"transfer", "to": "n1"' '"campaign", "node": "n1"' '"set-timeout", "node": "n1", "to": "50ms"' \
+    '"delay", "add": "0s"' '"slow", "node": "n1", "factor": 1' '"clock-jump", "node": "n1", "by": "0s"' \
+    '"clock-drift", "node": "n1", "ppm": 0' '"flap", "node": "n1", "down": "0s", "up": "1s"' '"block-dial"'; do
+    steps="$first, {\"at\": \"4s\", \"do\": $step}"
+    idle "a ${step%%,*} that changes nothing" "$etcd, \"timeline\": [$steps]" --set network.transport=tcp
+    green "  but before a crash it" "$etcd, \"timeline\": [$steps, $down]" --set network.transport=tcp
+done
+move() { printf '{"at": "%s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n%s", "n%s", "n%s"]}' "$@"; }
+idle "a reassignment to the present replicas" "$kafka, \"timeline\": [$(move 10s 1 2 3)]"
+idle "  also beside a fault it" "$kafka, \"timeline\": [$(move 10s 1 2 3), {\"at\": \"20s\", \"do\": \"crash\", \"node\": \"n4\"}]"
+green "a reassignment that only changes their order" "$kafka, \"timeline\": [$(move 10s 1 3 2)]"
+green "a reassignment and its rollback" "$kafka, \"timeline\": [$(move 10s 1 2 4), $(move 20s 1 2 3)]"
+
 # ---- steps that never complete ----
 
 after_crash() # node, step, more of the crash
@@ -117,7 +133,7 @@ green "a transfer just before the end" "$etcd, \"timeline\": [{\"at\": \"19999ms
 elect='"do": "elect", "topic": "t", "type": "preferred"'
 stuck "an election of a preferred leader that is dead" "$kafka, $(after_crash n1 "$elect")"
 green "an election of one that is back" "$kafka, $(after_crash n1 "$elect" ', "for": "11s"')" --set 'timeline[1].at=30s'
-green "an election of the present leaders" "$kafka, $(at "$elect")"
+idle "an election of the present leaders" "$kafka, $(at "$elect")"
 stop='{"at": "10s", "do": "stop", "node": "n1"}'
 stuck "a shutdown that the controller never hears of" \
     "$kafka, \"timeline\": [{\"at\": \"10s\", \"do\": \"drop\", \"kinds\": \"broker_heartbeat\", \"from\": \"n1\"}, $stop]"

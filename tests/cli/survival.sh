@@ -88,7 +88,7 @@ has "an outage that never ends stays a harm" "no-leader clients-unserved not-sur
 
 # ---- a green verdict prints its limit ----
 
-limit="Limit: 45 s per failover; set your own with --objective 'client.wait_ms<=5s'."
+limit="Limit: 45 s per failover; set yours with --objective 'client.wait_ms<=40s'."
 for command in run "sweep --runs 2" test "report --runs 2 --out $folder/report"; do
     read -ra words <<<"$command"
     "$program" "${words[@]}" "$folder/consul.json" >"$folder/out" 2>&1

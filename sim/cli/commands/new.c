@@ -228,6 +228,12 @@ static void print_notes(const struct starter *given)
                 "raftsim new: --rtt is %s, but the election timeout is at most %s.\n"
                 "This cluster may never elect a leader; `raftsim tune` recommends a timeout.\n",
                 short_duration(given->zones.longest_ns).text, short_duration(timeout_ns).text);
+    uint64_t limit_ns = starter_failover_limit_ns(given);
+    if (limit_ns > 60 * NS_PER_S)
+        fprintf(stderr,
+                "raftsim new: with these timeouts, the objectives allow a failover of %s.\n"
+                "Edit \"objectives\" to say how long your clients can wait.\n",
+                short_span(limit_ns).text);
     if (given->changes.count && !given->changes.over_ns)
         fprintf(
             stderr,

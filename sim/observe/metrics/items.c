@@ -34,19 +34,25 @@ static bool is_calm(const struct cluster_state *cluster)
     return cluster_leader(cluster) != 0;
 }
 
+static const struct metadata *newest_metadata(const struct cluster_state *cluster)
+{
+    const struct broker *brokers = brokers_of(cluster)->items;
+    const struct metadata *newest = &brokers[1].metadata;
+    for (uint32_t id = 2; id <= cluster->node_count; id++)
+        if (!newest->partitions || brokers[id].metadata.applied > newest->applied)
+            newest = &brokers[id].metadata;
+    return newest;
+}
+
 /* An operator may ask for the preferred leader, or for any leader of a partition that has none. A
  * later request for a partition replaces an earlier one. */
 static void begin_election(struct item_outcomes *all, const struct cluster_state *cluster,
                            const struct deed *deed)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
-    const struct broker *brokers = brokers_of(cluster)->items;
-    const struct metadata *newest = &brokers[1].metadata;
+    const struct metadata *newest = newest_metadata(cluster);
     const struct item *item = &cluster->scenario->items[deed->item];
     bool only_unclean = *(const uint32_t *)item_param(item, "type", FIELD_CHOICE) != 0;
-    for (uint32_t id = 2; id <= cluster->node_count; id++)
-        if (!newest->partitions || brokers[id].metadata.applied > newest->applied)
-            newest = &brokers[id].metadata;
     if (!newest->partitions)
         return; /* no broker has started */
     if (!all->elects) {
@@ -147,20 +153,78 @@ static void see_lost_write(struct item_outcomes *all, const struct cluster_state
         all->items[deed->item].met_work = true;
 }
 
+/* The order of the replicas counts too, because it decides the preferred leader. */
+static bool changes_replicas(const struct cluster_state *cluster, const struct deed *deed)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct metadata_partition *partitions = newest_metadata(cluster)->partitions;
+    uint8_t number = ((const struct reassignment *)deed->params)->number;
+    for (size_t i = 0; partitions && i < deed->partition_count; i++) {
+        uint32_t partition = deed->partitions[i];
+        const struct metadata_partition *is = &partitions[partition];
+        if (is->replicas != metadata_target(layout, partition, number))
+            return true;
+        for (uint16_t rest = is->replicas; rest; rest &= (uint16_t)(rest - 1))
+            if (metadata_first(layout, partition, number, rest) !=
+                metadata_first(layout, partition, is->reassignment, rest))
+                return true;
+    }
+    return !partitions;
+}
+
+/* Do the parameters leave all times and clocks as they are? */
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct item *item = &scenario->items[deed->item];
+    const struct distribution *add = item_param(item, "add", FIELD_DISTRIBUTION);
+    const struct distribution *down = item_param(item, "down", FIELD_DISTRIBUTION);
+    const uint64_t *factor = item_param(item, "factor", FIELD_FACTOR);
+    const int64_t *jump_ns = item_param(item, "by", FIELD_SIGNED_DURATION);
+    const int64_t *ppm = item_param(item, "ppm", FIELD_INTEGER);
+    if (add && action_does(item->action, EFFECT(DELAYS) | EFFECT(SLOWS_STEPS)))
+        return !distribution_high(add) && (!factor || !*factor || *factor == UINT64_C(1) << 32);
+    for (uint32_t id = 0; ppm && (id = raft_set_next(&deed->hit, id));)
+        if (*ppm != scenario->nodes[id].drift_ppm)
+            return false;
+    return ppm || (jump_ns && !*jump_ns) || (down && !distribution_high(down));
+}
+
+static bool asks_for_change(const struct item_outcomes *all, const struct cluster_state *cluster,
+                            const struct deed *deed)
+{
+    if (action_does(deed->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
+        return raft_set_count(&deed->hit) > 1 || !raft_set_has(&deed->hit, cluster_leader(cluster));
+    if (action_does(deed->action, EFFECT(REASSIGNS)))
+        return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, deed);
+    if (deed->action->effects == EFFECT(BLOCKS_DIALS)) /* see_disconnect decides after startup. */
+        return all->led_ns == NS_MAX || !cluster_knows(cluster, KNOWS_ALL);
+    return !has_zero_size(cluster->scenario, deed);
+}
+
+static void see_disconnect(struct item_outcomes *all, const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (action_does(scenario->items[i].action, EFFECT(BLOCKS_DIALS)))
+            all->items[i].changed |= all->items[i].began;
+}
+
 static void begin(struct item_outcomes *all, const struct cluster_state *cluster,
                   const struct deed *deed)
 {
-    all->items[deed->item].began = true;
-    begin_work(&all->items[deed->item], cluster, deed);
-    all->items[deed->item].deadline_ns = fault_end_ns(deed);
+    struct item_outcome *outcome = &all->items[deed->item];
+    outcome->began = true;
+    outcome->changed = outcome->changed || asks_for_change(all, cluster, deed);
+    begin_work(outcome, cluster, deed);
+    outcome->deadline_ns = fault_end_ns(deed);
     if (cluster->scenario->items[deed->item].chaos)
         return;
     if (action_does(deed->action, EFFECT(TRANSFERS)))
-        all->items[deed->item].unfinished =
-            raft_set_count(&deed->hit) > 1 || !raft_set_has(&deed->hit, cluster_leader(cluster));
+        outcome->unfinished = asks_for_change(all, cluster, deed);
     if (action_does(deed->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
-        cluster->scenario->elector->epochs)
+        cluster->scenario->elector->epochs) {
         begin_election(all, cluster, deed);
+        outcome->changed = outcome->unfinished > 0;
+    }
 }
 
 /* A transfer to "follower" or the like has done its job whichever other node leads. */
@@ -206,6 +270,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (record->kind == RECORD_ACTION_END) {
         struct item_outcome *outcome = &all->items[record->index];
         outcome->met_work = has_met_work(outcome, cluster, &cluster->deeds[record->value]);
+    } else if (record->kind == RECORD_DISCONNECTED) {
+        see_disconnect(all, cluster->scenario);
     } else if (record->kind == RECORD_WRITE_LOST) {
         see_lost_write(all, cluster, record->node);
     } else if (record->kind == RECORD_ACTION_SKIPPED) {
@@ -232,9 +298,9 @@ static void close(void *state)
 }
 
 const struct family family_items = {
-    .kinds =
-        KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_ACTION_BEGIN, RECORD_ACTION_END,
-              RECORD_ACTION_SKIPPED, RECORD_WRITE_LOST, RECORD_CRASHED, RECORD_PARTITION_CHANGED),
+    .kinds = KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_ACTION_BEGIN, RECORD_ACTION_END,
+                   RECORD_ACTION_SKIPPED, RECORD_WRITE_LOST, RECORD_CRASHED,
+                   RECORD_PARTITION_CHANGED, RECORD_DISCONNECTED),
     .state_size = sizeof(struct item_outcomes),
     .open = open,
     .observe = observe,

@@ -12,6 +12,7 @@ struct item_outcome {
     uint64_t deadline_ns; /* when its "for" is over; NS_MAX: it has none */
     uint64_t work_before; /* what its nodes had done when it last began: see item_met_work */
     bool began, met_work;
+    bool changed; /* At least once, the cluster was not already as the item asked. */
     /* It found no target although there was a leader and no temporary or random fault. */
     bool missed_when_calm;
 };
@@ -33,6 +34,8 @@ struct item_outcomes {
 /* Faults that do nothing until a node writes. */
 #define EFFECTS_ON_NEW_WRITES                                                                      \
     (EFFECT(HANGS_WRITES) | EFFECT(SLOWS_WRITES) | EFFECT(FAILS_WRITES) | EFFECT(FAKES_DURABILITY))
+
+#define EFFECTS_ON_TIMER (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT))
 
 /* Has the item, which began, had anything to act on? A disk fault needs a write, a stalled state
  * machine a commit, and a membership change something to change. True for all other actions. */

@@ -1,6 +1,6 @@
 /* An item tests nothing if it never began, or had nothing to act on. For messages, that is decided
- * from the scenario, so that a fault which missed by chance is no harm. For writes and membership
- * changes, it is decided from what happened in the run. */
+ * from the scenario, so that a fault which missed by chance is no harm. For writes and operators'
+ * requests, it is decided from what happened in the run. */
 #include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/harm.h"
@@ -179,6 +179,46 @@ static const char *why_no_work(const struct evidence *run, const struct item *it
                : "its nodes wrote nothing to disk while it lasted";
 }
 
+/* Did another item with one of these effects act, or can it act on another seed? Choosing the first
+ * leader only prepares a test. */
+static bool another_acts(const struct evidence *run, uint32_t index, uint64_t effects)
+{
+    for (uint32_t i = 0; i < run->cluster->scenario->item_count; i++) {
+        const struct item *item = &run->cluster->scenario->items[i];
+        if (i == index || !action_does(item->action, effects))
+            continue;
+        if (item->chaos)
+            return true;
+        if (!run->outcomes->items[i].changed)
+            continue;
+        const struct deed *deed = fault_find(run->cluster, (struct fault_query){.item = i + 1});
+        if (!action_does(item->action, EFFECTS_ON_TIMER) || deed->began_ns > run->outcomes->led_ns)
+            return true;
+    }
+    return false;
+}
+
+/* A step may only make sure of a state, as a transfer does before a restart, so it may be idle if
+ * the run tests something else. Faults move leaders, but only reassignments move replicas. */
+static const char *why_no_change(const struct evidence *run, const struct item *item,
+                                 uint32_t index)
+{
+    bool reassigns = action_does(item->action, EFFECT(REASSIGNS));
+    uint64_t tests = reassigns ? EFFECT(REASSIGNS) : ~(EFFECT(HEALS) | EFFECT(PROPOSES));
+    if (run->outcomes->items[index].changed || another_acts(run, index, tests))
+        return NULL;
+    if (action_does(item->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
+        return item->chaos && !has_target(item->subject, TARGET_LEADER)
+                   ? NULL
+                   : "its target is already the leader";
+    if (action_does(item->action, EFFECT(ELECTS)))
+        return "no partition needed an election";
+    if (action_does(item->action, EFFECT(BLOCKS_DIALS)))
+        return "all connections stayed open (add a reset-connection)";
+    return reassigns ? "the replicas were already on those brokers"
+                     : "its parameters change nothing";
+}
+
 /* Why the item could hit nothing. NULL: it could; "": it is of the timeline, and never began. */
 static const char *why_idle(const struct evidence *run, uint32_t index)
 {
@@ -200,11 +240,13 @@ static const char *why_idle(const struct evidence *run, uint32_t index)
         return "no client produces to its partitions";
     if (action_does(item->action, EFFECT(TRANSFERS)) && has_target(item->subject, TARGET_LEADER))
         return "its target is already the leader";
-    if (item_param(item, "from", FIELD_TARGETS))
-        return why_no_message(run, item, first);
-    const char *why = why_no_node(run, item, first);
+    const char *why = item_param(item, "from", FIELD_TARGETS) ? why_no_message(run, item, first)
+                                                              : why_no_node(run, item, first);
     bool switched_off = item->for_given && fault_end_ns(first) == first->began_ns; /* "for": "0s" */
-    return why || switched_off ? why : why_no_work(run, item, index);
+    if (why || switched_off)
+        return why;
+    why = why_no_work(run, item, index);
+    return why ? why : why_no_change(run, item, index);
 }
 
 static struct evidence evidence_of(const struct harm_view *view)
