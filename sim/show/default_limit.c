@@ -2,11 +2,29 @@
 
 #include "sim/base/quantity.h"
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/run/account.h"
+#include "sim/observe/run/expectation.h"
+
+/* An objective on the startup, a window or one cause leaves other failovers to the default. */
+static bool replaces_default(const struct expectation *objective)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    if (objective->window || !expectation_resolve(objective, &ref, &statistic) || ref.startup ||
+        ref.one_cause)
+        return false;
+    for (uint32_t i = 0; i < objective->bound_count; i++)
+        if (account_bounds(HARM_no_leader, objective, &objective->bounds[i]) ||
+            account_bounds(HARM_partitions_down, objective, &objective->bounds[i]) ||
+            account_bounds(HARM_clients_unserved, objective, &objective->bounds[i]))
+            return true;
+    return false;
+}
 
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
-        if (scenario->objectives.items[i].bounds[0].time)
+        if (replaces_default(&scenario->objectives.items[i]))
             return;
     uint64_t limit_ns = scenario_failover_ns(scenario);
     limits->least_ns = limits->most_ns ? min_u64(limits->least_ns, limit_ns) : limit_ns;

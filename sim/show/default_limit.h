@@ -13,7 +13,7 @@ struct default_limits {
     bool lacks_clients; /* some scenario has no waits to limit */
 };
 
-/* Ignores a scenario that has an objective on a time. */
+/* Ignores a scenario whose objectives limit all failovers or waits. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario);
 /* Prints nothing if they are empty. */
 void default_limits_print(struct default_limits limits, struct doc *doc);
