@@ -310,6 +310,18 @@ bool scenario_parse(struct scenario *scenario, const char *file, const char *tex
     return ok;
 }
 
+bool scenario_change(struct scenario *scenario, const struct scenario *original,
+                     const struct settings *settings, struct error *error)
+{
+    struct json json;
+    *scenario = (struct scenario){.file = copy_text(original->file)};
+    bool ok = json_open(&json, scenario->file, original->text, strlen(original->text), error) &&
+              settings_apply_and_read(&json, settings, error) &&
+              bind_scenario(scenario, &json, error);
+    json_close(&json);
+    return ok;
+}
+
 bool scenario_build(struct scenario *scenario, const char *file, const cJSON *tree,
                     struct error *error)
 {

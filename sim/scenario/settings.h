@@ -47,6 +47,9 @@ bool scenario_open_file(struct json *json, const char *file, struct error *error
 #define SETTING_OBJECTIVE "--objective="
 /* Does the change only concern objectives, whether --objective or --set made it? */
 bool setting_is_objective(const char *item);
+/* Reads the text of `original` with these settings. The caller always closes `scenario`. */
+bool scenario_change(struct scenario *scenario, const struct scenario *original,
+                     const struct settings *settings, struct error *error);
 
 /* How the change begins that --max-events made. */
 #define SETTING_MAX_EVENTS "max_events="

@@ -45,7 +45,7 @@ holds "in place of the first one's" [ "$(as_nomad)" != "$(as_nomad --set network
 
 # ---- tune ----
 
-tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'sweep.expect={}' --set 'objectives={}' "$@"; }
+tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'objectives={}' "$@"; }
 expect "some timeout suits a loss of 5 % of the messages" 0 tune --set network.loss=0.05 --set network.transport=messages
 expect "a loss of 5 % of the packets" 0 tune --set network.loss=0.05 --format json
 holds "needs a timeout of many seconds" in_file "$folder/out" "

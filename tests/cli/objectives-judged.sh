@@ -55,9 +55,11 @@ json "a baseline is saved without objectives" 0 baseline save "$plain" --runs 3
 json "an added objective gets the seeds that it needs" 0 baseline check "$plain" --objective 'client.wait_ms.p90<=9s'
 has "and the runs are still the saved ones" '.checks[0].same_runs'
 
-for file in "$fast" "$checked"; do
-    json "tune recommends nothing that fails ${file##*/}" 1 tune "$file" --stall 3500ms --budget 100ms --runs 20
-    has "it names both requirements of ${file##*/}" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
+for row in "fast 1 red" "checked 0 amber"; do
+    read -r file wanted light <<<"$row"
+    json "tune finds a conflict in $file.json" "$wanted" tune "$folder/$file.json" --stall 3500ms --budget 100ms --runs 20
+    has "it recommends nothing, and is $light" ".verdict == \"missed\" and .light == \"$light\""
+    has "it names both requirements of $file.json" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
 done
 json "tune fixes a missed objective" 0 tune "$slow" --budget 100ms --runs 20 --objective 'needless_per_month<=3'
 has "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.objectives[]; .answer == "met")'

@@ -2,7 +2,6 @@
 . tests/cli/lib/claims.sh
 plan=scenarios/leader-crash.json
 quick=(--seeds 1..100 --budget 100ms)
-no_limits=(--set 'sweep.expect={}' --set 'objectives={}') # these would rule out long timeouts
 
 tune() { expect "$1" "$2" "$program" tune "${@:3}"; }
 json() # Python that is to be true; best, now: these candidates
@@ -73,11 +72,11 @@ tune "with hosts that stand still for up to 2.5 s" 0 scenarios/migration-pauses.
     --format json
 holds "timeouts outlast them" json "best['timeout_ms'] > 2500 and best['unplanned']['count'] == 0"
 holds "and the present ones do not" json "now['flaw'] == 'unplanned' and now['needless']['low'] > 3000"
-tune "a longer pause to be outlasted" 0 $plan "${no_limits[@]}" "${quick[@]}" --stall 2s --format json
+tune "a longer pause to be outlasted" 0 $plan "${quick[@]}" --stall 2s --format json
 holds "asks for longer timeouts" json "best['timeout_ms'] > 2000"
 
 # Messages come late so often that a heartbeat of half the timeout is not enough.
-tune "late heartbeats" 0 $plan "${no_limits[@]}" "${quick[@]}" --format json --set cluster.raft.preset=paper \
+tune "late heartbeats" 0 $plan "${quick[@]}" --format json --set cluster.raft.preset=paper \
     --set 'network.latency={"lognormal": ["5ms", 1.2]}' --set cluster.raft.heartbeat=100ms --budget 1s
 holds "are calculated as often as they are seen" json "
     now['unplanned']['low'] * 0.8 < now['unplanned']['calculated_a_day'] < now['unplanned']['high'] * 1.25
@@ -92,13 +91,13 @@ refused "two nodes have no timeout that helps" "at least 3 voters" tune "$folder
 refused "a target without unit is refused" "--spurious" tune $plan --spurious 30
 expect "a full disk exits 74" 74 sh -c "'$program' tune '$plan' --seeds 1..9 --budget 10ms >/dev/full"
 
-tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${no_limits[@]}" "${quick[@]}" \
+tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${quick[@]}" \
     --set 'clients=[{"propose": {"every": "100ms"}}]' \
     --set 'disk={"fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}, "blocks": "node"}'
-holds "asks for timeouts that outlast them" said "^RECOMMENDED: election timeout [2-5]-"
+holds "asks for timeouts that outlast them" said "^CONFLICT WITH A CHECK; NEAREST: election timeout [2-5]-"
 holds "on the condition that hosts do not stall for longer" says "provided that no host stalls for"
 "$program" new --rtt 300ms --preset etcd-3.5 >"$folder/new.json"
-tune "a scenario made by raftsim new" 0 "$folder/new.json" "${no_limits[@]}" "${quick[@]}" --format json
+tune "a scenario made by raftsim new" 0 "$folder/new.json" --set 'objectives={}' "${quick[@]}" --format json
 holds "gets ten round trips, although its delays are placeholders" json "
     page['placeholder_delays'] and best['timeout_ms'] >= 3000"
 

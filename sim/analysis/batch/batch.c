@@ -19,7 +19,7 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
 {
     if (!text)
         return scenario_read(variant, file, changes, error) && expectations_check(variant, error) &&
-               objectives_check_measured(variant, changes_until(changes), error);
+               (changes_until(changes) || objectives_check_measured(variant, error));
     struct json json;
     *variant = (struct scenario){0};
     bool ok = json_open(&json, file, text, strlen(text), error) &&

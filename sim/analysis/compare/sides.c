@@ -158,6 +158,8 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
     for (uint32_t side = 0; side < report->side_count; side++) {
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
+        for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
+            variant->objectives.items[i].needs_sweep = false; /* a gate needs every answer */
         variant->missed = missed_objective(&variant->objectives);
         if (!*variant->missed.name)
             variant->missed = checks[side];

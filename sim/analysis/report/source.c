@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/report/study.h"
+#include "sim/analysis/store/objectives.h"
 #include "sim/base/paths.h"
 #include "sim/base/statistics.h"
 
@@ -150,10 +151,12 @@ struct drawn_samples source_objective_samples(const struct source *source,
 {
     const struct scenario *scenario = &source->scenario;
     struct text sql = {0};
+    uint32_t position;
+    if (!stored_objective_find(&source->columns, objective, &position))
+        return source_samples(source, objective->metric);
     text_add(&sql,
              "SELECT value, 1 FROM asked WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
              " AND expectation = %u AND kind IN ('sample', 'at least')",
-             source->range.first, source->range.last,
-             scenario->sweep_expect.count + (uint32_t)(objective - scenario->objectives.items));
+             source->range.first, source->range.last, scenario->sweep_expect.count + position);
     return read_samples(source, &sql);
 }

@@ -35,7 +35,7 @@ struct shrink_trial {
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */
     bool absent_late;  /* liveness was absent only after the duration */
-    bool of_objective; /* `key` is that of an objective */
+    bool of_objective; /* `key` names an objective */
     bool ends_well; /* given time to run on, it meets the expectation that the first run missed */
 };
 

@@ -120,11 +120,11 @@ const char *store_partition_outcome(uint32_t outcome)
 
 const char *store_asked_kind(uint32_t kind)
 {
-    static const char *const names[ASKED_KINDS] = {[ASKED_SAMPLE] = "sample",
-                                                   [ASKED_AT_LEAST] = "at least",
-                                                   [ASKED_REPLACED] = "replaced",
-                                                   [ASKED_CUT_OFF] = "cut off",
-                                                   [ASKED_UNMEASURED] = "unmeasured"};
+    static const char *const names[ASKED_KINDS] = {
+        [ASKED_SAMPLE] = "sample",         [ASKED_AT_LEAST] = "at least",
+        [ASKED_REPLACED] = "replaced",     [ASKED_CUT_OFF] = "cut off",
+        [ASKED_UNMEASURED] = "unmeasured", [ASKED_NOT_STORED] = "not stored",
+        [ASKED_NOT_FIRED] = "not fired"};
     return names[kind];
 }
 

@@ -54,6 +54,9 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
 
 void columns_close(struct columns *columns)
 {
+    if (columns->stored)
+        scenario_close(columns->stored);
+    free(columns->stored);
     free(columns->run);
     free(columns->episode);
     free(columns->partition);
@@ -67,8 +70,8 @@ struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
     uint32_t later_size, harms, expected, outweighed, open;
-    uint8_t broken, absent, unjudged, judged, harms_known;
-    uint8_t unused[7];
+    uint8_t broken, absent, unjudged, judged, harms_known, older;
+    uint8_t unused[6];
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -94,6 +97,7 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .absent = result->absent,
                         .unjudged = result->unjudged,
                         .judged = result->judged,
+                        .older = result->older,
                         .harms_known = result->harms_known,
                         .harms = result->harms,
                         .expected = result->expected,
@@ -327,6 +331,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .absent = head.absent,
                             .unjudged = head.unjudged,
                             .judged = head.judged,
+                            .older = head.older,
                             .harms_known = head.harms_known,
                             .harms = head.harms,
                             .expected = head.expected,

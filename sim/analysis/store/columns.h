@@ -21,6 +21,7 @@ struct columns {
     uint32_t run_count, episode_count, partition_count;
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
     double *values;           /* room for the row that is being packed */
+    struct scenario *stored;  /* has the objectives of the stored runs, if flags changed them */
 };
 
 /* Messages by kind are left out: they are for single runs. So is what a run that stops at its
@@ -47,6 +48,7 @@ struct result {
     /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
      * pass: that leaves a sweep undecided only if it is true of all runs. */
     bool unjudged;
+    bool older;  /* another version of raftsim stored it */
     bool judged; /* its liveness held or was absent */
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */

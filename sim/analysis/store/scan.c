@@ -104,6 +104,7 @@ static void read_rows(struct scan *scan, struct result *run)
     for (; columns->partition_count && is_at(scan, &scan->partition, run->seed);
          advance(scan, &scan->partition))
         run->partition_count += block_read(columns, scan->partition.row, &scan->rows);
+    run->older = scan->store->older;
     for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
         if (number_at(row, 1) >=

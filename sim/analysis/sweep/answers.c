@@ -1,5 +1,6 @@
 /* What sweep.expect comes to. Summaries have each run's values at its duration; an expectation is
  * judged by how a time went on after that. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,17 +12,6 @@ static size_t append(double *items, size_t count, const struct totals *totals,
 {
     spool_read(&pool->values, &totals->file, items + count);
     return count + spool_count(&pool->values);
-}
-
-static struct value statistic_of(double *items, size_t count, uint64_t unended,
-                                 const char *statistic)
-{
-    must(count + unended <= UINT32_MAX);
-    if (count > 1)
-        statistics_sort(items, count);
-    struct samples samples = {
-        .count = (uint32_t)count, .unended = (uint32_t)unended, .items = items};
-    return sample_statistic(&samples, statistic);
 }
 
 /* Copies the samples of the columns but for those that are replaced. Returns how many. */
@@ -52,8 +42,6 @@ static bool has_corrections(const struct asked_pools *asked)
     return false;
 }
 
-/* A time that has not ended counts once as long as it is, and once as longer than all others. If
- * both give the same statistic, its end does not matter. */
 static struct answer answer_of(const struct totals *totals, const struct asked_pools *asked,
                                const struct samples *samples, const char *statistic)
 {
@@ -62,20 +50,24 @@ static struct answer answer_of(const struct totals *totals, const struct asked_p
                                .samples = (uint64_t)samples->count + samples->unended};
     const struct pool *added = &asked->kinds[ASKED_SAMPLE], *open = &asked->kinds[ASKED_AT_LEAST];
     const struct pool *replaced = &asked->kinds[ASKED_REPLACED];
-    size_t open_count = spool_count(&open->values);
-    double *items =
-        allocate(samples->count + spool_count(&added->values) + open_count + 1, sizeof *items);
-    size_t count = append(items, copy_kept(items, samples, totals, replaced), totals, added);
     uint64_t unended =
         samples->unended - min_u64(samples->unended, replaced->unended) + added->unended;
-    struct value at_most = statistic_of(items, count, unended + open_count, statistic);
-    struct value got = statistic_of(items, append(items, count, totals, open), unended, statistic);
-    free(items);
-    return (struct answer){.got = got,
-                           .at_least = got.known && (!at_most.known || at_most.number > got.number),
-                           .at_most = asked->must_end ? at_most : got,
+    size_t room =
+        samples->count + spool_count(&added->values) + spool_count(&open->values) + unended + 1;
+    double *least = allocate(2 * room, sizeof *least), *most = least + room;
+    size_t ended = append(least, copy_kept(least, samples, totals, replaced), totals, added);
+    size_t count = append(least, ended, totals, open);
+    for (uint64_t i = 0; i < unended; i++)
+        least[count++] = INFINITY;
+    for (size_t i = 0; i < count; i++)
+        most[i] = i < ended ? least[i] : (double)INFINITY;
+    struct statistic_range range = statistic_range(least, most, count, statistic, NULL);
+    free(least);
+    return (struct answer){.got = range.least,
+                           .at_least = range.can_grow,
+                           .at_most = asked->must_end ? range.most : range.least,
                            .unended = added->unended > 0,
-                           .samples = count + open_count + unended};
+                           .samples = count};
 }
 
 void sweep_open_answers(struct sweep *sweep, const struct totals *totals)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/store/objectives.h"
 #include "sim/analysis/sweep/parts.h"
 #include "sim/observe/measure/service.h"
 
@@ -290,7 +291,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     if (run.verdict == VERDICT_DIED)
         return;
     add_run(totals, &run);
-    packed_objectives_add(&totals->objectives, totals->columns, packed);
+    stored_objectives_add(&totals->objectives, totals->columns, packed);
     /* A run without this count is from before the harms to clients and of steps were judged. */
     totals->sweep.harms_unknown +=
         !run.harms_known ||

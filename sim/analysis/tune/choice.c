@@ -12,6 +12,11 @@ const char *flaw_name(enum flaw flaw)
     return names[flaw];
 }
 
+bool flaw_passes(enum flaw flaw)
+{
+    return flaw == FLAW_NONE || flaw == FLAW_CHECK;
+}
+
 enum flaw missed_demand(const struct candidate *candidate, const struct demands *demands)
 {
     if (candidate->refused)
@@ -34,7 +39,9 @@ static enum flaw flaw_of(const struct candidate *candidate, const struct demands
     if (candidate->adds || candidate->undecides)
         return FLAW_HARM;
     if (*candidate->missed.name && flaw > FLAW_OBJECTIVE)
-        return FLAW_OBJECTIVE;
+        return flaw == FLAW_NONE && !objectives_find(&candidate->objectives, OBJECTIVE_MISSED)
+                   ? FLAW_CHECK
+                   : FLAW_OBJECTIVE;
     return flaw == FLAW_NONE && objectives_find(&candidate->objectives, OBJECTIVE_UNDECIDED)
                ? FLAW_UNDECIDED
                : flaw;
@@ -76,12 +83,13 @@ static bool dominates(const struct candidate *a, const struct candidate *b)
 
 static void judge(struct candidate *candidates, uint32_t count, const struct demands *demands)
 {
-    bool can_stay = false; /* else a loss is the price of a demand */
+    enum flaw now = FLAW_VETOED; /* a loss is acceptable as the price of a lesser flaw */
     for (uint32_t i = 0; i < count; i++)
-        can_stay |= candidates[i].present && flaw_of(&candidates[i], demands) == FLAW_NONE;
+        if (candidates[i].present)
+            now = flaw_of(&candidates[i], demands);
     for (uint32_t i = 0; i < count; i++) {
         candidates[i].flaw = flaw_of(&candidates[i], demands);
-        if (candidates[i].flaw == FLAW_NONE && *candidates[i].loss && can_stay)
+        if (flaw_passes(now) && candidates[i].flaw == now && *candidates[i].loss)
             candidates[i].flaw = FLAW_WORSE;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -109,12 +117,12 @@ uint32_t tune_choose(struct candidate *candidates, uint32_t count, const struct 
     for (uint32_t i = 1; i < count; i++)
         if (is_preferred(&candidates[i], &candidates[best]))
             best = i;
-    if (candidates[best].flaw != FLAW_NONE)
+    if (!flaw_passes(candidates[best].flaw))
         return best;
     double enough = enough_ms(candidates, count, candidates[best].p99.at.number);
     for (uint32_t i = 0; i < count; i++) {
         const struct candidate *one = &candidates[i], *longest = &candidates[best];
-        if (one->flaw != FLAW_NONE || one->p99.at.number > enough)
+        if (one->flaw != longest->flaw || one->p99.at.number > enough)
             continue;
         if (one->present)
             return i;

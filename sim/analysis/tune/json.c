@@ -128,9 +128,11 @@ uint32_t tune_harms(const struct tune *tune)
 
 enum light tune_light(const struct tune *tune)
 {
-    bool passed = !tune->broken && !tune->lost && tune->candidates[tune->chosen].flaw == FLAW_NONE;
-    return light_of(passed, tune_harms(tune) ||
-                                objectives_caution(&tune->candidates[tune->chosen].objectives));
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
+                  !objectives_deciding(&chosen->objectives);
+    return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
+                                objectives_caution(&chosen->objectives));
 }
 
 static void add_harms(cJSON *object, const struct tune *tune)

@@ -85,7 +85,7 @@ void add_advice(const struct tune *tune, struct text *text)
     if (now && !chosen->present)
         text_add(text, " (currently %s and %s)", timeout_words(&now->timers).text,
                  short_duration(now->timers.heartbeat * timer_unit_ns(&now->timers)).text);
-    if (chosen->flaw == FLAW_NONE)
+    if (flaw_passes(chosen->flaw))
         text_add(text, ", provided that no host stalls for more than %s",
                  short_duration(tune->demands.stall_ns).text);
     text_add(text, ".");
@@ -93,6 +93,10 @@ void add_advice(const struct tune *tune, struct text *text)
     if (chosen != now || chosen->flaw == FLAW_NONE) {
         text_add(text, " This setting ");
         needless_text(&chosen->needless, false, text);
+    }
+    if (chosen != now && chosen->flaw == FLAW_CHECK) {
+        text_add(text, " ");
+        add_flaw(tune, chosen, text);
     }
     if (now && now->flaw != FLAW_NONE) {
         text_add(text, " ");
@@ -107,7 +111,7 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
     if (now && now != chosen)
         objectives_rows(&now->objectives, "now", doc);
     add_conflict(tune, doc_paragraph(doc, "", 0));
-    doc_paint(doc, PAINT_BAD);
+    doc_paint(doc, light_paint(tune_light(tune)));
 }
 
 /* ---- the curve ---- */
@@ -130,13 +134,19 @@ static const char *flaw_mark(const struct doc *doc, enum flaw flaw)
         FLAWS(X)
 #undef X
     };
-    static const char *const words[] = {
-        [FLAW_VETOED] = "too short",    [FLAW_HARM] = "harmful",
-        [FLAW_REFUSED] = "invalid",     [FLAW_UNENDED] = "no leader",
-        [FLAW_UNPLANNED] = "unstable",  [FLAW_UNKNOWN] = "cannot tell",
-        [FLAW_FLOOR] = "below minimum", [FLAW_STALL] = "sensitive to pauses",
-        [FLAW_WORSE] = "worse",         [FLAW_OBJECTIVE] = "misses a limit",
-        [FLAW_UNDECIDED] = "undecided", [FLAW_NONE] = ""};
+    static const char *const words[] = {[FLAW_VETOED] = "too short",
+                                        [FLAW_HARM] = "harmful",
+                                        [FLAW_REFUSED] = "invalid",
+                                        [FLAW_UNENDED] = "no leader",
+                                        [FLAW_UNPLANNED] = "unstable",
+                                        [FLAW_UNKNOWN] = "cannot tell",
+                                        [FLAW_FLOOR] = "below minimum",
+                                        [FLAW_STALL] = "sensitive to pauses",
+                                        [FLAW_WORSE] = "worse",
+                                        [FLAW_OBJECTIVE] = "misses a limit",
+                                        [FLAW_CHECK] = "fails a check",
+                                        [FLAW_UNDECIDED] = "undecided",
+                                        [FLAW_NONE] = ""};
     return (doc->format == DOC_TEXT ? letters : words)[flaw];
 }
 
@@ -281,6 +291,8 @@ static void print_legend(const struct tune *tune, bool all, struct doc *doc)
     if (flaws[FLAW_OBJECTIVE])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_OBJECTIVE)),
                  "misses an objective, or a check in sweep.expect");
+    if (flaws[FLAW_CHECK])
+        text_add(legend_line(doc, flaw_mark(doc, FLAW_CHECK)), "fails a check in sweep.expect");
     if (flaws[FLAW_UNDECIDED])
         text_add(legend_line(doc, flaw_mark(doc, FLAW_UNDECIDED)), "leaves an objective undecided");
     if (flaws[FLAW_UNPLANNED])
@@ -369,7 +381,7 @@ void tune_page(const struct tune_report *report, FILE *out)
     doc_print(&doc, "\n");
     if (report->verbose || !tune->placeholders || !system_has_timeouts(tune->scenario->preset))
         add_why_not_shorter(tune, doc_paragraph(&doc, "NOT SHORTER", LABEL));
-    if (report->verbose || tune->candidates[tune->chosen].flaw != FLAW_NONE)
+    if (report->verbose || !flaw_passes(tune->candidates[tune->chosen].flaw))
         add_why_not_longer(tune, doc_paragraph(&doc, "NOT LONGER", LABEL));
     add_basis(tune, doc_paragraph(&doc, "METHOD", LABEL));
     if (report->verbose)

@@ -383,7 +383,7 @@ static bool longer_may_help(const struct tune *tune)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen];
     const struct candidate *last = &tune->candidates[tune->count - 1];
-    return chosen->flaw != FLAW_NONE && chosen->flaw != FLAW_UNENDED &&
+    return !flaw_passes(chosen->flaw) && chosen->flaw != FLAW_UNENDED &&
            !meets_demands(last, &tune->demands);
 }
 

@@ -25,6 +25,7 @@ enum { CRASH_TIMEOUTS = 50 };
     X(FLOOR, "floor", "f")         /* shorter than the system asks for on these links */           \
     X(STALL, "stall", "s")         /* a stall that is to be outlasted would be one more */         \
     X(WORSE, "worse", "w")         /* than the present timers, which meet the demands */           \
+    X(CHECK, "check", "e")         /* only a check in sweep.expect is against it */                \
     X(UNDECIDED, "undecided", "c") /* an objective is undecided */                                 \
     X(NONE, "none", "")
 
@@ -76,6 +77,8 @@ struct demands {
 uint64_t least_timeout_ns(const struct raft_options *timers);
 /* The most serious of tune's own demands that it misses, or FLAW_NONE. */
 enum flaw missed_demand(const struct candidate *candidate, const struct demands *demands);
+/* A check in sweep.expect prevents a recommendation, but does not make tune fail. */
+bool flaw_passes(enum flaw flaw);
 /* Would it do, if the whole scenario had nothing against it? */
 bool meets_demands(const struct candidate *candidate, const struct demands *demands);
 /* Judges all and returns the position of the one to recommend.

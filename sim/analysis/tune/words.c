@@ -34,6 +34,8 @@ static const struct candidate *chosen_of(const struct tune *tune)
 const char *advice_word(const struct tune *tune)
 {
     const struct candidate *chosen = chosen_of(tune);
+    if (chosen->flaw == FLAW_CHECK)
+        return "CONFLICT WITH A CHECK; NEAREST";
     if (chosen->flaw == FLAW_UNDECIDED)
         return "AN OBJECTIVE IS UNDECIDED; NEAREST";
     return chosen->flaw == FLAW_UNKNOWN ? "CANNOT TELL WHICH TIMEOUT IS SAFE; NEAREST"
@@ -81,7 +83,7 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
                  tune->harms[harms_gravest(one->adds)].runs[1] ? "an existing harm gets worse"
                                                                : "a new harm appears",
                  harm_at(harms_gravest(one->adds))->title);
-    } else if (one->flaw == FLAW_OBJECTIVE) {
+    } else if (one->flaw == FLAW_OBJECTIVE || one->flaw == FLAW_CHECK) {
         text_add(text, "the scenario misses %s (%s)", one->missed.name, one->missed.value);
     } else if (one->flaw == FLAW_UNDECIDED) {
         text_add(text, "raftsim cannot decide ");
@@ -154,6 +156,9 @@ void add_conflict(const struct tune *tune, struct text *text)
         if (other.count)
             text_add(text, " Shorter timeouts conflict with %s.", text_of(&other));
     }
+    if (chosen_of(tune)->flaw == FLAW_CHECK)
+        text_add(text,
+                 " With the nearest setting, raftsim test fails until you relax sweep.expect.");
     text_close(&other);
 }
 
@@ -185,8 +190,8 @@ void add_why_not_shorter(const struct tune *tune, struct text *text)
     for (const struct candidate *one = shortest; one < chosen; one++) {
         if (one->present || least_timeout_ns(&one->timers) >= least_timeout_ns(&chosen->timers))
             continue;
-        between = one->flaw == FLAW_NONE ? one : NULL;
-        if (one->flaw != FLAW_NONE)
+        between = flaw_passes(one->flaw) && one->flaw >= chosen->flaw ? one : NULL;
+        if (!between)
             flawed = one;
     }
     if (!flawed && shortest < chosen && shortest->flaw != FLAW_NONE)
@@ -224,7 +229,7 @@ void add_why_not_longer(const struct tune *tune, struct text *text)
     const struct candidate *harmful = one;
     while (harmful < end && !meets_demands(harmful, &tune->demands))
         harmful++;
-    if (chosen->flaw != FLAW_NONE && harmful < end) {
+    if (!flaw_passes(chosen->flaw) && harmful < end) {
         text_add(text, "A timeout of %s would meet the %srequirements, but was ruled out. ",
                  timeout_words(&harmful->timers).text, harmful->flaw == FLAW_HARM ? "" : "other ");
         add_flaw(tune, harmful, text);

@@ -2,13 +2,14 @@
 #include <string.h>
 
 #include "sim/analysis/batch/needless.h"
+#include "sim/analysis/store/objectives.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 
 struct merge_flags {
     const char *store;
-    struct settings_flag backends;
+    struct settings_flag settings;
     enum sweep_format format;
     bool verbose;
     enum colour_mode colour;
@@ -18,8 +19,9 @@ struct merge_flags {
 
 static const struct flag flags[] = {
     {"store", "F.db", "store all runs in this SQLite file", take_store, .offset = AT(store)},
-    FLAG_BACKEND(AT(backends)),
-    FLAG_ELECTOR(AT(backends)),
+    FLAG_OBJECTIVE(AT(settings)),
+    FLAG_BACKEND(AT(settings)),
+    FLAG_ELECTOR(AT(settings)),
     FLAG_RUNS_FORMAT(AT(format)),
     FLAG_VERBOSE(AT(verbose)),
     FLAG_COLOR(AT(colour)),
@@ -142,7 +144,10 @@ static int join(struct merge *merge, struct error *error)
     columns_open(&merge->columns, &merge->scenario);
     /* A store, if only a temporary one, sorts the rows of CSV. */
     bool stored = merge->given->store || merge->given->format == SWEEP_CSV;
-    int status = stored ? join_into_store(merge, error) : join_in_place(merge, error);
+    int status = STATUS_USAGE;
+    if (stored_objectives_change(&merge->columns, &merge->scenario,
+                                 &merge->given->settings.settings, error))
+        status = stored ? join_into_store(merge, error) : join_in_place(merge, error);
     columns_close(&merge->columns);
     return status;
 }

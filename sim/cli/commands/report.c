@@ -8,6 +8,7 @@
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/analysis/report/report.h"
 #include "sim/analysis/report/verdict.h"
+#include "sim/analysis/store/objectives.h"
 #include "sim/base/file.h"
 #include "sim/base/input.h"
 #include "sim/base/interrupt.h"
@@ -199,7 +200,8 @@ static int open_store(struct request *request, struct error *error)
     const struct report_flags *given = request->given;
     struct source *own = &request->study.own;
     const struct settings *settings = &given->settings.settings;
-    if (settings->count > given->settings.backend_count || given->store) {
+    if (settings->count > given->settings.backend_count + given->settings.objective_count ||
+        given->store) {
         refuse(error,
                "%s is a results file: flags such as --set, --strict and --store need a scenario",
                request->file);
@@ -208,6 +210,8 @@ static int open_store(struct request *request, struct error *error)
     int status = status_of(source_open(own, request->file, error));
     if (status != STATUS_HELD)
         return status;
+    if (!stored_objectives_change(&own->columns, &own->scenario, settings, error))
+        return STATUS_USAGE;
     if (given->seeds.given)
         own->range = (struct seed_range){given->seeds.first, given->seeds.last, 0, 1};
     request->study.report.settings = &own->plan.settings;

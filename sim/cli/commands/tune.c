@@ -60,7 +60,8 @@ static const struct flag flags[] = {
 };
 
 static const struct exit_row exits[] = {
-    {0, "a setting was recommended, or the rate found by --needless is acceptable"},
+    {0, "a setting was recommended or conflicts only with sweep.expect, or the rate found by "
+        "--needless is acceptable"},
     {1, "no timeout was found that meets the requirements; with --needless, needless elections are "
         "too frequent or raftsim cannot tell"},
     EXIT_INPUT,
@@ -117,10 +118,10 @@ static int status_of(const struct tune *tune)
         return STATUS_OWN_FAULT;
     if (tune->broken)
         return verdict_status(VERDICT_SAFETY);
-    if (tune->candidates[tune->chosen].flaw == FLAW_UNDECIDED)
-        return verdict_status(VERDICT_UNDECIDED);
-    return tune->candidates[tune->chosen].flaw == FLAW_NONE ? STATUS_HELD
-                                                            : verdict_status(VERDICT_EXPECTATION);
+    const struct candidate *chosen = &tune->candidates[tune->chosen];
+    if (!flaw_passes(chosen->flaw) && chosen->flaw != FLAW_UNDECIDED)
+        return verdict_status(VERDICT_EXPECTATION);
+    return verdict_status(objectives_verdict(&chosen->objectives, VERDICT_PASS));
 }
 
 static int print_result(const struct tune_report *report, const struct tune_flags *given,

@@ -237,15 +237,13 @@ static bool check_sweep(const struct scenario *scenario, const struct expectatio
     return true;
 }
 
-bool objectives_check_measured(const struct scenario *scenario, bool flags_only,
-                               struct error *error)
+bool objectives_check_measured(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
         const struct expectation *objective = &scenario->objectives.items[i];
         struct metric_ref ref;
         const char *statistic;
-        if (!(flags_only && objective->place.line) &&
-            expectation_resolve(objective, &ref, &statistic) &&
+        if (expectation_resolve(objective, &ref, &statistic) &&
             !expectation_is_measured(scenario, objective, &ref))
             return refuse_at(error, scenario, &objective->place,
                              "a run that stops at its failover cannot measure this objective");

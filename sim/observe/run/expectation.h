@@ -10,10 +10,8 @@
 /* Are the metrics, statistics and rules that the plan expects known, and do the units fit? Call
  * once after reading. */
 bool expectations_check(const struct scenario *scenario, struct error *error);
-/* Refuses an objective that runs which stop at their failover cannot measure. With
- * `flags_only`, the file's objectives are accepted, and stay undecided. */
-bool objectives_check_measured(const struct scenario *scenario, bool flags_only,
-                               struct error *error);
+/* Refuses an objective that runs which stop at their failover cannot measure. */
+bool objectives_check_measured(const struct scenario *scenario, struct error *error);
 /* What an expectation is about; `statistic` may become NULL: "term.last" is a metric's name. */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic);

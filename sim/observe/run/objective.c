@@ -16,22 +16,34 @@ struct extreme {
 };
 
 struct objective_pool {
-    /* The least and the most that each sample can be. A time that was still growing is INFINITY in
-     * `most`, and one that never ended is so in both. */
-    double *least, *most;
+    double *least, *most; /* see statistic_range */
     size_t count, least_room, most_room;
     struct extreme lowest, highest;
-    bool cut_off, unmeasured;
+    bool cut_off, unmeasured, not_stored;
 };
+
+static void count_unfired(struct objective_tally *tally, double item)
+{
+    if (!tally->scenario->objectives.count || !(item >= 0 && item < tally->scenario->item_count))
+        return;
+    if (!tally->unfired)
+        tally->unfired = allocate(tally->scenario->item_count, sizeof *tally->unfired);
+    tally->unfired[(size_t)item]++;
+}
 
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed, struct asked_result sample)
 {
+    if (sample.kind == ASKED_NOT_FIRED) {
+        count_unfired(tally, sample.value);
+        return;
+    }
     must(sample.expectation < tally->scenario->objectives.count);
     if (!tally->pools)
         tally->pools = allocate(OBJECTIVES_MAX, sizeof *tally->pools);
     struct objective_pool *pool = &tally->pools[sample.expectation];
     pool->cut_off |= sample.kind == ASKED_CUT_OFF;
     pool->unmeasured |= sample.kind == ASKED_UNMEASURED;
+    pool->not_stored |= sample.kind == ASKED_NOT_STORED;
     if (sample.kind != ASKED_SAMPLE && sample.kind != ASKED_AT_LEAST)
         return;
     double value = isnan(sample.value) ? (double)INFINITY : sample.value;
@@ -61,7 +73,9 @@ void objectives_close(struct objective_tally *tally)
         free(tally->pools[i].most);
     }
     free(tally->pools);
+    free(tally->unfired);
     tally->pools = NULL;
+    tally->unfired = NULL;
 }
 
 /* ---- one answer ---- */
@@ -87,6 +101,8 @@ static struct value statistic_of(double *items, size_t count, const char *statis
     struct samples samples = {.count = (uint32_t)count, .items = items};
     for (; samples.count && isinf(items[samples.count - 1]); samples.count--)
         samples.unended++;
+    if (!limit)
+        return sample_statistic(&samples, statistic);
     if (samples.unended && is_named(statistic, "mean"))
         return (struct value){0};
     struct value value = sample_statistic(&samples, statistic);
@@ -95,6 +111,15 @@ static struct value statistic_of(double *items, size_t count, const char *statis
             (bound_holds(limit, value) && !bound_holds(limit, value_of(items[i]))))
             return value_of(items[i]);
     return value;
+}
+
+struct statistic_range statistic_range(double *least, double *most, size_t count,
+                                       const char *statistic, const struct bound *limit)
+{
+    struct value low = statistic_of(least, count, statistic, limit);
+    struct value high = statistic_of(most, count, statistic, limit);
+    return (struct statistic_range){low, high,
+                                    low.known && (!high.known || high.number > low.number)};
 }
 
 static void leave_undecided(struct objective_answer *answer, const char *reason)
@@ -131,17 +156,17 @@ static void judge_samples(struct objective_answer *answer, const struct objectiv
                           const struct metric *metric, const char *statistic)
 {
     const struct bound *limit = answer->limit;
-    struct value least = statistic_of(pool->least, pool->count, statistic, limit);
-    struct value most = statistic_of(pool->most, pool->count, statistic, limit);
+    struct statistic_range range =
+        statistic_range(pool->least, pool->most, pool->count, statistic, limit);
+    struct value least = range.least;
     answer->value = least;
     answer->beyond = !bound_holds(limit, least);
     answer->state = answer->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
     bool low = least.known && (answer->beyond ? !is_too_high(answer) : is_lower(limit));
     answer->has_seed = pool->count > 0 && !is_named(statistic, "count");
     answer->seed = low ? pool->lowest.seed : pool->highest.seed;
-    describe_value(answer, metric, statistic,
-                   least.known && (!most.known || most.number > least.number));
-    if (!answer->beyond && !is_lower(limit) && !bound_holds(limit, most))
+    describe_value(answer, metric, statistic, range.can_grow);
+    if (!answer->beyond && !is_lower(limit) && !bound_holds(limit, range.most))
         leave_undecided(answer, "it had not ended; set a longer duration");
 }
 
@@ -152,11 +177,16 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
     const char *statistic;
     if (!tally->runs || !expectation_resolve(answer->objective, &ref, &statistic))
         return;
+    if (pool->not_stored) {
+        leave_undecided(answer, "the results file cannot tell; run the scenario again");
+        return;
+    }
     bool empty = !pool->count && !is_named(statistic, "count");
     if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_completed(&ref))) {
         const char *obstacle = objective_obstacle(tally->scenario, answer->objective, &ref);
         leave_undecided(answer, obstacle ? obstacle : "no run has a value for it");
-        answer->needs_sweep = !expectation_is_measured(tally->scenario, answer->objective, &ref);
+        answer->needs_sweep =
+            !pool->cut_off && !expectation_is_measured(tally->scenario, answer->objective, &ref);
         return;
     }
     if (empty && is_lower(answer->limit) && ref.metric->unit == UNIT_MS) {
@@ -180,6 +210,19 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
     }
 }
 
+/* Runs cannot show that a limit holds under a fault that none of them had. */
+static void doubt_untested(struct objective_answer *answer, const struct objective_tally *tally)
+{
+    for (uint32_t i = 0; tally->unfired && i < tally->scenario->item_count; i++) {
+        if (answer->state != OBJECTIVE_MET || tally->unfired[i] < tally->runs)
+            continue;
+        answer->state = OBJECTIVE_UNDECIDED;
+        answer->untested = true;
+        snprintf(answer->reason, sizeof answer->reason, "the random %.24s fired in no run",
+                 tally->scenario->items[i].action->name);
+    }
+}
+
 /* ---- all answers ---- */
 
 struct objective_answers objectives_judge(struct objective_tally *tally)
@@ -195,6 +238,7 @@ struct objective_answers objectives_judge(struct objective_tally *tally)
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
             judge_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
+            doubt_untested(answer, tally);
         }
     return answers;
 }
@@ -221,7 +265,8 @@ struct objective_answers run_objectives(const struct run *run)
     objectives_close(&tally);
     for (uint32_t i = 0; i < answers.count; i++) {
         struct objective_answer *answer = &answers.items[i];
-        bool too_few = answer->runs_needed || objective_is_needless(answer->objective) ||
+        bool too_few = answer->runs_needed || answer->untested ||
+                       objective_is_needless(answer->objective) ||
                        (answer->state == OBJECTIVE_MISSED && !proves_miss(answer));
         bool hidden = run->sequel_options.driver && answer->state == OBJECTIVE_UNDECIDED &&
                       !answer->value.known; /* real servers do not report every metric */

@@ -15,6 +15,7 @@ struct objective_answer {
     struct value value; /* not known: nothing happened, it never ended, or it was not measured */
     bool beyond;        /* the value is outside the limit, whether or not that proves a miss */
     bool needs_sweep;   /* undecided until a sweep of whole runs tells; this changes no verdict */
+    bool untested;      /* undecided, because a random fault fired in no run */
     bool has_seed;
     uint64_t seed;        /* of the run with the worst value */
     uint64_t runs_needed; /* not 0: undecided, because the percentile needs this many runs */
@@ -34,7 +35,18 @@ struct objective_tally {
     const struct scenario *scenario;
     uint64_t runs;
     struct objective_pool *pools; /* [objective]; NULL until the first sample */
+    uint64_t *unfired;            /* [item]: runs in which it never began; may be NULL */
 };
+
+/* A statistic lies in a range if some of its times were still growing. */
+struct statistic_range {
+    struct value least, most;
+    bool can_grow;
+};
+/* Sorts both arrays. A time that was still growing is INFINITY in `most`, and one that never ended
+ * is INFINITY in both. `limit` is an objective's limit, or NULL for a check in sweep.expect. */
+struct statistic_range statistic_range(double *least, double *most, size_t count,
+                                       const char *statistic, const struct bound *limit);
 
 /* Adds a judged run. For a run from a worker or a store, see packed_objectives_add. */
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
@@ -62,7 +74,7 @@ const struct objective_answer *objectives_find(const struct objective_answers *a
                                                enum objective_state state);
 /* The first answer whose value is outside its limit, or NULL. */
 const struct objective_answer *objectives_beyond(const struct objective_answers *answers);
-/* The more serious of `verdict` and that of the answers: EXPECTATION, UNDECIDED or PASS. */
+/* Returns `verdict`, or the answers' verdict (EXPECTATION or UNDECIDED) if it is more serious. */
 enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict);
 
 /* The fewest runs that can meet the objective; more than 1 only for a percentile. */

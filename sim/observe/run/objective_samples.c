@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include "sim/base/paths.h"
+#include "sim/observe/metrics/items.h"
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/complete.h"
 #include "sim/observe/run/expectation.h"
@@ -31,6 +33,14 @@ const char *objective_obstacle(const struct scenario *scenario, const struct exp
     if (harm_lists("client.* clients.* command.* commit_gap_ms", name) && !scenario->client_count)
         return "the scenario has no client";
     return NULL;
+}
+
+bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective)
+{
+    /* The key "strict" in the file does not count, because every starter has it. */
+    const struct expectation *strict = expectation_find(scenario, STRICT_KEY);
+    return (strict && starts_with(strict->place.path, "--")) ||
+           starts_with(objective->place.path, "--");
 }
 
 static void add(struct run *run, uint32_t position, enum asked_kind kind, double value)
@@ -79,6 +89,8 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     bool finished = is_finished(run, objective);
     if (objective_obstacle(run->scenario, objective, ref) || !measure_is_seen(run->measures, ref)) {
         add(run, position, ASKED_UNMEASURED, 0);
+        if (objective_needs_answer(run->scenario, objective))
+            add(run, position, ASKED_CUT_OFF, 0);
         return;
     }
     if (metric_is_completed(ref))
@@ -97,10 +109,23 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
         add(run, position, ASKED_CUT_OFF, 0);
 }
 
+/* These samples are also kept without objectives, because a store can be given some later. */
+static void sample_unfired_chaos(struct run *run)
+{
+    const struct item_outcomes *outcomes = measures_state(run->measures, &family_items);
+    for (uint32_t i = 0; i < run->scenario->item_count; i++) {
+        const struct item *item = &run->scenario->items[i];
+        if (item->chaos && !item->optional && !action_does(item->action, EFFECT(HEALS)) &&
+            !outcomes->items[i].began)
+            add(run, 0, ASKED_NOT_FIRED, i);
+    }
+}
+
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
     run->objective_sample_count = 0;
+    sample_unfired_chaos(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

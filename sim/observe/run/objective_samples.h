@@ -9,5 +9,7 @@ void run_sample_objectives(struct run *run);
 /* Why no run of the scenario can measure the objective, or NULL. */
 const char *objective_obstacle(const struct scenario *scenario, const struct expectation *objective,
                                const struct metric_ref *ref);
+/* With --strict, or for a limit from a flag, a run that stops at its failover counts as cut off. */
+bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
 
 #endif

@@ -54,6 +54,8 @@ enum asked_kind {
     ASKED_REPLACED,   /* of the columns: the run's other samples count in its place */
     ASKED_CUT_OFF,    /* no value: the run was stopped early */
     ASKED_UNMEASURED, /* no value: the run cannot measure the metric */
+    ASKED_NOT_STORED, /* no value: the objective was added after the run was stored */
+    ASKED_NOT_FIRED,  /* for all objectives; the value is a chaos item that never began */
     ASKED_KINDS
 };
 

@@ -59,7 +59,7 @@ static void fill(const struct study *study, struct diagram *diagram)
         uint32_t at = 0;
         while (at < count && strcmp(drawn[at], curve_name(answer->objective)) != 0)
             at++;
-        if (!answer->limit->time)
+        if (!answer->limit->time || !answer->has_seed)
             continue;
         double longest = at < count ? 0 : add_curve(study, answer, (enum colour)at, diagram);
         if (longest < 0)

@@ -1,0 +1,195 @@
+#include "sim/analysis/store/objectives.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/observe/run/objective_samples.h"
+#include "sim/scenario/settings.h"
+
+bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
+                              const struct settings *settings, struct error *error)
+{
+    const char *items[OBJECTIVES_MAX];
+    struct settings flags = {.items = items};
+    for (uint32_t i = 0; i < settings->count && flags.count < OBJECTIVES_MAX; i++)
+        if (setting_is_objective(settings->items[i]))
+            items[flags.count++] = settings->items[i];
+    if (!flags.count)
+        return true;
+    struct scenario *copy = columns->stored = allocate(1, sizeof *copy);
+    if (!scenario_change(copy, scenario, &flags, error) || !expectations_check(copy, error))
+        return false;
+    const struct expectations changed = copy->objectives;
+    copy->objectives = scenario->objectives;
+    scenario->objectives = changed;
+    return true;
+}
+
+static bool has_same_samples(const struct expectation *a, const struct expectation *b)
+{
+    struct metric_ref x, y;
+    const char *statistic;
+    return a->window == b->window && strcmp(a->metric, b->metric) == 0 &&
+           expectation_resolve(a, &x, &statistic) && expectation_resolve(b, &y, &statistic) &&
+           x.metric == y.metric;
+}
+
+bool stored_objective_find(const struct columns *columns, const struct expectation *objective,
+                           uint32_t *position)
+{
+    const struct expectations *stored =
+        &(columns->stored ? columns->stored : columns->scenario)->objectives;
+    for (*position = 0; *position < stored->count; ++*position)
+        if (has_same_samples(objective, &stored->items[*position]))
+            return true;
+    return false;
+}
+
+/* This is the state while one run is read for one objective. */
+struct sampling {
+    struct objective_tally *tally;
+    uint32_t position;
+    struct metric_ref ref;
+    struct unpacking unpacking;
+    struct result run;
+    bool from_column, cut_off;
+    uint32_t column;
+    bool never_led, any_open; /* the first episode, or any episode, did not end */
+};
+
+static void add(const struct sampling *at, uint32_t kind, double value)
+{
+    objectives_add_sample(at->tally, at->run.seed,
+                          (struct asked_result){at->position, kind, value});
+}
+
+static void add_value(const struct sampling *at, double value, bool unended)
+{
+    if (unended ? !at->cut_off : !isnan(value))
+        add(at, ASKED_SAMPLE, unended ? (double)NAN : value);
+}
+
+/* Other versions count lost data differently, and do not record which random faults fired. */
+static bool is_outdated(const struct sampling *at)
+{
+    const struct scenario *scenario = at->tally->scenario;
+    bool chaos = scenario->item_count && scenario->items[scenario->item_count - 1].chaos;
+    return at->run.older && (chaos || !at->run.harms_known || at->ref.metric->unit != UNIT_MS);
+}
+
+static bool find_column(struct sampling *at)
+{
+    const struct columns *all = at->unpacking.columns;
+    const struct column *const lists[] = {[METRIC_RUN] = all->run,
+                                          [METRIC_EPISODE] = all->episode,
+                                          [METRIC_PARTITION] = all->partition};
+    const uint32_t counts[] = {[METRIC_RUN] = all->run_count,
+                               [METRIC_EPISODE] = all->episode_count,
+                               [METRIC_PARTITION] = all->partition_count};
+    enum metric_kind kind = at->ref.metric->kind;
+    for (at->column = 0; at->column < counts[kind]; at->column++)
+        if (lists[kind][at->column].ref.metric == at->ref.metric)
+            return true;
+    return false;
+}
+
+static void read_episodes(struct sampling *at)
+{
+    bool wanted = at->from_column && at->ref.metric->kind == METRIC_EPISODE;
+    for (uint32_t i = 0; i < at->run.episode_count; i++) {
+        struct episode_result row = unpack_episode(&at->unpacking);
+        bool open = row.outcome == OUTCOME_OPEN;
+        at->any_open |= open;
+        at->never_led |= open && i == 0;
+        if (wanted && episode_counts(&at->ref, &(struct episode){.cause = row.cause}, i))
+            add_value(at, row.values[at->column], open);
+    }
+}
+
+static void read_partitions(struct sampling *at)
+{
+    bool wanted = at->from_column && at->ref.metric->kind == METRIC_PARTITION;
+    for (uint32_t i = 0; i < at->run.partition_count; i++) {
+        struct episode_result row = unpack_partition(&at->unpacking);
+        bool open = row.outcome == PARTITION_OPEN;
+        at->any_open |= open;
+        if (!wanted ||
+            !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
+            continue;
+        bool missing = isnan(row.values[at->column]);
+        add_value(at, row.values[at->column], open && missing);
+        if (missing && !open && at->run.open) /* the phase may have come after the duration */
+            add(at, ASKED_NOT_STORED, 0);
+    }
+}
+
+/* A null in a run's column can be a time that never began, or one that never ended. */
+static void add_run_value(const struct sampling *at, double value)
+{
+    const struct column *column = &at->unpacking.columns->run[at->column];
+    bool growing = column->grows_in & at->run.open;
+    if (!isnan(value))
+        add(at, growing ? ASKED_AT_LEAST : ASKED_SAMPLE, value);
+    else if (growing || at->run.older || (column->completed && at->any_open))
+        add(at, ASKED_NOT_STORED, 0);
+}
+
+static void read_columns(struct sampling *at)
+{
+    bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
+    double value = of_run ? at->run.values[at->column] : 0; /* the next row overwrites it */
+    at->cut_off = at->run.broken || at->run.verdict == VERDICT_UNDECIDED;
+    read_episodes(at);
+    read_partitions(at);
+    if (of_run)
+        add_run_value(at, value);
+    else if (at->from_column && at->never_led && !at->ref.startup)
+        add_value(at, NAN, true);
+    if (at->from_column && at->cut_off)
+        add(at, ASKED_CUT_OFF, 0);
+}
+
+/* Samples that were stored for an objective are more complete than a column, so they come first. */
+static void read_run(struct sampling *at, bool counts_faults)
+{
+    const struct scenario *scenario = at->tally->scenario;
+    const struct expectation *objective = &scenario->objectives.items[at->position];
+    uint32_t stored;
+    bool sampled = stored_objective_find(at->unpacking.columns, objective, &stored);
+    if (objective_obstacle(scenario, objective, &at->ref)) {
+        add(at, ASKED_UNMEASURED, 0);
+        if (objective_needs_answer(scenario, objective))
+            add(at, ASKED_CUT_OFF, 0);
+    } else if (!sampled) {
+        at->from_column = !objective->window && !is_outdated(at) && find_column(at);
+        if (!at->from_column)
+            add(at, ASKED_NOT_STORED, 0);
+    }
+    read_columns(at);
+    for (uint32_t i = 0; i < at->run.asked_count; i++) {
+        struct asked_result sample = unpack_asked(&at->unpacking);
+        bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
+        if (sample.kind == ASKED_NOT_FIRED ? counts_faults : own)
+            add(at, sample.kind, sample.value);
+    }
+}
+
+void stored_objectives_add(struct objective_tally *tally, const struct columns *columns,
+                           const struct bytes *packed)
+{
+    if (!columns->stored) {
+        packed_objectives_add(tally, columns, packed);
+        return;
+    }
+    tally->runs++;
+    for (uint32_t i = 0, done = 0; i < tally->scenario->objectives.count; i++) {
+        struct sampling at = {.tally = tally, .position = i};
+        const char *statistic;
+        if (!expectation_resolve(&tally->scenario->objectives.items[i], &at.ref, &statistic))
+            continue;
+        unpack_begin(&at.unpacking, columns, packed);
+        at.run = unpack_head(&at.unpacking);
+        read_run(&at, done++ == 0);
+        unpack_close(&at.unpacking);
+    }
+}
