@@ -47,3 +47,12 @@ json "a strict comparison does not excuse it" 6 compare "$folder/own.json" "${ea
 json "a limit from a flag is not excused" 6 sweep "$crash" "${early[@]}" "${limit[@]}" --store "$folder/early.db"
 json "its store gives the same status" 6 merge "$folder/early.db"
 json "a flag of merge is not excused" 6 merge "$folder/own.db" "${limit[@]}"
+
+expect "a percentile that judges only the best runs is refused" 2 "$program" run "$crash" --objective 'availability.p99>=99%'
+json "the low percentile is judged" 1 sweep "$crash" --runs 10 --objective 'availability.p1>=99%'
+
+store older
+python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript("update run set [topics.wrong_model] = null")' \
+    "$folder/older.db"
+json "a store from before not-survived keeps its status" 0 merge "$folder/older.db"
+has "  but is not green" '.light == "amber" and .harms_unknown_runs == 10'

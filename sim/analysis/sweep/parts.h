@@ -62,8 +62,8 @@ struct totals {
     bool without_starts;                      /* see totals_leave_out_starts */
     struct ranking worst, worst_partitions;
     struct {
-        uint32_t longest, partition_longest, stall, unplanned, steps; /* of runs */
-        uint32_t outage, terms;                                       /* of episodes */
+        uint32_t longest, partition_longest, stall, unplanned, steps, wrong_model; /* of runs */
+        uint32_t outage, terms;                                                    /* of episodes */
     } at; /* the columns of these metrics */
     struct packed_results results;
     struct objective_tally objectives;

@@ -161,7 +161,7 @@ int sweep_status(const struct sweep *sweep, const struct expectation_result *fin
     for (uint32_t i = 0; i < count; i++) {
         missed = missed || (!findings[i].held && !findings[i].in_doubt);
         /* An older store is amber already and takes no more runs: it keeps its exit status. */
-        bool excused = findings[i].runs_needed && sweep->harms_unknown;
+        bool excused = findings[i].runs_needed && sweep->predates_doubt;
         undecided = undecided || (findings[i].in_doubt && !excused);
     }
     for (enum verdict verdict = 0; verdict < VERDICT_COUNT; verdict++)

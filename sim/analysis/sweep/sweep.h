@@ -115,6 +115,7 @@ struct sweep {
     struct harm_runs news[HARM_COUNT];
     uint32_t outweighed;    /* in any run: see harms_outweighed */
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
+    bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
     struct results results;

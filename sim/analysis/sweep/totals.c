@@ -37,6 +37,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
     totals->at.unplanned = pools_find(&pools[METRIC_RUN], "elections.unplanned");
     totals->at.steps = pools_find(&pools[METRIC_RUN], "steps.unfinished");
+    totals->at.wrong_model = pools_find(&pools[METRIC_RUN], "topics.wrong_model");
     totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
@@ -280,6 +281,13 @@ static void add_asked(struct totals *totals, const struct result *run)
     asked->must_end |= sample.kind == ASKED_AT_LEAST && !harms_have(run->expected, HARM_no_leader);
 }
 
+/* Each version that added harms also added a metric. A stored run without that metric was not
+ * checked for those harms. */
+static bool predates(const struct totals *totals, const struct result *run, size_t column)
+{
+    return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
+}
+
 void totals_add(struct totals *totals, const struct bytes *packed)
 {
     unpack_begin(&totals->unpacking, totals->columns, packed);
@@ -292,10 +300,9 @@ void totals_add(struct totals *totals, const struct bytes *packed)
         return;
     add_run(totals, &run);
     stored_objectives_add(&totals->objectives, totals->columns, packed);
-    /* A run without this count is from before the harms to clients and of steps were judged. */
+    totals->sweep.predates_doubt |= predates(totals, &run, totals->at.steps);
     totals->sweep.harms_unknown +=
-        !run.harms_known ||
-        (totals->at.steps < totals->columns->run_count && isnan(run.values[totals->at.steps]));
+        predates(totals, &run, totals->at.steps) || predates(totals, &run, totals->at.wrong_model);
     packed_results_head(&totals->results, &run);
     if (run.later[0])
         add_later_rules(&totals->sweep, &run);

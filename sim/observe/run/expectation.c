@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/statistics.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
 
@@ -129,6 +130,16 @@ static bool check_units(const struct scenario *scenario, const struct expectatio
     return true;
 }
 
+/* "availability.p99 >= 99%" reads like "in 99 % of runs", but would judge only the best runs. */
+static bool limits_best_runs(const struct expectation *objective, const struct metric *metric,
+                             const char *statistic)
+{
+    uint64_t share, of;
+    return metric->worse == WORSE_LOWER && statistic && percentile_parse(statistic, &share, &of) &&
+           2 * share > of && objective->bound_count == 1 &&
+           (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
+}
+
 static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
                          bool is_objective, struct error *error)
 {
@@ -154,6 +165,11 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
                          "unknown statistic \"%s\": expected min, max, mean, count, first, last, "
                          "or a percentile such as p50, p99 or p999",
                          statistic);
+    if (is_objective && limits_best_runs(expectation, ref.metric, statistic))
+        return refuse_at(
+            error, scenario, &expectation->place,
+            "%s of %s judges only the best runs; use min, or a low percentile such as p1",
+            statistic, expectation->metric);
     if (!is_objective && !expectation_is_measured(scenario, expectation, &ref))
         return refuse_at(
             error, scenario, &expectation->place,

@@ -192,8 +192,11 @@ static void judge_limit(struct objective_answer *answer, const struct objective_
     if (empty && is_lower(answer->limit) && ref.metric->unit == UNIT_MS) {
         leave_undecided(answer, "no failover happened");
     } else if (empty) {
+        bool of_controller =
+            tally->scenario->layout.partition_count && ref.metric->kind == METRIC_EPISODE;
         answer->state = OBJECTIVE_MET;
-        snprintf(answer->value_text, sizeof answer->value_text, "no failover");
+        snprintf(answer->value_text, sizeof answer->value_text, "no %sfailover",
+                 of_controller ? "controller " : "");
     } else {
         judge_samples(answer, pool, ref.metric, statistic);
     }
