@@ -3,8 +3,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/ranking.h"
+#include "sim/analysis/change/veto.h"
 
 static uint32_t first_listed(const struct criteria *criteria)
 {
@@ -91,20 +91,6 @@ static void weigh_harms(struct change_verdict *verdict)
     }
 }
 
-/* A timeout that is too short for the scenario's own delays makes failovers faster, and costs
- * elections that are too rare for these runs. */
-static void weigh_timeouts(struct change_verdict *verdict, const struct scenario *const plans[2])
-{
-    bool faster = verdict->worth == WORTH_BETTER; /* the side */
-    if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
-        verdict->harms.verdict == verdict->worth || !verdict->decider->tolerance.title ||
-        isinf(faster ? verdict->decider->gain : verdict->decider->loss))
-        return;
-    if (shortens_timeouts(plans[!faster], plans[faster]) &&
-        timeouts_are_too_short(plans[faster], &verdict->too_short))
-        verdict->worth = WORTH_MIXED;
-}
-
 static struct change_verdict weigh(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
@@ -113,7 +99,7 @@ static struct change_verdict weigh(const struct runs *runs, const struct criteri
     judge_criteria(&verdict, criteria, tolerance);
     weigh_harms(&verdict);
     if (plans[0] && before != after)
-        weigh_timeouts(&verdict, plans);
+        veto_weigh(&verdict, plans);
     return verdict;
 }
 
@@ -126,9 +112,7 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
         const struct harm_change *undecided = &verdict.harms.undecided;
         verdict.undecided = undecided->worth == WORTH_UNSURE || undecided->runs[1] == runs->done;
         verdict.unexercised = unexercised_find(runs, before, after);
-        if (!shorter_is_vetoed(first, runs->sides[after].plan, &verdict.veto) &&
-            verdict.of_criteria == WORTH_BETTER)
-            text_add(&verdict.veto, "%s", text_of(&verdict.too_short));
+        veto_judge(&verdict, first, runs->sides[after].plan);
     }
     if (verdict.undecided || verdict.unexercised.count)
         verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
@@ -167,12 +151,6 @@ static enum verdict gate_of(enum worth worth)
     return worth == WORTH_MIXED || worth == WORTH_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
-static bool is_only_vetoed(const struct change_verdict *verdict)
-{
-    return verdict->too_short.count && verdict->of_criteria == WORTH_BETTER &&
-           !verdict->undecided && !verdict->unexercised.count;
-}
-
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
     for (uint32_t i = 0; verdict->worth == WORTH_UNSAFE && i < verdict->count; i++)
@@ -185,7 +163,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return is_only_vetoed(verdict) ? VERDICT_PASS : gate_of(verdict->worth);
+    return veto_gate(verdict, gate_of(verdict->worth));
 }
 
 bool change_has_caveat(const struct change_verdict *verdict)
