@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/scenario/read.h"
+#include "sim/scenario/system_rows.h"
 
 /* ---- as they are written ---- */
 
@@ -43,8 +44,9 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
     if (old)
         cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
-    found->items[found->count++] = (struct key_difference){
-        copy_text(text_of(&walk->path)), row_of(walk, key), json_text(walk->root)};
+    found->items[found->count++] =
+        (struct key_difference){copy_text(text_of(&walk->path)), row_of(walk, key),
+                                own ? json_text(own) : NULL, json_text(walk->root)};
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     if (own)
         cJSON_AddItemToObject(object, key, own);
@@ -119,17 +121,38 @@ struct differences differences_find(const struct scenario *first, const struct s
     return walk.found;
 }
 
+void difference_close(struct key_difference *difference)
+{
+    free(difference->path);
+    free(difference->value);
+    free(difference->undone);
+}
+
 void differences_close(struct differences *differences)
 {
-    for (size_t i = 0; i < differences->count; i++) {
-        free(differences->items[i].path);
-        free(differences->items[i].undone);
-    }
+    for (size_t i = 0; i < differences->count; i++)
+        difference_close(&differences->items[i]);
     free(differences->items);
     *differences = (struct differences){0};
 }
 
 /* ---- as they were read ---- */
+
+const char *difference_system_setting(const struct scenario *undone, const struct scenario *changed)
+{
+    const struct node_options from = {.raft = undone->nodes[1].options,
+                                      .host = undone->nodes[1].host};
+    const struct node_options to = {.raft = changed->nodes[1].options,
+                                    .host = changed->nodes[1].host};
+    if (system_is_free(changed->preset))
+        return NULL;
+    const struct node_options preset = system_preset(changed->preset);
+    uint32_t part = 1;
+    while (part < OTHER && part_of(&from, part) == part_of(&to, part))
+        part <<= 1;
+    const struct setting *setting = setting_advised(changed->preset, part);
+    return setting && setting_is_coherent(setting, &preset, &to) ? setting->name : NULL;
+}
 
 /* Member by member, because padding has no defined value. tests/unit/test_differences.c changes
  * each option, and fails if one is missing here. */

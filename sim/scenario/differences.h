@@ -8,6 +8,7 @@
 struct key_difference {
     char *path;                /* "cluster.raft.pre_vote" */
     const struct field *field; /* its row; NULL: it has none, as "preset" */
+    char *value;               /* in the second scenario, as JSON; NULL: the key was removed */
     char *undone;              /* the text of the second scenario, with this key as in the first */
 };
 
@@ -18,7 +19,13 @@ struct differences {
 
 /* The caller closes them. */
 struct differences differences_find(const struct scenario *first, const struct scenario *second);
+void difference_close(struct key_difference *difference);
 void differences_close(struct differences *differences);
+
+/* `undone` is `changed` with one key undone. Returns the name of the real system's setting that
+ * drives this key, such as raft_multiplier. NULL: no value of a setting gives `changed`. */
+const char *difference_system_setting(const struct scenario *undone,
+                                      const struct scenario *changed);
 
 /* Do the two have the same settings, however these are spelled? */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);

@@ -1,5 +1,5 @@
 /* The SETTING rows of systems/systems.def, and how a row's value relates to a node's options. Only
- * the files behind system_settings.h include this. */
+ * the files of this folder include this. */
 #ifndef SIM_SCENARIO_SYSTEM_ROWS_H
 #define SIM_SCENARIO_SYSTEM_ROWS_H
 

@@ -81,9 +81,10 @@ struct baseline_check {
     const struct settings *settings; /* that `now` was read with */
     bool is_fresh; /* runs seeds fresh_first..fresh_last instead of the saved ones */
     uint64_t fresh_first, fresh_last;
+    struct paths *exercised; /* shared by the checks of a suite; see change/exercise.h */
 
     const struct scenario *given; /* `now` at first; see baseline_check_open */
-    struct scenario with_old_objectives;
+    struct scenario unedited;
     struct objective_answers objectives; /* after baseline_check_objectives; not in `verdict` */
     char *path;
     struct baseline baseline;
@@ -104,10 +105,12 @@ struct baseline_check {
 bool baseline_exists(const char *scenario);
 /* Reads the baseline and prepares `runs`, which the caller then executes. False: `error` says why
  * it cannot be compared with the scenario. baseline_check_close in any case.
- * Objectives change the limits of harms, so if only they differ, `now` gets the saved ones. */
+ * After an edit that cannot change a run, such as of objectives, `now` is the saved text. */
 bool baseline_check_open(struct baseline_check *check, struct error *error);
 /* All runs are over: judges them, and asks the veto on shorter timeouts. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
+/* After all checks of a suite: judges again if another one exercised a setting of this check. */
+void baseline_check_settle(struct baseline_check *check);
 /* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
 /* Adds the sentences of the veto, if there is one. It changes no exit status. */

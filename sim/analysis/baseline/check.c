@@ -83,31 +83,34 @@ static bool read_saved(struct baseline_check *check, struct error *error)
                   check->path, other, file, check->settings->count ? " with these flags" : "");
 }
 
-/* The caller frees it. NULL: the text is not JSON. */
-static char *without_objectives(const char *text)
+/* Drops the keys that cannot change a run. The caller frees the result; NULL: it is not JSON. */
+static char *without_inert_keys(const char *text)
 {
+    static const char *const keys[] = {"name",  "description", "measured",
+                                       "sweep", STRICT_KEY,    OBJECTIVES_KEY};
     struct json json;
     struct error ignored;
     char *rest = NULL;
     if (json_open(&json, "", text, strlen(text), &ignored)) {
-        cJSON_DeleteItemFromObjectCaseSensitive(json.root, OBJECTIVES_KEY);
+        for (size_t i = 0; i < countof(keys); i++)
+            cJSON_DeleteItemFromObjectCaseSensitive(json.root, keys[i]);
         rest = json_text(json.root);
     }
     json_close(&json);
     return rest;
 }
 
-static void restore_objectives(struct baseline_check *check)
+static void undo_inert_edits(struct baseline_check *check)
 {
     const char *saved = check->baseline.text;
     if (!saved || strcmp(saved, check->now->text) == 0)
         return;
     struct error ignored;
-    char *old = without_objectives(saved);
-    char *own = without_objectives(check->now->text);
+    char *old = without_inert_keys(saved);
+    char *own = without_inert_keys(check->now->text);
     if (old && own && strcmp(old, own) == 0 &&
-        variant_read(&check->with_old_objectives, check->now->file, saved, NULL, &ignored))
-        check->now = &check->with_old_objectives;
+        variant_read(&check->unedited, check->now->file, saved, NULL, &ignored))
+        check->now = &check->unedited;
     free(old);
     free(own);
 }
@@ -123,7 +126,7 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
         return refuse(error, "--seeds or --runs must cover as many seeds as the baseline (%s)",
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
-    restore_objectives(check);
+    undo_inert_edits(check);
     /* With the same text, only the build of a user's program differs, and the old one is gone. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
@@ -132,7 +135,10 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     check->runs = allocate(1, sizeof *check->runs);
     runs_open(check->runs, baseline->first, baseline->last);
     runs_add_side(check->runs, NULL);
-    runs_add_side(check->runs, check->now);
+    runs_add_side(check->runs, runs_saved ? check->now : check->given);
+    check->runs->exercised = check->exercised;
+    if (!runs_saved && check->now != check->given)
+        check->runs->saved_limits = check->now;
     if (runs_saved) {
         runs_add_side(check->runs, &check->saved);
         check->runs->yardstick = &check->saved;
@@ -152,7 +158,7 @@ void baseline_check_close(struct baseline_check *check)
     change_close(&check->change);
     baseline_close(&check->baseline);
     scenario_close(&check->saved);
-    scenario_close(&check->with_old_objectives);
+    scenario_close(&check->unedited);
     free(check->path);
     *check = (struct baseline_check){0};
 }
@@ -295,6 +301,15 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = doubt_of(check);
 }
 
+void baseline_check_settle(struct baseline_check *check)
+{
+    if (!exercised_elsewhere(check->runs, NOW, &check->change.unexercised))
+        return;
+    change_close(&check->change);
+    check->why = NULL;
+    baseline_check_judge(check, check->tolerance);
+}
+
 void baseline_check_objectives(struct baseline_check *check)
 {
     struct runs *runs = check->runs;
@@ -302,7 +317,7 @@ void baseline_check_objectives(struct baseline_check *check)
         return;
     if (objectives_default_runs(check->given, runs->done) > runs->done) {
         check->objectives = objectives_test(check->given, runs->jobs);
-    } else if (check->now == check->given) {
+    } else if (runs->sides[NOW].plan == check->given) {
         check->objectives = runs_objectives(runs, NOW);
     } else {
         struct runs *again = allocate(1, sizeof *again);

@@ -125,7 +125,7 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
 {
     const struct baseline *saved = &check->baseline;
-    const struct scenario *now = check->now;
+    const struct scenario *now = check->given;
     uint64_t by_default =
         now->seeds_given ? now->sweep_last - now->sweep_first + 1 : SWEEP_DEFAULT_SEEDS;
     if (saved->last - saved->first + 1 > by_default)

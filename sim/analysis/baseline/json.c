@@ -94,7 +94,7 @@ cJSON *baseline_check_tree(const struct baseline_check *check)
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
     bool passed = verdict == VERDICT_PASS;
     cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "scenario", check->now->given_name);
+    cJSON_AddStringToObject(object, "scenario", check->given->given_name);
     cJSON_AddStringToObject(object, "verdict", verdict_name(verdict));
     objectives_add_json(object, &check->objectives);
     cJSON_AddStringToObject(object, "change", worth_name(change->worth));

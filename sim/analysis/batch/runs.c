@@ -190,38 +190,94 @@ static bool has_trouble(const struct run *run)
     return run->account.harms || run->verdict != VERDICT_PASS;
 }
 
+/* Tells from a run without the yardstick whether a run with it could be measured differently. */
+static bool yardstick_matters(const struct scenario *yardstick, const struct run *run)
+{
+    const struct scenario *scenario = run->scenario;
+    if (!yardstick)
+        return false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        struct option_changes *const *set = item_param(&scenario->items[i], "set", FIELD_OPTIONS);
+        if (set && *set) /* a restart may change the timeouts */
+            return true;
+    }
+    struct cluster_state cluster = *run->cluster;
+    struct stall_watch stall;
+    cluster.yardstick = yardstick;
+    stall_open(&stall, &cluster);
+    return has_shorter_timeouts(yardstick, scenario) ||
+           stall.patience_ns < health_of(run->cluster)->stall.patience_ns;
+}
+
+/* Takes the verdict from `run`, unless other limits or --strict may have changed it. */
+static void judge_side(const struct runs *runs, const struct side *side, const struct run *run,
+                       struct run *spare, struct judged *judged)
+{
+    const struct judged measured = *judged;
+    const struct scenario *again = NULL;
+    take_verdict(run, judged);
+    if (run->scenario->strict && !side->plan->strict) {
+        if (run->why[0]) /* the run may be undecided without --strict */
+            again = side->plan;
+        else if (judged->verdict == VERDICT_EXPECTATION && !judged->account.missed)
+            judged->verdict = VERDICT_PASS;
+    }
+    if (runs->saved_limits) {
+        const struct run_account *saved = &runs->sides[0].facts[run->seed - runs->first].account;
+        if (saved->harms != judged->account.harms || !saved->missed != !judged->account.missed)
+            again = runs->saved_limits;
+    }
+    if (!again)
+        return;
+    run_execute(spare, again, run->seed, NULL);
+    *judged = measured;
+    take_verdict(spare, judged);
+}
+
+struct seed_job {
+    uint64_t number;
+    struct run *done; /* the caller's run of that seed, or NULL */
+};
+
 /* Metrics are measured with the yardstick. Verdict, harms and results must be those of
  * `raftsim run`, so where the yardstick may change them, the seed runs a second time without it. */
-static void run_side(const struct runs *runs, const struct side *side, struct run *run,
-                     uint64_t seed, struct bytes *result)
+static void run_side(const struct runs *runs, const struct side *side, struct run *world,
+                     struct seed_job job, struct bytes *result)
 {
     struct judged judged;
     memset(&judged, 0, sizeof judged); /* its padding is sent too */
+    uint64_t seed = runs->first + side->shift + job.number;
     bool shorter = has_shorter_timeouts(runs->yardstick, side->plan);
-    run_execute(run, side->plan, seed,
-                &(struct run_options){.yardstick = runs->yardstick,
-                                      .stops_at_duration = shorter || runs->metrics_only});
+    struct run *run = job.done && !yardstick_matters(runs->yardstick, job.done) ? job.done : world;
+    if (run == world)
+        run_execute(run, side->plan, seed,
+                    &(struct run_options){.yardstick = runs->yardstick,
+                                          .stops_at_duration = shorter || runs->metrics_only});
     bool again = false;
-    bool as_in_sweep = runs->with_results || side->plan->objectives.count;
+    bool as_in_sweep = job.done || runs->with_results || side->plan->objectives.count;
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
         measure_harms(runs, side, run, &judged.account);
         again = shorter || (has_less_patience(run) && (as_in_sweep || has_trouble(run)));
     }
     columns_pack(&side->columns, run, result);
-    if (again) {
+    if (job.done ? run == world : again) {
         size_t before = result->size;
-        run_execute(run, side->plan, seed, NULL);
+        if (job.done)
+            run = job.done;
+        else
+            run_execute(run, side->plan, seed, NULL);
         if (as_in_sweep)
             columns_pack(&side->columns, run, result);
         judged.again_size = result->size - before;
     }
-    take_verdict(run, &judged);
+    judge_side(runs, side, run, world, &judged);
     bytes_add(result, &judged, sizeof judged);
 }
 
 /* A world of its own for each side: it finds its memory as it left it. */
-void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_sides(const struct runs *runs, struct run **worlds, struct seed_job job,
+                      struct bytes *result)
 {
     for (uint32_t i = 0; i < runs->side_count; i++) {
         const struct side *side = &runs->sides[i];
@@ -232,10 +288,22 @@ void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struc
         bytes_add(result, &size, sizeof size);
         if (!worlds[i])
             worlds[i] = run_new();
-        run_side(runs, side, worlds[i], runs->first + side->shift + job, result);
+        run_side(runs, side, worlds[i], job, result);
+        job.done = NULL;
         size = result->size - head - sizeof size;
         memcpy(result->data + head, &size, sizeof size);
     }
+}
+
+void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result)
+{
+    run_sides(runs, worlds, (struct seed_job){job, NULL}, result);
+}
+
+void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
+                struct bytes *result)
+{
+    run_sides(runs, worlds, (struct seed_job){done->seed - runs->first, done}, result);
 }
 
 static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
@@ -374,6 +442,17 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     for (uint32_t i = 0; i < head.asked_count; i++)
         unpack_asked(&runs->unpacking);
     unpack_end(&runs->unpacking);
+}
+
+struct bytes runs_reused_columns(const struct bytes *result)
+{
+    struct judged judged;
+    uint64_t size;
+    memcpy(&size, result->data, sizeof size);
+    size_t end = sizeof size + (size_t)size - sizeof judged;
+    memcpy(&judged, result->data + end, sizeof judged);
+    size_t begin = judged.again_size ? end - (size_t)judged.again_size : sizeof size;
+    return (struct bytes){.data = result->data + begin, .size = end - begin};
 }
 
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)

@@ -7,6 +7,7 @@
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/store/results.h"
+#include "sim/base/paths.h"
 
 enum { METRICS_MAX = 128 };
 
@@ -107,6 +108,10 @@ struct runs {
     /* Outages are measured by its election timeouts where these are shorter, so that a longer
      * timeout hides none. The first side's scenario, unless the caller sets another. */
     const struct scenario *yardstick;
+    /* If set, side 0 was saved from this scenario, which runs like side 1 but has other limits. A
+     * run whose harms differ from the saved ones is judged again by those limits. */
+    const struct scenario *saved_limits;
+    struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
     bool metrics_only; /* nobody reads verdicts or harms, so no run goes on after its duration */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they are measured without the yardstick. */
@@ -143,6 +148,11 @@ void runs_close(struct runs *runs);
 /* The two halves of runs_execute, for callers with workers of their own. In a worker: runs seed
  * first + job of each side. `worlds` has SIDES_MAX places, NULL at first; the worker keeps them. */
 void runs_work(const struct runs *runs, struct run **worlds, uint64_t job, struct bytes *result);
+/* Replaces runs_work if the caller has already executed the first side that runs, with or without
+ * --strict. This packs `done`, and runs_reused_columns finds those bytes in the result. */
+void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
+                struct bytes *result);
+struct bytes runs_reused_columns(const struct bytes *result);
 /* In the parent, after runs_prepare. */
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);
 

@@ -63,8 +63,47 @@ static bool lacks_sign(const struct runs *runs, const struct side *side, const c
     return measured;
 }
 
-static bool is_unexercised(const struct runs *runs, uint32_t before, uint32_t after,
-                           const struct key_difference *difference)
+/* ---- the other scenarios of a suite ---- */
+
+/* Scenarios share a change if they give one key the same value under the same preset. Positions in
+ * lists do not count, so a change to all topics is one setting. The caller frees the result. */
+static char *identity_of(const struct scenario *changed, const struct key_difference *difference)
+{
+    const char *in_item = strrchr(difference->path, ']');
+    struct text text = {0};
+    text_add(&text, "%s %s=%s", changed->preset ? changed->preset : "",
+             in_item ? in_item : difference->path, difference->value ? difference->value : "");
+    return text.data;
+}
+
+static bool is_listed(const struct paths *exercised, const struct scenario *changed,
+                      const struct key_difference *difference)
+{
+    char *identity = identity_of(changed, difference);
+    bool listed = paths_have(exercised, identity);
+    free(identity);
+    return listed;
+}
+
+bool exercised_elsewhere(const struct runs *runs, uint32_t after,
+                         const struct differences *unexercised)
+{
+    for (size_t i = 0; i < unexercised->count && !interrupt_signal(); i++)
+        if (is_listed(runs->exercised, runs->sides[after].plan, &unexercised->items[i]))
+            return true;
+    return false;
+}
+
+/* ---- all changed keys ---- */
+
+struct key_effect {
+    bool only_respelled, lacks_sign, exercised;
+    const char *setting; /* see difference_system_setting */
+};
+
+/* Adds the key to `exercised` if these runs exercise it. */
+static struct key_effect try_key(const struct runs *runs, uint32_t before, uint32_t after,
+                                 const struct key_difference *difference, struct paths *exercised)
 {
     const struct scenario *changed = runs->sides[after].plan;
     const struct exercise *exercise = difference->field ? difference->field->exercise : NULL;
@@ -73,14 +112,29 @@ static bool is_unexercised(const struct runs *runs, uint32_t before, uint32_t af
     struct error ignored;
     /* Some settings cannot be undone alone, as a tick without the numbers of ticks. */
     bool valid = variant_read(&undone, changed->file, difference->undone, NULL, &ignored);
-    bool unexercised = false;
-    if (!valid || !scenarios_have_same_settings(&undone, changed))
-        unexercised = runs_are_identical(runs, before, after) ||
-                      (lacks_sign(runs, &runs->sides[before], signs) &&
-                       lacks_sign(runs, &runs->sides[after], signs)) ||
-                      (valid && !any_run_differs(runs, after, &undone));
+    struct key_effect effect = {
+        .only_respelled = valid && scenarios_have_same_settings(&undone, changed),
+        .lacks_sign = lacks_sign(runs, &runs->sides[before], signs) &&
+                      lacks_sign(runs, &runs->sides[after], signs),
+        .setting = valid && exercise ? difference_system_setting(&undone, changed) : NULL};
+    char *identity = identity_of(changed, difference);
+    if (!effect.only_respelled && !effect.lacks_sign && !paths_have(exercised, identity) &&
+        !runs_are_identical(runs, before, after) &&
+        (!valid || any_run_differs(runs, after, &undone)))
+        paths_add(exercised, identity);
+    free(identity);
     scenario_close(&undone);
-    return unexercised;
+    return effect;
+}
+
+/* A system's setting may drive several keys, and one that needs a fault then stands for the rest.
+ * An election timeout still needs its failover, although it changes every startup. */
+static bool is_covered(const struct key_effect *effects, size_t count, const struct key_effect *key)
+{
+    for (size_t i = 0; i < count && key->setting && !key->lacks_sign; i++)
+        if (effects[i].exercised && effects[i].setting == key->setting)
+            return true;
+    return key->only_respelled || key->exercised;
 }
 
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
@@ -91,15 +145,20 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     if (!complete || scenarios_have_same_settings(first, second))
         return (struct differences){0};
     struct differences all = differences_find(first, second);
+    struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
+    struct key_effect *effects = allocate(all.count + 1, sizeof *effects);
+    for (size_t i = 0; i < all.count; i++)
+        effects[i] = try_key(runs, before, after, &all.items[i], exercised);
+    for (size_t i = 0; i < all.count; i++)
+        effects[i].exercised = is_listed(exercised, second, &all.items[i]);
     size_t kept = 0;
-    for (size_t i = 0; i < all.count; i++) {
-        if (is_unexercised(runs, before, after, &all.items[i])) {
+    for (size_t i = 0; i < all.count; i++)
+        if (is_covered(effects, all.count, &effects[i]))
+            difference_close(&all.items[i]);
+        else
             all.items[kept++] = all.items[i];
-        } else {
-            free(all.items[i].path);
-            free(all.items[i].undone);
-        }
-    }
+    free(effects);
+    paths_close(&own);
     all.count = kept;
     return all;
 }

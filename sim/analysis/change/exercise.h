@@ -8,8 +8,12 @@
 
 /* The settings that side `after` changes from side `before` without effect: every run of `after`
  * stays the same if one of them is undone, or no run has what its row asks for (struct exercise).
+ * A setting in runs->exercised counts as exercised, and exercised ones are added to that list.
  * It may run the seeds again. The caller closes the result. */
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after);
+/* Has runs->exercised gained one of these settings since they were found? */
+bool exercised_elsewhere(const struct runs *runs, uint32_t after,
+                         const struct differences *unexercised);
 /* Adds a sentence for each: "No run exercised KEY: that takes a crash of the leader." */
 void unexercised_text(const struct differences *unexercised, struct text *text);
 /* Adds the list "not_judged" to a JSON object, or adds to that list. `side` may be NULL. */

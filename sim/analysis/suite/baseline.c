@@ -6,9 +6,20 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/suite/parts.h"
 
+static void share_seeds(struct suite_case *one)
+{
+    const struct runs *runs = one->baseline->runs;
+    if (!one->seeds)
+        return;
+    uint64_t first = max_u64(runs->first, suite_seed_of(one, one->first_job + 1));
+    uint64_t last = min_u64(runs->last, suite_seed_of(one, one->first_job + one->seeds));
+    one->first_shared = first;
+    one->shared = first <= last ? last - first + 1 : 0;
+}
+
 /* A baseline is checked without --strict: the scenario would differ from the saved one, and a harm
  * that it always had would count as a newly missed expectation. */
-void suite_baseline_open(const struct suite *suite, struct suite_case *one)
+void suite_baseline_open(struct suite *suite, struct suite_case *one)
 {
     struct error error;
     if (suite->quick || one->swarm || !baseline_exists(one->scenario.file))
@@ -18,9 +29,11 @@ void suite_baseline_open(const struct suite *suite, struct suite_case *one)
     one->gated = allocate(1, sizeof *one->gated);
     one->baseline->now = one->gated;
     one->baseline->settings = &suite->lenient;
+    one->baseline->exercised = &suite->exercised;
     if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
         baseline_check_open(one->baseline, &error)) {
         runs_prepare(one->baseline->runs);
+        share_seeds(one);
         return;
     }
     struct text detail = {0};
@@ -110,18 +123,25 @@ static void add_key(const struct baseline_check *check, struct text *key)
         baseline_add_worst(check, key);
 }
 
+bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
+{
+    struct baseline_check *check = one->baseline;
+    /* A worker that died has left a failure already. */
+    if (!check || check->runs->done <= check->runs->last - check->runs->first) {
+        suite_baseline_close(one);
+        return true;
+    }
+    baseline_check_judge(check, suite->tolerance);
+    return !check->change.unexercised.count;
+}
+
 void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
     if (!check)
         return;
-    /* A worker that died has left a failure already. */
-    if (check->runs->done == check->runs->last - check->runs->first + 1) {
-        baseline_check_judge(check, suite->tolerance);
-        note_change(one);
-    } else {
-        check->verdict = VERDICT_PASS;
-    }
+    baseline_check_settle(check);
+    note_change(one);
     baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
@@ -131,7 +151,7 @@ void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
         struct suite_failure *failure =
             suite_add_failure(one, kind, SUITE_OF_BASELINE, text_of(&key));
         failure->detail = words_for(suite, one);
-        failure->runs = check->pairs;
+        failure->runs = check->runs->done;
         failure->seed = worst_seed(check);
         text_close(&key);
     }

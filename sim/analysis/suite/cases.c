@@ -55,12 +55,19 @@ uint64_t suite_baseline_job(const struct suite_case *one)
 
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 {
-    if (job >= suite_baseline_job(one))
-        return one->baseline->baseline.first + (job - suite_baseline_job(one));
+    if (job >= suite_baseline_job(one)) {
+        uint64_t seed = one->baseline->baseline.first + (job - suite_baseline_job(one));
+        return seed < one->first_shared ? seed : seed + one->shared;
+    }
     if (one->swarm)
         return one->scenario.sweep_first + max_u64(job - one->first_job, 1) - 1;
     uint64_t first = one->scenario.seeds_given ? one->scenario.sweep_first : 1;
     return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
+}
+
+bool suite_job_is_shared(const struct suite_case *one, uint64_t job)
+{
+    return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
 }
 
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,

@@ -62,7 +62,7 @@ struct suite_failure {
     char *detail; /* lines for a person (of runs: about that of `seed`), with a command to replay */
     uint32_t line; /* of the scenario's file that it is about, or 0 */
     uint64_t seed; /* of runs: the scenario's own, else the least; else the worst, or UINT64_MAX */
-    uint64_t runs; /* of runs: how many of the sweep; of a baseline: pairs that were compared */
+    uint64_t runs; /* of runs: how many of the sweep; of a baseline: its seeds */
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
     bool own;                         /* the scenario's own seed fails so */
     struct short_text needs; /* "needs 368 runs", if that is why it is undecided; else empty */
@@ -86,6 +86,7 @@ struct suite_case {
     char *refusal;                   /* why it is refused or skipped; NULL: it was read */
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
+    uint64_t first_shared, shared;   /* the seeds of the sweep that serve the baseline too */
     struct baseline_check *baseline; /* NULL: there is none, or it is over */
     struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
     struct text veto;               /* on a timeout that is shorter than its baseline's; or empty */
@@ -123,6 +124,7 @@ struct suite {
     uint64_t first_seed, runs;    /* the seeds of every scenario; 0 runs: its own sweep.seeds */
     bool can_shrink, can_explain; /* commands that a page may name */
     struct paths found_by_name;   /* the files and folders that operands such as "library" meant */
+    struct paths exercised;       /* the changed settings that any case exercised */
     struct suite_case *cases;
     uint32_t count;
     size_t room;
@@ -139,6 +141,8 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job);
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
 /* The first of its jobs that is for the baseline. */
 uint64_t suite_baseline_job(const struct suite_case *one);
+/* Does this job of the sweep serve the baseline too? */
+bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
 /* Adds a failure; the rest of it is for the caller to fill. It is good until the next one. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);

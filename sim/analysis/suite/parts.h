@@ -35,9 +35,12 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
 
 /* Reads the baseline beside the scenario, if there is one. One that cannot be compared is a failure
  * of the case. */
-void suite_baseline_open(const struct suite *suite, struct suite_case *one);
+void suite_baseline_open(struct suite *suite, struct suite_case *one);
 void suite_baseline_close(struct suite_case *one);
-/* All runs are in: a change for the worse, or what keeps it undecided, is a failure of the case. */
+/* Call it when all runs are in. False: the case must wait for the others, which may exercise a
+ * changed setting that it did not. */
+bool suite_baseline_judge(const struct suite *suite, struct suite_case *one);
+/* After that: a change for the worse, or what keeps it undecided, is a failure of the case. */
 void suite_baseline_finish(const struct suite *suite, struct suite_case *one);
 
 /* Takes what columns_pack said of a run of the sweep. False: suite->store_error. */

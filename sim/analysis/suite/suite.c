@@ -93,7 +93,17 @@ static void finish(struct running *running, struct suite_case *one)
     if (!suite_sweep_finish(running->suite, one))
         return;
     suite_objectives_finish(running->suite, one, running->plan->workers);
+    if (!suite_baseline_judge(running->suite, one))
+        return;
     suite_baseline_finish(running->suite, one);
+    conclude(one);
+}
+
+static void conclude_waiting(const struct suite *suite, struct suite_case *one)
+{
+    if (!one->baseline || !one->baseline->change.unexercised.count)
+        return;
+    suite_baseline_finish(suite, one);
     conclude(one);
 }
 
@@ -195,6 +205,19 @@ static void drop_sweep(struct suite *suite, struct suite_case *one)
     one->sweep_dropped = true;
 }
 
+static void add_measured(struct suite *suite, struct suite_case *one, uint64_t job,
+                         struct bytes measured)
+{
+    bool of_sweep = job < suite_baseline_job(one);
+    if (!of_sweep || suite_job_is_shared(one, job)) {
+        struct runs *runs = one->baseline->runs;
+        runs_take(runs, suite_seed_of(one, job) - runs->first, &measured);
+        measured = runs_reused_columns(&measured);
+    }
+    if (of_sweep)
+        suite_sweep_add(suite, one, &measured);
+}
+
 static void add_result(struct running *running, uint64_t job, const struct bytes *result)
 {
     struct suite_case *one = &running->suite->cases[suite_case_of(running->suite, job)];
@@ -234,10 +257,8 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
         failure->loses = head.loses;
         add_run(failure, suite_seed_of(one, job), head.own, detail);
     }
-    if (job >= suite_baseline_job(one))
-        runs_take(one->baseline->runs, job - suite_baseline_job(one), &rest);
-    else if (!head.own && !one->swarm)
-        suite_sweep_add(running->suite, one, &rest);
+    if (!head.own && !one->swarm)
+        add_measured(running->suite, one, job, rest);
     count_run(running, one);
 }
 
@@ -378,7 +399,7 @@ static void prepare(struct suite *suite)
         suite_baseline_open(suite, one);
         one->jobs = 1 + one->seeds;
         if (one->baseline)
-            one->jobs += one->baseline->baseline.last - one->baseline->baseline.first + 1;
+            one->jobs += one->baseline->runs->last - one->baseline->runs->first + 1 - one->shared;
         suite->jobs += one->jobs;
     }
 }
@@ -408,6 +429,7 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         clear_early(&running.early[i]);
     free(running.early);
     for (; suite->shown < suite->count; suite->shown++) {
+        conclude_waiting(suite, &suite->cases[suite->shown]);
         if (!suite->store_error[0])
             conclude_interrupted(&suite->cases[suite->shown]);
         if (suite->cases[suite->shown].over)
@@ -438,6 +460,7 @@ void suite_close(struct suite *suite)
         close_case(&suite->cases[i]);
     free(suite->cases);
     paths_close(&suite->found_by_name);
+    paths_close(&suite->exercised);
     free(suite->accepted);
     free(suite->lenient_items);
 }

@@ -198,7 +198,9 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
-    if (!head.own && !one->swarm)
+    if (suite_job_is_shared(one, job))
+        runs_reuse(one->baseline->runs, state->worlds, run, result);
+    else if (!head.own && !one->swarm)
         columns_pack(&one->columns, run, result);
     free(detail);
 }
@@ -253,7 +255,7 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     if (one->over) /* the case has ended early, and this worker began after that */
         bytes_add(result, "", 1);
     else if (job >= suite_baseline_job(one))
-        work_baseline(worker, one, job - suite_baseline_job(one), result);
+        work_baseline(worker, one, suite_seed_of(one, job) - one->baseline->runs->first, result);
     else if (one->swarm)
         work_schedule(suite, worker, job, result);
     else

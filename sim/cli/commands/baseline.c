@@ -88,12 +88,14 @@ static const struct usage usage = {
     .most = FILES_MAX,
 };
 
-/* One file at a time. */
+/* The work on one file. */
 struct job {
     const char *program, *file;
     const struct baseline_flags *given;
     struct scenario scenario;
     struct objective_answers objectives; /* of the saved runs */
+    struct baseline_check check;
+    bool is_judged;
     struct error error;
 };
 
@@ -254,13 +256,13 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_counted(check->runs->done, "seed").text);
     else if (change->worth == WORTH_BETTER)
         printf("%s %s  better than the baseline, %s\n", ok, name,
-               short_counted(check->pairs, "seed").text);
+               short_counted(check->runs->done, "seed").text);
     else if (change->worth == WORTH_UNSAFE)
         printf("%s %s  safety violations did not increase; times are not compared\n", ok, name);
     else
         printf("%s %s  no significant regression above %s %%, %s\n", ok, name,
                short_number(100 * job->given->tolerance, 2).text,
-               short_counted(check->pairs, "seed").text);
+               short_counted(check->runs->done, "seed").text);
     struct doc doc = doc_terminal();
     objectives_write(&check->objectives, NULL, &doc);
     notes_print(&job->scenario, NULL, &doc);
@@ -281,8 +283,34 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     }
 }
 
-static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
+static int report_check(struct job *job, cJSON *checks)
 {
+    struct baseline_check *check = &job->check;
+    baseline_check_settle(check);
+    if (job->given->json)
+        cJSON_AddItemToArray(checks, baseline_check_tree(check));
+    else
+        print_check(job, check);
+    int status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
+    if (is_broken(check->verdict)) {
+        refuse(&job->error, "%s: %s", job->file, broken_words(check->runs, check->verdict));
+        refused(job, status);
+    }
+    return status;
+}
+
+static int run_check(struct job *job, struct paths *exercised)
+{
+    const struct seeds_flag *fresh = &job->given->seeds;
+    struct baseline_check *check = &job->check;
+    *check = (struct baseline_check){.now = &job->scenario,
+                                     .settings = &job->given->settings.settings,
+                                     .is_fresh = fresh->given,
+                                     .fresh_first = fresh->first,
+                                     .fresh_last = fresh->last,
+                                     .exercised = exercised};
+    if (!baseline_check_open(check, &job->error))
+        return refused(job, STATUS_USAGE);
     runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
     baseline_check_objectives(check);
     int status = status_of(check->runs);
@@ -291,43 +319,25 @@ static int finish(struct job *job, struct baseline_check *check, cJSON *checks)
     if (status != STATUS_HELD)
         return check->runs->lost ? refused(job, status) : status;
     baseline_check_judge(check, job->given->tolerance);
-    if (job->given->json)
-        cJSON_AddItemToArray(checks, baseline_check_tree(check));
-    else
-        print_check(job, check);
-    status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
-    if (is_broken(check->verdict)) {
-        refuse(&job->error, "%s: %s", job->file, broken_words(check->runs, check->verdict));
-        refused(job, status);
-    }
-    return status;
-}
-
-static int check(struct job *job, cJSON *checks)
-{
-    const struct seeds_flag *fresh = &job->given->seeds;
-    struct baseline_check check = {.now = &job->scenario,
-                                   .settings = &job->given->settings.settings,
-                                   .is_fresh = fresh->given,
-                                   .fresh_first = fresh->first,
-                                   .fresh_last = fresh->last};
-    int status = baseline_check_open(&check, &job->error) ? finish(job, &check, checks)
-                                                          : refused(job, STATUS_USAGE);
-    baseline_check_close(&check);
+    job->is_judged = true;
     return status;
 }
 
 /* ---- all files ---- */
 
-static int obey(struct job *job, bool saves, cJSON *results)
+static int begin_job(struct job *job, bool saves, struct paths *exercised, cJSON *results)
 {
-    int status = STATUS_USAGE;
     if (!variant_read(&job->scenario, job->file, NULL, &job->given->settings.settings,
                       &job->error) ||
         !deployed_check_found(&job->scenario, &job->error))
-        refused(job, STATUS_USAGE);
-    else
-        status = saves ? save(job, results) : check(job, results);
+        return refused(job, STATUS_USAGE);
+    return saves ? save(job, results) : run_check(job, exercised);
+}
+
+static int end_job(struct job *job, cJSON *results)
+{
+    int status = job->is_judged ? report_check(job, results) : STATUS_HELD;
+    baseline_check_close(&job->check);
     scenario_close(&job->scenario);
     return status;
 }
@@ -341,6 +351,27 @@ static int graver(int one, int other)
         if (one == suite_kind_status(kind) || other == suite_kind_status(kind))
             return suite_kind_status(kind);
     return one != STATUS_HELD ? one : other;
+}
+
+/* A check with an unexercised setting is reported only after all others, which may exercise it. */
+static int run_jobs(const char *program, const struct paths *files,
+                    const struct baseline_flags *given, bool saves, cJSON *results)
+{
+    struct job *jobs = allocate(files->count + 1, sizeof *jobs);
+    struct paths exercised = {0};
+    size_t begun = 0, ended = 0;
+    int status = STATUS_HELD;
+    while (begun < files->count && status < STATUS_SIGNAL) {
+        jobs[begun] = (struct job){.program = program, .file = files->items[begun], .given = given};
+        status = graver(status, begin_job(&jobs[begun++], saves, &exercised, results));
+        if (!jobs[ended].check.change.unexercised.count)
+            status = graver(status, end_job(&jobs[ended++], results));
+    }
+    while (ended < begun)
+        status = graver(status, end_job(&jobs[ended++], results));
+    paths_close(&exercised);
+    free(jobs);
+    return status;
 }
 
 static void print_results(cJSON *results, bool saves, const struct baseline_flags *given)
@@ -472,10 +503,7 @@ static int command(int argc, char **argv)
         paths_close(&files); /* save nothing */
     interrupt_watch();
     cJSON *results = cJSON_CreateArray();
-    for (size_t i = 0; i < files.count && status < STATUS_SIGNAL; i++) {
-        struct job job = {.program = argv[0], .file = files.items[i], .given = &given};
-        status = graver(status, obey(&job, saves, results));
-    }
+    status = graver(status, run_jobs(argv[0], &files, &given, saves, results));
     paths_close(&files);
     if (given.json)
         print_results(results, saves, &given);
