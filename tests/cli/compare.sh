@@ -207,5 +207,5 @@ holds "  and in the summary's title" grep -q '^## .*; a shorter timeout is not a
 
 "$program" compare scenarios/leader-crash.json --runs 2 --set network.loss=5% >"$folder/out"
 tells "loss under B counts as tested" "paused processes, clock skew"
-"$program" compare scenarios/leader-isolated.json --runs 250 --set cluster.raft.check_quorum=true >"$folder/out"
-tells "a doubt about many failed runs says how many of them count" "all 250 runs failed a check" "B did worse on only"
+"$program" compare scenarios/leader-isolated.json --runs 25 --set cluster.raft.check_quorum=true >"$folder/out"
+tells "a failed check on a neutral metric is named, but does not count against a fix" "all 25 runs failed a check" "B IS BETTER"

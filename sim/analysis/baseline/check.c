@@ -267,6 +267,45 @@ static enum verdict gate(const struct baseline_check *check, uint32_t before)
     return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
 
+/* Judges objectives on the check's seeds, or as `test` does if those are too few. */
+static struct objective_answers answers_of(struct runs *runs, uint32_t side,
+                                           const struct scenario *scenario)
+{
+    if (objectives_default_runs(scenario, runs->done) > runs->done)
+        return objectives_test(scenario, runs->jobs);
+    if (runs->sides[side].plan->digest == scenario->digest)
+        return runs_objectives(runs, side);
+    struct runs *again = allocate(1, sizeof *again);
+    runs_open(again, runs->first + runs->sides[side].shift, runs->last + runs->sides[side].shift);
+    runs_add_side(again, scenario);
+    runs_execute(again, runs->jobs, "seeds for the objectives");
+    struct objective_answers answers = runs_objectives(again, 0);
+    runs_close(again);
+    free(again);
+    return answers;
+}
+
+/* A change that would be stopped may be the price of an objective that the saved scenario misses.
+ * Both sides are held to the current objectives. */
+static void weigh_objectives(struct baseline_check *check)
+{
+    if (!check->given->objectives.count || change_gate(&check->change) == VERDICT_PASS)
+        return;
+    baseline_check_objectives(check);
+    struct text setting = {0};
+    struct scenario saved = {0};
+    struct error ignored;
+    objectives_setting(check->given, &setting);
+    const char *item = text_of(&setting);
+    if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &item},
+                     &ignored)) {
+        struct objective_answers before = answers_of(check->runs, SAVED_AGAIN, &saved);
+        change_weigh_objectives(&check->change, &before, &check->objectives);
+    }
+    scenario_close(&saved);
+    text_close(&setting);
+}
+
 void baseline_check_judge(struct baseline_check *check, double tolerance)
 {
     const struct runs *runs = check->runs;
@@ -296,6 +335,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     check->model_changed = !same && !new_build;
     if (check->model_changed)
         judge_saved_harms(check);
+    else if (before == SAVED_AGAIN)
+        weigh_objectives(check);
     check->verdict = gate(check, before);
     if (check->verdict == VERDICT_UNDECIDED)
         check->why = doubt_of(check);
@@ -312,22 +353,8 @@ void baseline_check_settle(struct baseline_check *check)
 
 void baseline_check_objectives(struct baseline_check *check)
 {
-    struct runs *runs = check->runs;
-    if (!check->given->objectives.count)
-        return;
-    if (objectives_default_runs(check->given, runs->done) > runs->done) {
-        check->objectives = objectives_test(check->given, runs->jobs);
-    } else if (runs->sides[NOW].plan == check->given) {
-        check->objectives = runs_objectives(runs, NOW);
-    } else {
-        struct runs *again = allocate(1, sizeof *again);
-        runs_open(again, runs->first + runs->sides[NOW].shift, runs->last + runs->sides[NOW].shift);
-        runs_add_side(again, check->given);
-        runs_execute(again, runs->jobs, "seeds for the objectives");
-        check->objectives = runs_objectives(again, 0);
-        runs_close(again);
-        free(again);
-    }
+    if (check->given->objectives.count && !check->objectives.count)
+        check->objectives = answers_of(check->runs, NOW, check->given);
 }
 
 void baseline_veto_text(const struct baseline_check *check, struct text *text)

@@ -96,13 +96,17 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
             change->harms.sides[0] == SAVED_AGAIN
                 ? "    Changes from the saved scenario, with both run by this version of raftsim:\n"
                 : "    Changes since the version of raftsim that saved the baseline:\n");
+    if (change->reason > REASON_TRADED_HARMS)
+        text_add(doc_paragraph(doc, "    reason", LABEL), "%s.", text_of(&change->reason_words));
     unexercised_text(&change->unexercised, doc_paragraph(doc, "    unsure", LABEL));
     for (size_t i = 0; i < countof(order); i++)
         write_changes(check, order[i], doc);
-    if (!change->avoided || change->harms.verdict != WORTH_BETTER)
+    if (!change->reason && (!change->avoided || change->harms.verdict != WORTH_BETTER))
         change_offset_text(change, "in the baseline", doc_paragraph(doc, "    but", LABEL));
     if (check->verdict == VERDICT_PASS && change->of_criteria == WORTH_SAME)
         compare_unjudged_tail(change->decider, doc_paragraph(doc, "    note", LABEL));
+    if (change->worth != WORTH_WORSE)
+        harms_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
     write_lacks(check, doc);
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/checks.h"
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/batch/needless.h"
 #include "sim/observe/judge/health.h"
@@ -136,6 +137,25 @@ static void measure_harms(const struct runs *runs, const struct side *side, cons
     }
 }
 
+static void take_checks(const struct run *run, struct run_account *account)
+{
+    uint64_t remaining = 0;
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        const struct expectation_result *finding = &run->findings[i];
+        uint32_t position = (uint32_t)(finding->expectation - run->scenario->expect.items);
+        uint64_t bit = UINT64_C(1) << missed_bit(position);
+        if (finding->held && finding->unended && !finding->got.known)
+            account->too_bad |= bit;
+        if (finding->held || finding->unchecked || expectation_is_strict(finding->expectation))
+            continue;
+        enum check_side side = check_side(finding);
+        account->missed |= bit;
+        account->too_bad |= side == CHECK_WORSE ? bit : 0;
+        remaining |= side == CHECK_BETTER ? 0 : bit;
+    }
+    account->gone = account->missed & ~remaining;
+}
+
 static void take_verdict(const struct run *run, struct judged *judged)
 {
     const struct account *account = &run->account;
@@ -151,12 +171,7 @@ static void take_verdict(const struct run *run, struct judged *judged)
         uint64_t length_ns = account->signs[id].length_ns + account->lasted_on_ns[id];
         judged->account.amounts[id].extent = (float)value_ms(length_ns + 1).number;
     }
-    for (uint32_t i = 0; i < run->finding_count; i++) {
-        const struct expectation_result *finding = &run->findings[i];
-        uint32_t position = (uint32_t)(finding->expectation - run->scenario->expect.items);
-        if (!finding->held && !finding->unchecked && !expectation_is_strict(finding->expectation))
-            judged->account.missed |= UINT64_C(1) << missed_bit(position);
-    }
+    take_checks(run, &judged->account);
 }
 
 uint64_t shortest_election_ns(const struct scenario *scenario)

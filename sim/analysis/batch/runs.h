@@ -57,6 +57,8 @@ struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;                        /* account_open_states */
     uint64_t missed;                      /* expectations by their position, without "strict" */
+    uint64_t gone;    /* the missed checks whose values are too good: see checks.h */
+    uint64_t too_bad; /* the checks whose values are too bad, or never ended */
     struct harm_amount amounts[HARM_COUNT];
 };
 

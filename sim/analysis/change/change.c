@@ -42,7 +42,7 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
 static uint32_t lessened_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
-    for (enum harm_id id = 0; harms->verdict == WORTH_BETTER && id < HARM_COUNT; id++)
+    for (enum harm_id id = 0; harms->verdict != WORTH_UNSURE && id < HARM_COUNT; id++)
         if (harms->rows[id].worth == WORTH_BETTER && !harms_have(HARMS_OF_SCENARIO, id))
             lessened |= 1U << id;
     return lessened;
@@ -79,6 +79,15 @@ static void weigh_harms(struct change_verdict *verdict)
     const struct harm_comparison *harms = &verdict->harms;
     uint32_t lessened = lessened_harms(harms);
     verdict->worth = worth_worst(harms->verdict, verdict->of_criteria);
+    if (harms->verdict == WORTH_WORSE && lessened) {
+        uint32_t added = harms_leading_row(harms);
+        uint32_t first = harms_most_serious(lessened | 1U << added, harms->outweighed);
+        if (first != added) {
+            verdict->worth = WORTH_MIXED;
+            verdict->reason = REASON_TRADED_HARMS;
+            verdict->avoided = 1U << first;
+        }
+    }
     if (harms->verdict == WORTH_WORSE || !decider->tolerance.title ||
         decider->rates[RATE_BROKEN].sides[1].hits > 0 ||
         decider->rates[RATE_UNENDED].sure == WORTH_WORSE)
@@ -178,6 +187,7 @@ void change_close(struct change_verdict *verdict)
         compare_close(&verdict->comparisons[i]);
     free(verdict->comparisons);
     differences_close(&verdict->unexercised);
+    text_close(&verdict->reason_words);
     text_close(&verdict->veto);
     text_close(&verdict->too_short);
     *verdict = (struct change_verdict){0};

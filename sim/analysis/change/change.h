@@ -6,8 +6,19 @@
 #include "sim/analysis/change/exercise.h"
 #include "sim/analysis/change/harms.h"
 
+/* A reason that outranks both the verdict of the harms and the criteria. */
+enum change_reason {
+    REASON_NONE,
+    REASON_TRADED_HARMS, /* B avoids a harm, but has a less serious one or fails a check */
+    REASON_OBJECTIVE,    /* only one side meets an objective */
+    REASON_NEEDLESS,     /* only one side has too many needless elections */
+    REASON_COPIES        /* one side's records count as written with fewer copies */
+};
+
 struct change_verdict {
     enum worth worth;
+    enum change_reason reason;
+    struct text reason_words; /* "the objective ... is now met (3 s instead of 9 s)" */
     struct harm_comparison harms;
     enum worth of_criteria;         /* the answer without harms */
     struct comparison *comparisons; /* one for each criterion */
@@ -27,6 +38,11 @@ struct change_verdict {
 /* Compares two sides of finished runs. `before` may be saved values. `tolerance` is a share. */
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance);
+/* Revises a verdict by both sides' objectives, which rank next after safety and lost data. */
+void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
+                             const struct objective_answers *after);
+/* Adds the setting that gives another scenario the objectives of this one, which must have some. */
+void objectives_setting(const struct scenario *scenario, struct text *setting);
 /* PASS, EXPECTATION for a change for the worse, or UNDECIDED. A veto alone does not fail it. */
 enum verdict change_gate(const struct change_verdict *verdict);
 /* Runs that break safety end early, so their times prove nothing; but longer ones do not pass. */
@@ -52,6 +68,9 @@ void change_trial_free(struct change_trial *trial);
 #define VETOED_HEADLINE "NOT ADVISED"
 /* Adds why a change is WORSE, without a full stop. `before` is "under A". */
 void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text);
+/* Adds the verdict's `reason` and what speaks against it, without a full stop. */
+void change_reason_text(const struct change_verdict *verdict, const char *before,
+                        struct text *text);
 /* Adds what makes slower times MIXED, if anything does, without a full stop. */
 void change_offset_text(const struct change_verdict *verdict, const char *before,
                         struct text *text);

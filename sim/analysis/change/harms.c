@@ -3,7 +3,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/observe/measure/metric.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
@@ -29,7 +28,6 @@ struct pair {
     bool same_timeouts;
     /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
     uint64_t partners[MISSED_BITS];
-    uint64_t pin_failure; /* those of B that a better cluster may miss, such as a range */
 };
 
 static bool exceeds(float amount, float other, double tolerance)
@@ -70,19 +68,21 @@ static int worse_of_both(const struct pair *pair, enum harm_id id)
     return exceeds(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* Only expectations that both sides have are compared. One that may describe a failure does not
- * count against a side that has fixed a harm. */
-static int worse_in_expectations(const struct pair *pair, const bool cured[2])
+/* A check that both sides have counts against the side on which alone its value is too bad. */
+static int worse_in_expectations(const struct pair *pair)
 {
-    const uint64_t missed[2] = {pair->accounts[0]->missed, pair->accounts[1]->missed};
+    const struct run_account *first = pair->accounts[0];
+    const struct run_account *second = pair->accounts[1];
     bool alone[2] = {false, false};
-    if (!pair->scenarios[0])
-        return !missed[0] == !missed[1] ? NEITHER : missed[1] != 0;
-    for (uint32_t i = 0; (missed[0] | missed[1]) && i < MISSED_BITS; i++) {
-        bool first = (missed[0] & pair->partners[i]) != 0;
-        bool second = (missed[1] >> i & 1) != 0;
-        if (pair->partners[i] && first != second && !(cured[second] && pair->pin_failure >> i & 1))
-            alone[second] = true;
+    if (!pair->scenarios[0]) {
+        alone[0] = first->missed && !second->missed;
+        alone[1] = !first->missed && second->missed & second->too_bad;
+    }
+    for (uint32_t i = 0; (first->missed | second->missed) && i < MISSED_BITS; i++) {
+        const uint64_t bits[2] = {pair->partners[i], UINT64_C(1) << i};
+        bool bad = (second->too_bad & bits[1]) != 0;
+        if (bits[0] && bad != ((first->too_bad & bits[0]) != 0))
+            alone[bad] |= (pair->accounts[bad]->missed & bits[bad]) != 0;
     }
     return alone[0] == alone[1] ? NEITHER : alone[1];
 }
@@ -126,14 +126,19 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         count_row(&comparison->rows[id], has, worse, seed);
         comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);
     }
-    if (undecided != NEITHER)
-        excused[!undecided] = true;
     comparison->harms[0] |= first->harms & known;
     comparison->harms[1] |= second->harms & known;
-    if (known >> ROW_MISSED & 1)
-        count_row(&comparison->rows[ROW_MISSED],
-                  (const bool[2]){first->missed != 0, second->missed != 0},
-                  worse_in_expectations(pair, excused), seed);
+    if (!(known >> ROW_MISSED & 1))
+        return;
+    count_row(&comparison->rows[ROW_MISSED],
+              (const bool[2]){first->missed != first->gone, second->missed != second->gone},
+              worse_in_expectations(pair), seed);
+    uint64_t gone = 0;
+    for (uint64_t left = pair->undecided[1] ? 0 : second->gone; left; left &= left - 1)
+        if (pair->partners[__builtin_ctzll(left)] & ~first->gone)
+            gone |= left & -left;
+    comparison->gone |= gone;
+    comparison->gone_runs += gone != 0;
 }
 
 /* ---- all seeds ---- */
@@ -148,36 +153,14 @@ static bool same_expectation(const struct expectation *one, const struct expecta
     return same;
 }
 
-/* Is it met by the best value of its metric, or by the worst? */
-static bool is_met_by(const struct expectation *expectation, bool best)
-{
-    struct metric_ref ref;
-    const char *statistic = NULL;
-    if (expectation->word)
-        return best && strcmp(expectation->word, "holds") == 0;
-    bool known = expectation_resolve(expectation, &ref, &statistic);
-    must(known);
-    struct value end = value_of((ref.metric->worse == WORSE_HIGHER) == best ? 0 : (double)INFINITY);
-    bool met = ref.metric->worse != WORSE_NEITHER;
-    for (uint32_t i = 0; i < expectation->bound_count; i++)
-        met = met && bound_holds(&expectation->bounds[i], end);
-    return met;
-}
-
-/* A check such as "terms.begun >= 3" has no partner: only a better cluster can miss it. */
 static void find_partners(struct pair *pair)
 {
     const struct expectations *first = &pair->scenarios[0]->expect;
     const struct expectations *second = &pair->scenarios[1]->expect;
-    for (uint32_t i = 0; i < second->count; i++) {
-        const struct expectation *check = &second->items[i];
-        bool asks_for_good = is_met_by(check, true);
-        if (!asks_for_good)
-            pair->pin_failure |= UINT64_C(1) << missed_bit(i);
-        for (uint32_t j = 0; (asks_for_good || !is_met_by(check, false)) && j < first->count; j++)
-            if (same_expectation(check, &first->items[j]))
+    for (uint32_t i = 0; i < second->count; i++)
+        for (uint32_t j = 0; j < first->count; j++)
+            if (same_expectation(&second->items[i], &first->items[j]))
                 pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
-    }
 }
 
 /* If nothing had changed, a seed would count against either side as often as against the other. An
@@ -306,7 +289,18 @@ uint32_t harms_leading_row(const struct harm_comparison *comparison)
     return HARM_ROWS;
 }
 
-/* Adds " (produce.lost)": what B misses in the run that is shown. */
+/* Adds " (produce.lost)" for a set of B's checks. */
+static void add_checks(const struct harm_comparison *comparison, uint64_t checks, struct text *text)
+{
+    const struct scenario *scenario = comparison->runs->sides[comparison->sides[1]].plan;
+    for (const char *gap = " ("; checks; checks &= checks - 1, gap = ", ") {
+        text_add(text, "%s", gap);
+        text_escape(text, scenario->expect.items[__builtin_ctzll(checks)].text);
+    }
+    text_add(text, ")");
+}
+
+/* Adds the checks that B fails in the run that is shown. */
 static void add_missed(const struct harm_comparison *comparison, struct text *text)
 {
     const struct side *side = &comparison->runs->sides[comparison->sides[1]];
@@ -314,12 +308,17 @@ static void add_missed(const struct harm_comparison *comparison, struct text *te
     if (!change->runs[1])
         return;
     uint64_t job = change->seed - side->shift - comparison->runs->first;
-    const char *gap = " (";
-    for (uint64_t left = side->facts[job].account.missed; left; left &= left - 1, gap = ", ") {
-        text_add(text, "%s", gap);
-        text_escape(text, side->plan->expect.items[__builtin_ctzll(left)].text);
-    }
-    text_add(text, ")");
+    const struct run_account *account = &side->facts[job].account;
+    add_checks(comparison, account->missed & ~account->gone, text);
+}
+
+void harms_gone_text(const struct harm_comparison *comparison, struct text *text)
+{
+    if (!comparison->gone)
+        return;
+    text_add(text, "%sThe symptom that the scenario checks for", text->count ? " " : "");
+    add_checks(comparison, comparison->gone & -comparison->gone, text);
+    text_add(text, " is gone in %s.", runs_subject(comparison->gone_runs, comparison->seeds).text);
 }
 
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,

@@ -29,7 +29,9 @@ struct harm_comparison {
     struct harm_change undecided;
     uint32_t harms[2];   /* that any run of A, of B has */
     uint32_t outweighed; /* in any run of either side: see harms_outweighed */
-    enum worth verdict;  /* the worst of the rows; BETTER only if none is worse or unsure */
+    /* The checks that only B misses by being too good, and the number of such runs. */
+    uint64_t gone, gone_runs;
+    enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
 };
 
 /* `tolerance`: the share by which an amount of harm may grow. Whether a run has it is never
@@ -58,6 +60,8 @@ uint32_t harms_leading_row(const struct harm_comparison *comparison);
  */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text);
+/* Adds a sentence if B misses a check only because its symptom is gone. */
+void harms_gone_text(const struct harm_comparison *comparison, struct text *text);
 /* One row as JSON. The caller owns it. */
 struct cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t row);
 

@@ -357,9 +357,43 @@ static void add_against(const struct change_verdict *verdict, struct text *text)
     compare_text(verdict->against, text);
 }
 
+/* Adds the first criterion that changed in that direction. Returns false if there is none. */
+static bool add_but(const struct change_verdict *verdict, enum worth worth, struct text *text)
+{
+    for (uint32_t i = 0; i < verdict->count; i++) {
+        const struct comparison *c = &verdict->comparisons[i];
+        if (c->verdict != worth && c->verdict != WORTH_MIXED)
+            continue;
+        text_add(text, verdict->worth == WORTH_MIXED ? "; but " : ". However, ");
+        compare_text(c, text);
+        return true;
+    }
+    return false;
+}
+
+void change_reason_text(const struct change_verdict *verdict, const char *before, struct text *text)
+{
+    const struct harm_comparison *harms = &verdict->harms;
+    if (verdict->reason == REASON_TRADED_HARMS)
+        harm_change_text(harms, harms_gravest(verdict->avoided), before, text);
+    else
+        text_add(text, "%s", text_of(&verdict->reason_words));
+    bool by_harm = verdict->worth == WORTH_MIXED && harms->verdict != WORTH_SAME;
+    /* A time says more than the name of a failed check. */
+    if ((!by_harm || harms_leading_row(harms) == ROW_MISSED) &&
+        add_but(verdict, verdict->worth == WORTH_WORSE ? WORTH_BETTER : WORTH_WORSE, text))
+        return;
+    if (by_harm) {
+        text_add(text, "; but ");
+        harm_change_text(harms, harms_leading_row(harms), before, text);
+    }
+}
+
 void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text)
 {
-    if (verdict->harms.verdict == WORTH_WORSE)
+    if (verdict->reason)
+        change_reason_text(verdict, before, text);
+    else if (verdict->harms.verdict == WORTH_WORSE)
         harm_change_text(&verdict->harms, harms_leading_row(&verdict->harms), before, text);
     else
         compare_text(verdict->decider, text);
@@ -381,6 +415,12 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
         [WORTH_SAME] = "No change",   [WORTH_BETTER] = "Better",     [WORTH_WORSE] = "Worse",
         [WORTH_MIXED] = "Mixed",      [WORTH_UNSAFE] = "Not judged", [WORTH_UNSURE] = "Undecided",
         [WORTH_DIFFERS] = "Different"};
+    if (c == verdict->decider && verdict->reason) {
+        text_add(text, "%s: ", headline_of(verdict));
+        change_reason_text(verdict, "under A", text);
+        text_add(text, ".");
+        return;
+    }
     const struct rate *broken = &c->rates[RATE_BROKEN];
     if (broken->sides[1].hits ||
         (broken->sides[0].hits && c->verdict == WORTH_BETTER && !c->tolerance.without_churn)) {

@@ -46,10 +46,12 @@ static enum worth worth_of_metric(const struct change_verdict *change, const str
 /* A harm that B has comes before all good news, even if A has it too. */
 static int rank_of(const struct compare_report *report, const struct compare_finding *finding)
 {
-    const struct harm_comparison *harms = &report->variants[finding->side].change.harms;
+    const struct change_verdict *change = &report->variants[finding->side].change;
+    const struct harm_comparison *harms = &change->harms;
+    if (change->reason) /* the decider's sentence gives the reason */
+        return 2 * worth_rank(change->worth) - (finding->comparison == change->decider);
     if (finding->kind == FOUND_METRIC)
-        return 2 * worth_rank(worth_of_metric(&report->variants[finding->side].change,
-                                              finding->comparison));
+        return 2 * worth_rank(worth_of_metric(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * worth_rank(WORTH_UNSURE);
     if (harms->verdict == WORTH_SAME && !harms_remain(harms))
@@ -102,8 +104,12 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
 void compare_judge(struct compare_report *report, double tolerance)
 {
     const struct criteria *criteria = &report->criteria;
-    for (uint32_t side = 1; side < report->runs->side_count; side++)
-        report->variants[side].change = change_judge(report->runs, criteria, 0, side, tolerance);
+    for (uint32_t side = 1; side < report->runs->side_count; side++) {
+        struct variant *variant = &report->variants[side];
+        variant->change = change_judge(report->runs, criteria, 0, side, tolerance);
+        change_weigh_objectives(&variant->change, &report->variants[0].objectives,
+                                &variant->objectives);
+    }
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (uint32_t i = 0; i < criteria->count; i++)
             if (criteria->items[i].listed == place)
@@ -147,6 +153,8 @@ static const char *harms_headline(const struct variant *variant, uint32_t row)
         return "CANNOT TELL";
     if (harms->verdict == WORTH_BETTER)
         return variant->change.veto.count ? VETOED_HEADLINE : "B IS BETTER";
+    if (row == ROW_MISSED)
+        return "CHECK FAILED";
     return harms->rows[row].runs[0] ? "BOTH SIDES HAVE HARM" : "B HAS HARM";
 }
 
@@ -158,8 +166,8 @@ static bool has_failed_checks(const struct harm_comparison *harms)
 /* Better times do not mean that the checks pass. */
 static void add_failed_checks(const struct compare_report *report, uint32_t side, struct text *text)
 {
-    uint64_t a = side_failure(report->runs, 0, VERDICT_EXPECTATION).runs;
-    uint64_t b = side_failure(report->runs, side, VERDICT_EXPECTATION).runs;
+    uint64_t a = report->variants[side].change.harms.rows[ROW_MISSED].runs[0];
+    uint64_t b = report->variants[side].change.harms.rows[ROW_MISSED].runs[1];
     if (a || b)
         text_add(text, " %s%s failed a check, compared with %s under A.", b ? "But " : "",
                  b ? runs_subject(b, report->runs->done).text : "No run",
@@ -189,7 +197,8 @@ static void add_harms(const struct variant *variant, struct text *text)
         return;
     }
     /* Beside a certain verdict, a doubt is no second verdict. */
-    if (harms->verdict == WORTH_UNSURE && variant->change.worth == WORTH_WORSE)
+    if (variant->change.reason ||
+        (harms->verdict == WORTH_UNSURE && variant->change.worth == WORTH_WORSE))
         text_add(text, "Also, ");
     else
         text_add(text, "%s: ", harms_headline(variant, row));
@@ -216,7 +225,7 @@ static void add_price(const struct change_verdict *change, struct text *text)
 {
     const struct comparison *loss =
         change->decider->verdict == WORTH_BETTER ? change->against : change->decider;
-    if (change->worth != WORTH_BETTER || !loss ||
+    if (change->worth != WORTH_BETTER || change->reason || !loss ||
         (loss->verdict != WORTH_WORSE && loss->verdict != WORTH_MIXED))
         return;
     text_add(text, " However, ");
@@ -232,6 +241,8 @@ void finding_sentence(const struct compare_report *report, const struct compare_
         change_sentence(&variant->change, finding->comparison, text);
         if (finding->comparison->verdict == WORTH_BETTER)
             add_failed_checks(report, finding->side, text);
+        if (finding->comparison == variant->change.decider && variant->change.worth != WORTH_WORSE)
+            harms_gone_text(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
         add_harms(variant, text);
         add_price(&variant->change, text);

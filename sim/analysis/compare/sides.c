@@ -66,6 +66,27 @@ static void add_items(struct variant *variant, const struct settings *settings)
         variant->items[variant->settings.count++] = settings->items[i];
 }
 
+/* Another file that has no objectives of its own is held to A's. */
+static bool inherit_objectives(struct variant *variant, const struct variant *first,
+                               struct error *error)
+{
+    const struct expectations *own = &variant->scenario.objectives;
+    bool inherits = strcmp(variant->file, first->file) != 0 && first->scenario.objectives.count;
+    for (uint32_t i = 0; i < own->count; i++)
+        inherits = inherits && !own->items[i].place.line;
+    if (!inherits)
+        return true;
+    struct text setting = {0};
+    objectives_setting(&first->scenario, &setting);
+    const char *items[CHANGES_MAX + 1] = {text_of(&setting)};
+    memcpy(items + 1, variant->items, sizeof variant->items);
+    scenario_close(&variant->scenario);
+    bool read = variant_read(&variant->scenario, variant->file, NULL,
+                             &(struct settings){variant->settings.count + 1, items}, error);
+    text_close(&setting);
+    return read;
+}
+
 static bool read_side(struct compare_report *report, const struct sides_request *request,
                       uint32_t side, struct error *error)
 {
@@ -88,7 +109,8 @@ static bool read_side(struct compare_report *report, const struct sides_request 
         else
             variant->items[variant->settings.count++] = axis->settings[index];
     }
-    return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error);
+    return variant_read(&variant->scenario, variant->file, NULL, &variant->settings, error) &&
+           inherit_objectives(variant, report->variants, error);
 }
 
 /* Such as etcd's election-timeout, whose plain numbers are milliseconds. */

@@ -1,32 +1,14 @@
 #include "sim/analysis/compare/sweep_checks.h"
 
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/analysis/batch/checks.h"
 #include "sim/analysis/sweep/sweep.h"
-
-/* Is the value on the bad side of the bound? An unknown value stands for the worst possible. */
-static bool is_too_bad(const struct expectation *check, const struct bound *bound, struct value got)
-{
-    struct metric_ref ref;
-    const char *statistic = NULL;
-    if (check->word || bound->op == BOUND_NULL || bound->op == BOUND_NE ||
-        !expectation_resolve(check, &ref, &statistic) || ref.metric->worse == WORSE_NEITHER)
-        return false;
-    double sign = ref.metric->worse == WORSE_HIGHER ? 1 : -1;
-    return !bound_holds(bound, value_of(sign * (double)INFINITY)) &&
-           (!got.known || sign * got.number >= sign * bound->number);
-}
 
 bool sweep_checks_exist(const struct scenario *scenario)
 {
-    const struct expectations *checks = &scenario->sweep_expect;
-    for (uint32_t i = 0; i < checks->count; i++)
-        for (uint32_t at = 0; at < checks->items[i].bound_count; at++)
-            if (is_too_bad(&checks->items[i], &checks->items[i].bounds[at], (struct value){0}))
-                return true;
-    return false;
+    return scenario->sweep_expect.count > 0;
 }
 
 static struct missed_limit describe(const char *kind, const struct expectation *check,
@@ -49,8 +31,8 @@ static struct missed_limit first_failed(struct totals *totals)
     for (uint32_t i = sweep_findings(&sweep, findings); i-- > 0;) {
         const struct expectation_result *one = &findings[i];
         bool happened = sweep.answers[one->expectation - checks->items].samples > 0;
-        if (happened && !one->held && !one->in_doubt &&
-            is_too_bad(one->expectation, one->bound, one->got))
+        if (happened && !one->held && !one->in_doubt && one->bound &&
+            check_side(one) == CHECK_WORSE)
             missed = describe("check", one->expectation, one->bound, one->got_text);
     }
     free(findings);

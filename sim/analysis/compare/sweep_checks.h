@@ -10,7 +10,7 @@ struct missed_limit {
     char value[48];
 };
 
-/* Does sweep.expect have such a check? */
+/* Does sweep.expect have any check? */
 bool sweep_checks_exist(const struct scenario *scenario);
 /* runs_execute for runs `with_results`. Fills `missed` with the first failed check of each side. */
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed);

@@ -115,6 +115,7 @@ static uint32_t find_bounds(const struct sweep *sweep, uint32_t number,
                                                .bound = bound,
                                                .got = answer->got,
                                                .held = bound_holds(bound, answer->got),
+                                               .unended = unended,
                                                .at_least = answer->at_least};
         finding->nothing_happened = !answer->got.known && lacks_only_failover(bound, &ref, unended);
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",

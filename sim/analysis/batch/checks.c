@@ -1,0 +1,30 @@
+#include "sim/analysis/batch/checks.h"
+
+#include <string.h>
+
+#include "sim/observe/run/expectation.h"
+
+enum check_side check_side(const struct expectation_result *failed)
+{
+    const struct bound *bound = failed->bound;
+    struct metric_ref ref;
+    const char *statistic = NULL;
+    if (!bound) {
+        if (strcmp(failed->expectation->word, "holds") == 0)
+            return CHECK_WORSE;
+        return strcmp(failed->got_text, "holds") == 0 ? CHECK_BETTER : CHECK_NEUTRAL;
+    }
+    if (!expectation_resolve(failed->expectation, &ref, &statistic))
+        return CHECK_NEUTRAL;
+    if (!failed->got.known) {
+        if (failed->unended || ref.startup)
+            return CHECK_WORSE;
+        return ref.metric->kind == METRIC_RUN && !metric_is_completed(&ref) ? CHECK_NEUTRAL
+                                                                            : CHECK_BETTER;
+    }
+    double got = failed->got.number;
+    if (ref.metric->worse == WORSE_NEITHER || (bound->op == BOUND_NE && got != 0))
+        return CHECK_NEUTRAL;
+    bool too_high = bound->op == BOUND_NULL || bound->op == BOUND_LT || got > bound->number;
+    return too_high == (ref.metric->worse == WORSE_HIGHER) ? CHECK_WORSE : CHECK_BETTER;
+}

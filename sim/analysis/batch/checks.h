@@ -1,0 +1,12 @@
+/* Tells a check that fails because the cluster is too bad from one whose symptom is gone. */
+#ifndef SIM_ANALYSIS_BATCH_CHECKS_H
+#define SIM_ANALYSIS_BATCH_CHECKS_H
+
+#include "sim/observe/run/state.h"
+
+enum check_side { CHECK_NEUTRAL, CHECK_WORSE, CHECK_BETTER };
+
+/* Compares the value of a failed check with the values that would pass. */
+enum check_side check_side(const struct expectation_result *failed);
+
+#endif

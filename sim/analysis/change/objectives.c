@@ -1,0 +1,96 @@
+/* The place of objectives in the verdict on a change. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/change/change.h"
+#include "sim/base/json.h"
+#include "sim/show/objectives.h"
+
+static bool same_limit(const struct objective_answer *one, const struct objective_answer *other)
+{
+    return strcmp(one->objective->text, other->objective->text) == 0 &&
+           one->limit->op == other->limit->op && one->limit->number == other->limit->number;
+}
+
+/* Describes the first objective that changed from met to missed, or the reverse, into `state`. */
+static bool add_turned(const struct objective_answers *before,
+                       const struct objective_answers *after, enum objective_state state,
+                       struct text *text)
+{
+    for (uint32_t i = 0; i < after->count; i++)
+        for (uint32_t j = 0; j < before->count; j++) {
+            const struct objective_answer *now = &after->items[i];
+            const struct objective_answer *old = &before->items[j];
+            if (now->state != state || old->state == state || old->state == OBJECTIVE_UNDECIDED ||
+                !same_limit(now, old))
+                continue;
+            text_add(text, "%sthe objective ", text->count ? "; but " : "");
+            objective_name_text(now, text);
+            text_add(text, " is now %s (%s instead of %s)", objective_state_name(state),
+                     now->value_text, old->value_text);
+            return true;
+        }
+    return false;
+}
+
+static bool meets_all(const struct objective_answers *answers)
+{
+    for (uint32_t i = 0; i < answers->count; i++)
+        if (answers->items[i].state != OBJECTIVE_MET)
+            return false;
+    return true;
+}
+
+static enum worth worth_of_data(const struct harm_comparison *harms)
+{
+    return worth_worst(
+        worth_worst(harms->rows[HARM_safety].worth, harms->rows[HARM_data_lost].worth),
+        harms->rows[HARM_records_dropped].worth);
+}
+
+/* A met objective pays for longer times, but not for a new harm, or a metric that the user named.
+ */
+static enum worth worth_with_gain(const struct change_verdict *verdict)
+{
+    const struct comparison *decider = verdict->decider;
+    if (verdict->harms.verdict == WORTH_WORSE || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
+        (!decider->tolerance.title && decider->verdict == WORTH_WORSE))
+        return WORTH_MIXED;
+    bool unsure =
+        verdict->harms.verdict == WORTH_UNSURE || verdict->undecided || verdict->unexercised.count;
+    return unsure ? WORTH_UNSURE : WORTH_BETTER;
+}
+
+void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
+                             const struct objective_answers *after)
+{
+    enum worth data = worth_of_data(&verdict->harms);
+    if (data == WORTH_WORSE || verdict->reason == REASON_COPIES ||
+        verdict->decider->rates[RATE_BROKEN].sides[1].hits)
+        return;
+    bool gained = add_turned(before, after, OBJECTIVE_MET, &verdict->reason_words);
+    bool lost = add_turned(before, after, OBJECTIVE_MISSED, &verdict->reason_words);
+    enum worth worth = WORTH_UNSURE;
+    if (lost && (gained || data == WORTH_BETTER))
+        worth = WORTH_MIXED;
+    else if (lost && verdict->worth != WORTH_WORSE)
+        worth = WORTH_WORSE;
+    else if (gained && meets_all(after) && !verdict->veto.count)
+        worth = worth_with_gain(verdict);
+    if (worth == WORTH_UNSURE)
+        return;
+    verdict->worth = worth;
+    verdict->reason = REASON_OBJECTIVE;
+}
+
+void objectives_setting(const struct scenario *scenario, struct text *setting)
+{
+    struct json json;
+    struct error ignored;
+    bool read = json_open(&json, "", scenario->text, strlen(scenario->text), &ignored);
+    must(read);
+    char *objectives = json_text(json_member(json.root, OBJECTIVES_KEY));
+    text_add(setting, OBJECTIVES_KEY "=%s", objectives);
+    free(objectives);
+    json_close(&json);
+}
