@@ -33,7 +33,7 @@ void objective_text(const struct objective_answer *answer, struct text *text)
     add_reason(answer, text);
 }
 
-static const char *answer_word(const struct objective_answer *answer)
+const char *objective_answer_word(const struct objective_answer *answer)
 {
     if (answer->needs_sweep && (answer->beyond || answer->value.known))
         return answer->beyond ? "outside" : "within";
@@ -43,7 +43,7 @@ static const char *answer_word(const struct objective_answer *answer)
 static void write_line(const struct objective_answer *answer, const char *side, struct doc *doc)
 {
     struct text label = {0};
-    text_add(&label, "  %s%s%s", side ? side : "", side ? " " : "", answer_word(answer));
+    text_add(&label, "  %s%s%s", side ? side : "", side ? " " : "", objective_answer_word(answer));
     objective_text(answer, doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)));
     doc_paint(doc, objective_paint(answer));
     text_close(&label);
@@ -69,7 +69,7 @@ void objectives_rows(const struct objective_answers *answers, const char *side, 
         text_add(doc_row(doc, side ? side : ""), "%s%s", side ? ": " : "", answer->objective->text);
         doc_cell(doc, answer->value_text);
         doc_cell(doc, answer->limit->text);
-        add_reason(answer, doc_cell(doc, answer_word(answer)));
+        add_reason(answer, doc_cell(doc, objective_answer_word(answer)));
         doc_paint(doc, objective_paint(answer));
     }
 }

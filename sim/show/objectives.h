@@ -7,6 +7,8 @@
 
 /* "met", "undecided" or "missed". */
 const char *objective_state_name(enum objective_state state);
+/* The same, or "within" or "outside" if only a sweep can decide. */
+const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_paint(const struct objective_answer *answer);
 /* Adds "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text);

@@ -26,9 +26,8 @@ expect "without --strict, compare only reports the miss" 0 "$program" compare "$
     --summary "$folder/summary.md" --out "$folder/pair"
 holds "a chart has the limit" grep -q '>limit<' "$folder/pair/slow-compared-objective-1.svg"
 holds "the miss opens the headline" grep -q '^OBJECTIVE MISSED' <(head -n 1 "$folder/out")
-for file in summary.md pair/index.html; do
-    holds "$file has the objective" grep -q 'B: client.wait.*ms.p50' "$folder/$file"
-done
+holds "the page has the objective" grep -q 'B: client.wait.*ms.p50' "$folder/pair/index.html"
+holds "and so has the summary" grep -q '^- client.wait.*ms.p50.*: missed' "$folder/summary.md"
 json "a gate passes if only A misses" 0 compare "$slow" --strict --set $ticks=10
 json "an undecided objective leaves a gate undecided" 6 compare "$slow" --strict --set $ticks=10 \
     --objective 'client.wait_ms.p99<=9s'

@@ -113,6 +113,8 @@ for (const name of Object.keys(scenarios)) {
 const settings = {
   compare: ['compare', 'scenarios/leader-crash.json', '--set', 'cluster.raft.pre_vote=false', '--runs', '500'],
   'compare of Kafka': ['compare', 'scenarios/kraft-zone-lost.json', '--set', 'disk.fsync="9ms"', '--runs', '20'],
+  'compare of a harm': ['compare', 'scenarios/unclean-election.json', '--both', 'expect={}', '--both', 'unclean.leader.election.enable=false',
+    '--set', 'unclean.leader.election.enable=true', '--runs', '20'],
   tune: ['tune', 'scenarios/leader-crash.json', '--set', 'network.transport=tcp', '--set', 'network.loss=0.02',
     '--runs', '100', '--budget', '100ms']};
 
@@ -128,7 +130,8 @@ for (const name of Object.keys(settings))
       test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
         const page = await open(made[name] ??= settingsPage(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
-        assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()], [3, 2]);
+        assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
+          [name === 'tune' ? 3 : 4, name === 'compare of a harm' ? 3 : 2]);
         assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
         await page.close();
       });

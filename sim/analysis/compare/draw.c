@@ -1,18 +1,16 @@
-/* The first metric as a picture: how long each side takes. */
+/* The charts of what decides a comparison. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/compare/report.h"
+#include "sim/analysis/compare/figures.h"
+#include "sim/analysis/compare/limit_charts.h"
 
 enum { NAME_COLUMNS = 60 };
 
-struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
-                                  uint32_t metric)
+struct drawn_samples samples_to_draw(const struct sample *sample)
 {
-    const struct sample *sample =
-        &report_comparison(report, side ? side : 1, metric)->samples[side > 0];
     struct drawn_samples samples = {.all = sample->count};
     size_t runs = 0;
     for (size_t i = 0; i < sample->count; i++)
@@ -28,6 +26,18 @@ struct drawn_samples side_samples(const struct compare_report *report, uint32_t 
         dependence_add(&dependence, sample->items[i].cluster, sample->items[i].value);
     samples.independent = dependence_finish(&dependence);
     return samples;
+}
+
+struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
+                                  uint32_t metric)
+{
+    return samples_to_draw(&report_comparison(report, side ? side : 1, metric)->samples[side > 0]);
+}
+
+const struct comparison *compare_charted(const struct compare_report *report)
+{
+    const struct comparison *c = report->variants[1].change.decider;
+    return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
 /* What B changes, or the whole of what A is. */
@@ -50,12 +60,12 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
 
 static void draw_sides(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = report_comparison(report, 1, 0);
+    const struct comparison *c = compare_charted(report);
     tail_axis(&diagram->y);
     bool time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS;
-    diagram->x = (struct axis){.label = plain_name(c), .time = time};
+    diagram->x = (struct axis){.label = figure_metric_name(c), .time = time};
     for (uint32_t side = 0; side < 2; side++) {
-        struct drawn_samples samples = side_samples(report, side, 0);
+        struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         struct text name = {0};
         add_side_name(report, side, &name);
         if (samples.count) {
@@ -90,12 +100,12 @@ static void add_marks(const struct comparison *c, struct diagram *diagram)
 
 static void draw_curves(const struct compare_report *report, struct diagram *diagram)
 {
-    const struct comparison *c = report_comparison(report, 1, 0);
-    diagram->x = (struct axis){.label = plain_name(c),
+    const struct comparison *c = compare_charted(report);
+    diagram->x = (struct axis){.label = figure_metric_name(c),
                                .time = c->runs->metrics[c->metric].ref.metric->unit == UNIT_MS};
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
     for (uint32_t side = 0; side < 2; side++) {
-        struct drawn_samples samples = side_samples(report, side, 0);
+        struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         struct text name = {0};
         add_side_name(report, side, &name);
         axis_fit(&diagram->x, &samples, 1);
@@ -128,6 +138,31 @@ static enum drawn close_diagram(struct diagram *diagram, const char *folder, con
     return drawn;
 }
 
+static enum drawn draw_bars(const struct compare_report *report, const char *folder,
+                            const char *name, struct error *error)
+{
+    enum { LANE_PIXELS = 46 };
+    struct pair_figure figure = figure_of_headline(report);
+    if (figure.kind != FIGURE_OF_AMOUNT)
+        return DRAWN;
+    struct diagram diagram = open_diagram(report, figure.title);
+    struct text words = {0};
+    diagram.x = (struct axis){.label = figure.unit, .time = figure.is_time};
+    diagram.y = (struct axis){.label = "", .lanes = true, .to = 2};
+    diagram.height = 2 * LANE_PIXELS;
+    text_add(&diagram.y.ticks, "'' 0");
+    for (uint32_t side = 0; side < 2; side++) {
+        text_add(&words, "%s: %s", side_name(report, side).text, figure.texts[side].text);
+        bar_add(&diagram, 2 - side, figure.values[side], (enum colour)side, text_of(&words));
+        text_clear(&words);
+    }
+    diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
+    text_add(&words, "%s" BARS_SUFFIX, name);
+    enum drawn drawn = close_diagram(&diagram, folder, text_of(&words), error);
+    text_close(&words);
+    return drawn;
+}
+
 enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
                         struct error *error)
 {
@@ -139,9 +174,9 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
     draw_sides(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
-                report->runs->metrics[report_comparison(report, 1, 0)->metric].name);
+                report->runs->metrics[compare_charted(report)->metric].name);
     enum drawn first = close_diagram(&curves, folder, text_of(&curves_name), error);
     enum drawn second = close_diagram(&quantiles, folder, name, error);
     text_close(&curves_name);
-    return first > second ? first : second;
+    return (enum drawn)max_u64(max_u64(first, second), draw_bars(report, folder, name, error));
 }

@@ -18,6 +18,17 @@ const struct objective_answer *answer_like(const struct objective_answers *answe
     return NULL;
 }
 
+void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
+             const char *words)
+{
+    if (value.known && isfinite(value.number)) {
+        series_row(diagram_add(diagram, SERIES_BOXES, colour, NULL),
+                   (double[]){0, value.number, top - .85, top - .5}, 4);
+        diagram->x.to = fmax(diagram->x.to, value.number);
+    }
+    series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26}, words);
+}
+
 static void add_lane(struct diagram *diagram, const struct objective_answer *answer,
                      const char *name, double top)
 {
@@ -25,15 +36,9 @@ static void add_lane(struct diagram *diagram, const struct objective_answer *ans
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
     struct text words = {0};
-    if (answer->value.known) {
-        series_row(diagram_add(diagram, SERIES_BOXES, colours[answer->state], NULL),
-                   (double[]){0, answer->value.number, top - .85, top - .5}, 4);
-        diagram->x.to = fmax(diagram->x.to, answer->value.number);
-    }
     text_shortened(&words, name, NAME_COLUMNS);
     text_add(&words, ": %s, %s", answer->value_text, objective_state_name(answer->state));
-    series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top - .26},
-                 text_of(&words));
+    bar_add(diagram, top, answer->value, colours[answer->state], text_of(&words));
     text_close(&words);
 }
 
@@ -67,7 +72,8 @@ bool limit_charts_draw(const struct judged_settings *settings, const char *folde
     const struct objective_answers *last = settings->answers[settings->count - 1];
     bool drawn = true;
     doc_print(page, "<div class=\"figures\">\n");
-    for (uint32_t i = 0; drawn && i < last->count; i++) {
+    for (uint32_t place = 0; drawn && place < last->count; place++) {
+        uint32_t i = (settings->first + place) % last->count;
         struct diagram diagram = chart_of(settings, &last->items[i]);
         struct text file = {0};
         text_add(&file, FILE_NAME, name, i + 1);

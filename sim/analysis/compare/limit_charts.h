@@ -3,6 +3,7 @@
 #define SIM_ANALYSIS_COMPARE_LIMIT_CHARTS_H
 
 #include "sim/analysis/batch/batch.h"
+#include "sim/show/gnuplot/diagram.h"
 #include "sim/show/gnuplot/web.h"
 
 /* The charts are of the last setting's objectives. */
@@ -10,6 +11,7 @@ struct judged_settings {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
     uint32_t count;
+    uint32_t first; /* the objective whose chart comes first */
 };
 
 /* The answer for the same objective and limit as `wanted`, or NULL. */
@@ -19,5 +21,8 @@ const struct objective_answer *answer_like(const struct objective_answers *answe
 bool limit_charts_draw(const struct judged_settings *settings, const char *folder, const char *name,
                        struct doc *page, struct error *error);
 void limit_charts_declare(struct out_folder *folder, const char *name);
+/* Adds a bar with words above it to the lane below `top`, and widens the x axis to hold it. */
+void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
+             const char *words);
 
 #endif

@@ -1,9 +1,13 @@
 /* What a reviewer needs beside a change: the verdict, the figures, and the seed to look at. */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
-#include "sim/analysis/compare/report.h"
+#include "sim/analysis/compare/figures.h"
+#include "sim/analysis/compare/limit_charts.h"
 #include "sim/base/markdown.h"
+#include "sim/scenario/edits.h"
+#include "sim/show/comment.h"
 
 static void add_side(const struct compare_report *report, uint32_t side, struct text *text)
 {
@@ -56,7 +60,8 @@ static void add_finding(const struct compare_report *report, const struct compar
     if (!is_headline)
         add_bold(text_of(&words), doc);
     text_clear(&words);
-    if (finding->kind == FOUND_METRIC)
+    if (finding->kind == FOUND_METRIC &&
+        (finding->comparison->verdict != WORTH_SAME || compare_has_changed(finding->comparison)))
         add_comparison(report, finding->comparison, doc);
     if (finding->kind == FOUND_HARMS)
         compare_harms_table(report, finding->side, doc);
@@ -75,6 +80,59 @@ static void add_findings(const struct compare_report *report, struct doc *doc)
     free(findings.items);
 }
 
+static void add_lists(const struct compare_report *report, struct doc *doc)
+{
+    const struct variant *a = &report->variants[0], *b = &report->variants[1];
+    struct text lines = {0};
+    edits_text(&a->scenario, &b->scenario, &b->settings, &lines);
+    if (!lines.count)
+        doc_print(doc, "\nNo setting that raftsim simulates has changed.\n");
+    comment_list(doc, "Changed from A to B", &lines);
+    for (uint32_t i = 0; i < b->objectives.count; i++) {
+        const struct objective_answer *answer = &b->objectives.items[i];
+        comment_objective(answer, answer_like(&a->objectives, answer), &lines);
+    }
+    comment_list(doc, "Objectives under B", &lines);
+    text_close(&lines);
+}
+
+/* Several criteria may rest on one rate. `titles` has the rows so far. */
+static void add_row(struct pair_figure figure, struct text *titles, struct doc *doc)
+{
+    char line[sizeof figure.title + 2];
+    snprintf(line, sizeof line, "\n%s\n", figure.title);
+    if (strstr(text_of(titles), line))
+        return;
+    text_add(titles, "%s", line);
+    doc_row(doc, figure.title);
+    doc_cell(doc, figure.texts[0].text);
+    doc_cell(doc, figure.texts[1].text);
+    doc_cell(doc, figure.result);
+}
+
+/* The headline's figure, all harms, and the criteria that changed. */
+static void add_table(const struct compare_report *report, struct doc *doc)
+{
+    static const struct doc_column columns[] = {
+        {.title = "result"}, {.title = "A"}, {.title = "B"}, {.title = "change"}, {0}};
+    const struct change_verdict *change = &report->variants[1].change;
+    struct pair_figure lead = figure_of_headline(report);
+    struct text titles = {0};
+    doc_table(doc, columns);
+    if (lead.kind != FIGURE_OF_OBJECTIVE)
+        add_row(lead, &titles, doc);
+    for (uint32_t place = 0; place < HARM_ROWS; place++) {
+        uint32_t row = harms_row_at(&change->harms, place);
+        if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
+            add_row(figure_of_harm(&change->harms, row), &titles, doc);
+    }
+    add_row(figure_of_comparison(change->decider), &titles, doc);
+    for (uint32_t i = 0; i < report->metric_count; i++)
+        if (report_comparison(report, 1, i)->verdict != WORTH_SAME)
+            add_row(figure_of_comparison(report_comparison(report, 1, i)), &titles, doc);
+    text_close(&titles);
+}
+
 void compare_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
@@ -89,8 +147,11 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     compare_headline(report, &headline);
     add_bold(text_of(&headline), &doc);
     text_close(&headline);
-    compare_objectives(report, &doc);
     compare_notes(report, &doc);
+    add_lists(report, &doc);
+    add_table(report, &doc);
+    compare_unstarted(report, doc_paragraph(&doc, "", 0));
+    comment_fold(&doc, "Details");
     compare_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
@@ -101,5 +162,6 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     add_findings(report, &doc);
     compare_caveat(report, doc_paragraph(&doc, "", 0));
     compare_limits(report, &doc);
+    comment_fold_end(&doc);
     doc_write(&doc, out);
 }

@@ -4,8 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/compare/report.h"
+#include "sim/analysis/compare/figures.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/find.h"
+#include "sim/scenario/settings.h"
 #include "sim/show/notes.h"
 #include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
@@ -40,7 +42,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
 }
 
 /* A matrix may have many such sides: print the rule for the first, and name the others. */
-static void add_unstarted(const struct compare_report *report, struct text *text)
+void compare_unstarted(const struct compare_report *report, struct text *text)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
@@ -101,7 +103,7 @@ static void add_left_out(const struct compare_report *report, struct text *text)
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
-    add_unstarted(report, text);
+    compare_unstarted(report, text);
     add_left_out(report, text);
     until_caveat(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
@@ -416,18 +418,39 @@ static bool is_tested(const struct scenario *plan, const struct untested *one)
     return false;
 }
 
-void untested_text(const struct scenario *scenario, bool with_files, struct text *text)
+/* Can the changes of every side be made to this shipped scenario? */
+static bool takes_changes(const struct compare_report *report, const char *name)
+{
+    struct error ignored;
+    char *file;
+    bool takes = scenario_find(name, &file, &ignored);
+    for (uint32_t side = 1; takes && side < report->side_count; side++) {
+        const struct settings *all = &report->variants[side].settings;
+        struct settings own = {.items = all->items + report->both,
+                               .count = all->count - report->both};
+        struct scenario changed = {0};
+        takes = own.count && !settings_name_stream(&own) &&
+                variant_read(&changed, file, NULL, &own, &ignored) && !changed.deployed_is_empty;
+        scenario_close(&changed);
+    }
+    free(file);
+    return takes;
+}
+
+/* Adds the kinds of faults that the scenario lacks, and on request files that have them. */
+static void add_untested(const struct compare_report *report, const struct scenario *scenario,
+                         bool with_files, struct text *text)
 {
     struct text files = {0};
-    uint32_t count = 0;
+    uint32_t count = 0, named = 0;
     for (size_t i = 0; i < countof(untested); i++) {
         if (is_tested(scenario, &untested[i]))
             continue;
-        text_add(text, "%s%s", count ? ", " : "Not tested here: ", untested[i].what);
-        if (count++ < 2)
-            text_add(&files, "%sscenarios/%s", files.count ? " and " : "", untested[i].file);
+        text_add(text, "%s%s", count++ ? ", " : "Not tested here: ", untested[i].what);
+        if (with_files && named < 2 && takes_changes(report, untested[i].file))
+            text_add(&files, "%sscenarios/%s", named++ ? " and " : "", untested[i].file);
     }
-    if (count && with_files)
+    if (named)
         text_add(text, ". Try the same change on %s", text_of(&files));
     text_add(text, "%s", count ? "." : "");
     text_close(&files);
@@ -440,7 +463,7 @@ void compare_limits(const struct compare_report *report, struct doc *doc)
     for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.classes[0].loss > lossiest->classes[0].loss)
             lossiest = &report->variants[side].scenario;
-    untested_text(lossiest, !is_brief(report, doc), text);
+    add_untested(report, lossiest, !is_brief(report, doc), text);
 }
 
 static void print_comparison(const struct compare_report *report, const struct comparison *c,
@@ -495,20 +518,12 @@ void compare_objectives(const struct compare_report *report, struct doc *doc)
     (first->count ? objectives_rows : objectives_write)(&report->variants[1].objectives, "B", doc);
 }
 
-/* A missed limit comes first, unless the change itself has a more serious verdict. */
-static bool limit_leads(const struct compare_report *report)
-{
-    const struct variant *variant = &report->variants[1];
-    return !compare_is_unsafe(report->runs) &&
-           objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
-}
-
 void compare_headline(const struct compare_report *report, struct text *text)
 {
     struct compare_findings findings = findings_in_order(report);
     must(findings.count > 0);
     size_t start = text->count;
-    if (limit_leads(report))
+    if (compare_limit_leads(report))
         side_limit_sentence(&report->variants[1], text);
     bool follows = text->count > start;
     text_add(text, "%s", follows ? " " : "");

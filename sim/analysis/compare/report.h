@@ -81,6 +81,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first transport_caveat of a side,
  * unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);
+/* Only the first part of that. */
+void compare_unstarted(const struct compare_report *report, struct text *text);
 /* The notes of each side. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Does it only name the file whose settings are shown in full (scenario.deployed)? */
@@ -88,9 +90,6 @@ bool names_deployed(const char *setting);
 /* Adds the command that explains a seed on one side. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
                       struct text *text);
-
-/* Adds the kinds of faults that the scenario lacks, if any, and on request files that have them. */
-void untested_text(const struct scenario *scenario, bool with_files, struct text *text);
 
 /* ---- failures.c ---- */
 
@@ -167,13 +166,18 @@ void compare_csv(const struct compare_report *report, FILE *out);
 /* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
 void compare_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
-/* Draws the first metric into the folder. NAME.svg has the tails of A and B, and
- * NAME-curves.svg their whole curves. */
+#define BARS_SUFFIX "-verdict"
+/* The deciding criterion, or the first printed one if the decider has no values. */
+const struct comparison *compare_charted(const struct compare_report *report);
+/* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
+ * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
 enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
                         struct error *error);
 /* Adds the charts of the sides' objectives to a page. False: drawing failed. */
 bool compare_draw_objectives(const struct compare_report *report, const char *folder,
                              const char *name, struct doc *page, struct error *error);
+/* Copies the finite values of a sample. The caller frees `items`. */
+struct drawn_samples samples_to_draw(const struct sample *sample);
 /* The values of one side in a printed metric. The caller frees `items`. */
 struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
                                   uint32_t metric);

@@ -1,7 +1,7 @@
 /* Convergence, term churn and failover of the sides, beside each other. */
 #include <string.h>
 
-#include "sim/analysis/compare/report.h"
+#include "sim/analysis/compare/figures.h"
 
 /* ---- A beside B: a row for each figure ---- */
 
@@ -143,8 +143,22 @@ static void failover_rows(struct beside *table, bool partitions)
         }
 }
 
-static void print_beside(const struct runs *runs, struct doc *doc)
+/* An objective that decides has its own lines above the table. */
+static void lead_row(const struct compare_report *report, struct doc *doc)
 {
+    struct pair_figure lead = figure_of_headline(report);
+    if (lead.kind == FIGURE_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
+        return;
+    figure_capitalise(&lead);
+    doc_row(doc, lead.title);
+    doc_cell(doc, "");
+    doc_cell(doc, lead.texts[0].text);
+    doc_cell(doc, lead.texts[1].text);
+}
+
+static void print_beside(const struct compare_report *report, struct doc *doc)
+{
+    const struct runs *runs = report->runs;
     static const struct doc_column columns[] = {{"", .at = 0},
                                                 {"times: p50, p99, max", .at = 12},
                                                 {"A", .at = 33},
@@ -152,6 +166,8 @@ static void print_beside(const struct runs *runs, struct doc *doc)
                                                 {0}};
     struct beside table = {doc, {&runs->sides[0].results, &runs->sides[1].results}, ""};
     doc_table(doc, columns);
+    if (doc->format == DOC_TEXT)
+        lead_row(report, doc);
     table.name = result_name(RESULT_CONVERGENCE);
     if (has_topics(&table))
         convergence_rows(&table, true);
@@ -199,5 +215,5 @@ void compare_results(const struct compare_report *report, struct doc *doc)
     if (doc_is_narrow(doc))
         print_below(report, doc);
     else
-        print_beside(report->runs, doc);
+        print_beside(report, doc);
 }

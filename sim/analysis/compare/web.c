@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/compare/figures.h"
 #include "sim/analysis/compare/limit_charts.h"
-#include "sim/analysis/compare/report.h"
 
 static void add_verdict(const struct compare_report *report, struct doc *doc)
 {
@@ -20,22 +20,38 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     compare_failures(report, doc);
 }
 
+static void add_lead_tile(struct pair_figure lead, struct doc *doc)
+{
+    struct text note = {0};
+    text_add(&note, "Result for B: %s.", lead.result);
+    figure_capitalise(&lead);
+    web_tile(doc, &(struct web_tile){lead.title,
+                                     {{lead.texts[0].text, "A"}, {lead.texts[1].text, "B"}},
+                                     text_of(&note)});
+    text_close(&note);
+}
+
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
+    add_lead_tile(figure_of_headline(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figures[2], names[2];
-        struct text note = {0};
+        struct text note = {0}, captions[2] = {{0}, {0}};
         struct web_tile tile = {.title = result_name(kind)};
         for (uint32_t i = 0; i < 2; i++) {
             const struct results *results = &report->runs->sides[i].results;
             figures[i] = results_figure(results, kind);
             names[i] = side_name(report, i);
             tile.numbers[i] = (struct web_number){figures[i].text, names[i].text};
-            text_add(&note, "%s%s: ", i ? " " : "", names[i].text);
-            results_caption(results, kind, &note);
-            text_add(&note, ".");
+            results_caption(results, kind, &captions[i]);
         }
+        if (strcmp(text_of(&captions[0]), text_of(&captions[1])) == 0)
+            text_add(&note, "A and B: %s.", text_of(&captions[0]));
+        else
+            text_add(&note, "A: %s. B: %s.", text_of(&captions[0]), text_of(&captions[1]));
+        text_close(&captions[0]);
+        text_close(&captions[1]);
         tile.note = text_of(&note);
         web_tile(doc, &tile);
         text_close(&note);
@@ -43,10 +59,22 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
+static void add_bars(const struct pair_figure *lead, const char *folder, const char *name,
+                     struct doc *doc)
+{
+    struct text bars = {0};
+    text_add(&bars, "%s" BARS_SUFFIX, name);
+    doc_print(doc, "<div class=\"figures\">\n");
+    web_figure(doc, &(struct web_figure){folder, text_of(&bars), lead->title,
+                                         "The result that the verdict names first."});
+    doc_print(doc, "</div>\n");
+    text_close(&bars);
+}
+
 static void add_figures(const struct compare_report *report, const char *folder, const char *name,
                         struct doc *doc)
 {
-    const char *metric = plain_name(report_comparison(report, 1, 0));
+    const char *metric = figure_metric_name(compare_charted(report));
     struct text curves = {0};
     text_add(&curves, "%s" CURVES_SUFFIX, name);
     doc_print(doc, "<div class=\"figures\">\n");
@@ -64,6 +92,8 @@ bool compare_draw_objectives(const struct compare_report *report, const char *fo
                              const char *name, struct doc *page, struct error *error)
 {
     struct judged_settings settings = {.count = report->side_count};
+    if (!report->axis_count)
+        settings.first = figure_of_headline(report).objective;
     for (uint32_t side = 0; side < report->side_count; side++) {
         settings.names[side] = side_name(report, side);
         settings.answers[side] = &report->variants[side].objectives;
@@ -79,8 +109,14 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     struct text path = {0}, sides = {0};
     add_verdict(report, &doc);
     add_tiles(report, &doc);
+    struct pair_figure lead = figure_of_headline(report);
+    if (lead.kind == FIGURE_OF_AMOUNT)
+        add_bars(&lead, folder, name, &doc);
+    if (lead.kind != FIGURE_OF_OBJECTIVE)
+        add_figures(report, folder, name, &doc);
     bool drawn = compare_draw_objectives(report, folder, name, &doc, error);
-    add_figures(report, folder, name, &doc);
+    if (lead.kind == FIGURE_OF_OBJECTIVE)
+        add_figures(report, folder, name, &doc);
     web_section(&doc, "results", "Convergence, term churn and failover");
     compare_results(report, &doc);
     web_section(&doc, "changes", "What changed");
@@ -109,6 +145,7 @@ void compare_declare_files(struct out_folder *folder, const char *name)
     limit_charts_declare(folder, name);
     draw_file_names(&folder->declared, "%s", name);
     draw_file_names(&folder->declared, "%s" CURVES_SUFFIX, name);
+    draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);
 }
 
 enum drawn compare_web(const void *report, const char *folder, const char *name,

@@ -50,6 +50,11 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
     measures_campaigns(told->report->run->measures, &campaigns);
     if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
+    /* A node that has led since then waited only after it had stepped down. */
+    for (uint32_t i = campaign; start->heard && i-- > 0 && campaigns[i].at_ns >= start->heard_ns;)
+        if (campaigns[i].node == campaigns[campaign].node && campaigns[i].won &&
+            !campaigns[i].prevote)
+            return start->restart.at_ns;
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 

@@ -2,9 +2,18 @@
  * made harmless. */
 #include "sim/base/markdown.h"
 
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/page.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/words.h"
+#include "sim/base/json.h"
+#include "sim/scenario/edits.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/comment.h"
 #include "sim/show/notes.h"
 
 /* CI pages take 1 MiB per step. */
@@ -49,7 +58,6 @@ static void add_table(const struct overview *overview, struct doc *doc)
     }
     if (shown < table->count)
         doc_print(doc, "\nThe page has no room for %zu more results.\n", table->count - shown);
-    table_legend(table, doc);
 }
 
 static void add_harms(const struct suite *suite, struct doc *doc)
@@ -65,6 +73,83 @@ static void add_harms(const struct suite *suite, struct doc *doc)
     }
 }
 
+/* Reads the scenario as its baseline has it, or else as its file has it without the flags. */
+static bool read_earlier(const struct suite *suite, const struct suite_case *one,
+                         struct scenario *earlier)
+{
+    const char *file = one->scenario.file;
+    struct error ignored;
+    struct stat status;
+    if (!one->has_baseline)
+        return settings_change_runs(suite->settings) && stat(file, &status) == 0 &&
+               S_ISREG(status.st_mode) && variant_read(earlier, file, NULL, NULL, &ignored);
+    struct baseline baseline = {0};
+    char *path = baseline_path(file);
+    bool read = baseline_open(&baseline, path, &ignored) && baseline.text &&
+                variant_read(earlier, file, baseline.text, NULL, &ignored);
+    baseline_close(&baseline);
+    free(path);
+    return read;
+}
+
+/* `edits` maps each line to the names of the scenarios that have it. */
+static void collect_edits(const struct suite *suite, const struct suite_case *one, cJSON *edits)
+{
+    struct scenario earlier = {0};
+    struct text lines = {0};
+    if (read_earlier(suite, one, &earlier))
+        edits_text(&earlier, &one->scenario, suite->settings, &lines);
+    for (char *line = lines.data, *end; line && (end = strchr(line, '\n')); line = end + 1) {
+        *end = 0;
+        if (!json_member(edits, line))
+            cJSON_AddArrayToObject(edits, line);
+        cJSON_AddItemToArray(json_member(edits, line), cJSON_CreateString(suite_name(one)));
+    }
+    text_close(&lines);
+    scenario_close(&earlier);
+}
+
+static void add_edits(const struct suite *suite, bool of_baselines, struct doc *doc)
+{
+    cJSON *edits = cJSON_CreateObject();
+    struct text lines = {0};
+    for (uint32_t i = 0; i < suite->count; i++) {
+        const struct suite_case *one = &suite->cases[i];
+        if (!one->refusal && !one->swarm && one->has_baseline == of_baselines)
+            collect_edits(suite, one, edits);
+    }
+    for (const cJSON *edit = edits->child; edit; edit = edit->next) {
+        uint32_t count = (uint32_t)cJSON_GetArraySize(edit);
+        text_add(&lines, "%s", edit->string);
+        if (count < suite->count)
+            text_add(&lines, " (in %s)",
+                     count == 1 ? edit->child->valuestring : short_counted(count, "scenario").text);
+        text_add(&lines, "\n");
+    }
+    comment_list(doc, of_baselines ? "Changed since the baseline" : "Changed by flags", &lines);
+    text_close(&lines);
+    cJSON_Delete(edits);
+}
+
+/* The objectives that are met come last, so that they are folded first. */
+static void add_objectives(const struct overview *overview, struct doc *doc)
+{
+    struct text lines = {0}, met = {0};
+    for (uint32_t i = 0; i < overview->suite->count; i++) {
+        const struct suite_case *one = &overview->suite->cases[overview->order[i]];
+        for (uint32_t k = 0; k < one->objectives.count; k++) {
+            const struct objective_answer *answer = &one->objectives.items[k];
+            struct text *list = answer->state == OBJECTIVE_MET ? &met : &lines;
+            text_add(list, "%s: ", suite_name(one));
+            comment_objective(answer, NULL, list);
+        }
+    }
+    text_add(&lines, "%s", text_of(&met));
+    comment_list(doc, "Objectives", &lines);
+    text_close(&lines);
+    text_close(&met);
+}
+
 void suite_markdown(const struct overview *overview, const struct suite_end *end, FILE *out)
 {
     const struct suite *suite = overview->suite;
@@ -72,16 +157,21 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     doc_print(&doc, "## raftsim: ");
     overview_title(suite, doc_text(&doc));
     doc_print(&doc, "\n");
-    suite_objectives_table(suite, overview->order, &doc);
     add_harms(suite, &doc);
+    for (uint32_t i = 0; i < suite->count; i++)
+        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
+    add_edits(suite, true, &doc);
+    add_edits(suite, false, &doc);
+    add_objectives(overview, &doc);
+    add_table(overview, &doc);
+    comment_fold(&doc, "What was and was not tested");
+    table_legend(&overview->table, &doc);
     doc_print(&doc, "\n%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
               short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
     overview_limits(suite, doc_text(&doc));
     doc_print(&doc, "\n");
     suite_default_limits(suite, &doc);
-    for (uint32_t i = 0; i < suite->count; i++)
-        notes_print(suite_noted(&suite->cases[i]), suite_name(&suite->cases[i]), &doc);
-    add_table(overview, &doc);
+    comment_fold_end(&doc);
     add_all_details(overview, doc_text(&doc));
     doc_write(&doc, out);
 }

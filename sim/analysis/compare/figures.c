@@ -1,0 +1,136 @@
+#include "sim/analysis/compare/figures.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/compare/limit_charts.h"
+
+static void set_count(struct pair_figure *figure, int side, uint64_t count, uint64_t all)
+{
+    figure->values[side] = (struct value){.known = true, .number = (double)count};
+    snprintf(figure->texts[side].text, sizeof figure->texts[side].text, "%.13s of %.13s",
+             short_count(count).text, short_count(all).text);
+}
+
+struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t row)
+{
+    struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
+                                 .result = worth_name(harms->rows[row].worth)};
+    snprintf(figure.title, sizeof figure.title, "%s (runs)", harm_row_title(row));
+    for (int side = 0; side < 2; side++)
+        set_count(&figure, side, harms->rows[row].runs[side], harms->seeds);
+    return figure;
+}
+
+static struct pair_figure figure_of_rate(const struct rate *rate)
+{
+    struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
+                                 .result = worth_name(rate->sure)};
+    snprintf(figure.title, sizeof figure.title, "%s (%s)", rate_title(rate->name), rate->of);
+    for (int side = 0; side < 2; side++)
+        set_count(&figure, side, rate->sides[side].hits, rate->sides[side].count);
+    return figure;
+}
+
+static struct pair_figure figure_of_change(const struct comparison *c, const struct change *change)
+{
+    const struct metric *metric =
+        c->runs->metrics[c->by_outages ? c->outages : c->metric].ref.metric;
+    bool is_time = metric->unit == UNIT_MS;
+    struct pair_figure figure = {
+        is_time && !c->by_outages ? FIGURE_OF_TIMES : FIGURE_OF_AMOUNT, .unit = "value",
+        .is_time = is_time, .values = {change->a, change->b}, .result = worth_name(c->verdict)};
+    if (c->by_outages)
+        snprintf(figure.title, sizeof figure.title, "time without a leader per run");
+    else
+        snprintf(figure.title, sizeof figure.title, "%s %s",
+                 c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
+                 change->name);
+    for (int side = 0; side < 2; side++)
+        figure.texts[side] = figure.values[side].known
+                                 ? metric_amount(metric, figure.values[side].number)
+                             : c->unended[side] ? (struct short_text){"unfinished"}
+                                                : (struct short_text){"none"};
+    return figure;
+}
+
+struct pair_figure figure_of_comparison(const struct comparison *c)
+{
+    static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
+    static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_TERMS};
+    if (c->rates[RATE_BROKEN].sides[1].hits)
+        return figure_of_rate(&c->rates[RATE_BROKEN]);
+    if (c->by_outages)
+        return figure_of_change(c, &c->outage);
+    if (c->rates[RATE_UNENDED].sure != WORTH_SAME)
+        return figure_of_rate(&c->rates[RATE_UNENDED]);
+    bool has_moved = c->verdict != WORTH_SAME && c->verdict != WORTH_UNSURE;
+    for (size_t i = 0; has_moved && i < countof(statistics); i++)
+        if (c->changes[statistics[i]].judged != WORTH_SAME)
+            return figure_of_change(c, &c->changes[statistics[i]]);
+    for (size_t i = 0; has_moved && i < countof(rates); i++)
+        if (c->rates[rates[i]].judged != WORTH_SAME)
+            return figure_of_rate(&c->rates[rates[i]]);
+    return figure_of_change(c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled
+                                                                        : &c->changes[CHANGE_P50]);
+}
+
+static struct pair_figure figure_of_objective(const struct compare_report *report,
+                                              const struct objective_answer *answer)
+{
+    const struct objective_answer *before = answer_like(&report->variants[0].objectives, answer);
+    struct pair_figure figure = {FIGURE_OF_OBJECTIVE, .result = objective_state_name(answer->state),
+                                 .objective =
+                                     (uint32_t)(answer - report->variants[1].objectives.items)};
+    snprintf(figure.title, sizeof figure.title, "%s %s", answer->objective->text,
+             answer->limit->text);
+    snprintf(figure.texts[0].text, sizeof figure.texts[0].text, "%.39s",
+             before ? before->value_text : "-");
+    snprintf(figure.texts[1].text, sizeof figure.texts[1].text, "%.39s", answer->value_text);
+    return figure;
+}
+
+void figure_capitalise(struct pair_figure *figure)
+{
+    if (!strpbrk(figure->title, "._"))
+        figure->title[0] = (char)toupper((unsigned char)figure->title[0]);
+}
+
+const char *figure_metric_name(const struct comparison *c)
+{
+    bool is_key = plain_name(c) == c->runs->metrics[c->metric].name;
+    return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
+}
+
+/* A missed limit comes first, unless the change itself has a more serious verdict. */
+bool compare_limit_leads(const struct compare_report *report)
+{
+    const struct variant *variant = &report->variants[1];
+    return !compare_is_unsafe(report->runs) &&
+           objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
+}
+
+struct pair_figure figure_of_headline(const struct compare_report *report)
+{
+    const struct change_verdict *change = &report->variants[1].change;
+    const struct objective_answer *answer = objectives_deciding(&report->variants[1].objectives);
+    if (answer && compare_limit_leads(report))
+        return figure_of_objective(report, answer);
+    const struct objective_answers *answers = &report->variants[1].objectives;
+    for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
+        answer = answer_like(&report->variants[0].objectives, &answers->items[i]);
+        if (answer && answer->state != OBJECTIVE_UNDECIDED &&
+            answer->state != answers->items[i].state)
+            return figure_of_objective(report, &answers->items[i]);
+    }
+    if (change->reason == REASON_TRADED_HARMS)
+        return figure_of_harm(&change->harms, harms_gravest(change->avoided));
+    struct compare_findings findings = findings_in_order(report);
+    struct compare_finding first = findings.items[0];
+    uint32_t row = harms_leading_row(&change->harms);
+    free(findings.items);
+    if (first.kind == FOUND_HARMS && row != HARM_ROWS)
+        return figure_of_harm(&change->harms, row);
+    return figure_of_comparison(first.comparison ? first.comparison : change->decider);
+}

@@ -1,0 +1,394 @@
+#include "sim/scenario/edits.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/scenario/differences.h"
+#include "sim/scenario/settings.h"
+#include "sim/scenario/system_rows.h"
+
+#define RAFT_PATH "cluster.raft."
+#define REBALANCE_SWITCH "auto.leader.rebalance.enable"
+enum { VALUE_COLUMNS = 100, PATH_SIZE = 200 };
+
+/* ---- the values in force, which a scenario need not write ---- */
+
+struct in_force {
+    char path[PATH_SIZE];
+    struct short_text value; /* empty: unknown */
+    const char *kafka_name;
+};
+
+static struct node_options common_options(const struct scenario *scenario)
+{
+    uint32_t id = 1;
+    while (id < scenario->node_count && scenario->nodes[id].overridden)
+        id++;
+    return (struct node_options){scenario->nodes[id].options, .host = scenario->nodes[id].host};
+}
+
+static struct short_text switch_text(bool on)
+{
+    return on ? (struct short_text){"true"} : (struct short_text){"false"};
+}
+
+static void offer(struct in_force *key, const char *part, const char *name, struct short_text value,
+                  const char *kafka_name)
+{
+    if (!starts_with(key->path, part) || strcmp(key->path + strlen(part), name) != 0)
+        return;
+    key->value = value;
+    key->kafka_name = kafka_name;
+}
+
+static void offer_topics(const struct scenario *scenario, struct in_force *key)
+{
+    static const struct short_text acks[] = {{"0"}, {"1"}, {"all"}};
+    const struct elector_options *elector = &scenario->elector_options;
+    char part[PATH_SIZE] = "elector.";
+    offer(key, part, "timeout", duration_write(elector->timeout_ns), "broker.session.timeout.ms");
+    offer(key, part, "heartbeat", duration_write(elector->heartbeat_ns),
+          "broker.heartbeat.interval.ms");
+    offer(key, part, "replica_lag", duration_write(elector->lag_ns), "replica.lag.time.max.ms");
+    offer(key, part, "rebalance", duration_write(elector->rebalance_ns),
+          elector->rebalance_ns ? "leader.imbalance.check.interval.seconds" : REBALANCE_SWITCH);
+    offer(key, part, "elr", switch_text(elector->elr), "eligible.leader.replicas.version");
+    for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
+        const struct metadata_topic *topic = &scenario->topics[i];
+        snprintf(part, sizeof part, "topics[%u].", i);
+        offer(key, part, "replication_factor", short_count(topic->replication_factor),
+              "replication.factor");
+        offer(key, part, "min_insync_replicas", short_count(topic->min_insync),
+              "min.insync.replicas");
+        offer(key, part, "unclean_leader_election", switch_text(topic->unclean),
+              "unclean.leader.election.enable");
+        offer(key, part, "flush_each_record", switch_text(topic->flushes), NULL);
+    }
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *client = &scenario->clients[i];
+        snprintf(part, sizeof part, "clients[%u].produce.", i);
+        if (client->kind != CLIENT_PRODUCES)
+            continue;
+        offer(key, part, "acks", acks[client->acks], "acks");
+        offer(key, part, "timeout", duration_write(client->timeout_ns), "request.timeout.ms");
+        offer(key, part, "give_up", duration_write(client->give_up_ns), NULL);
+    }
+}
+
+static struct in_force find_in_force(const struct scenario *scenario, const char *path)
+{
+    const struct node_options options = common_options(scenario);
+    struct option_text timers[TIMER_OPTIONS_MAX];
+    struct in_force key = {0};
+    snprintf(key.path, sizeof key.path, "%s", path);
+    for (uint32_t i = timer_options(&options.raft, timers); i-- > 0;)
+        offer(&key, RAFT_PATH, timers[i].key, timers[i].value, NULL);
+    offer(&key, RAFT_PATH, "pre_vote", switch_text(options.raft.pre_vote), NULL);
+    offer(&key, RAFT_PATH, "check_quorum", switch_text(options.raft.check_quorum), NULL);
+    if (scenario->elector)
+        offer_topics(scenario, &key);
+    return key;
+}
+
+/* ---- keys ---- */
+
+struct key_edits {
+    const struct scenario *sides[2];
+    struct key_edit {
+        char *path;
+        struct text values[2];
+    } * items;
+    size_t count, room;
+};
+
+static void add_unquoted(const char *json, struct text *text)
+{
+    for (; *json; json++)
+        if (*json != '"')
+            text_bytes(text, json, 1);
+}
+
+static struct text value_text(const cJSON *value, const char *otherwise)
+{
+    struct text text = {0};
+    char *json = value ? json_text(value) : NULL;
+    add_unquoted(json ? json : otherwise, &text);
+    free(json);
+    return text;
+}
+
+static bool is_same_value(const struct text values[2])
+{
+    uint64_t ns[2];
+    if (duration_parse(text_of(&values[0]), &ns[0]) && duration_parse(text_of(&values[1]), &ns[1]))
+        return ns[0] == ns[1];
+    return strcmp(text_of(&values[0]), text_of(&values[1])) == 0;
+}
+
+static void close_edit(struct key_edit *edit)
+{
+    free(edit->path);
+    text_close(&edit->values[0]);
+    text_close(&edit->values[1]);
+}
+
+static void note_edit(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now)
+{
+    struct key_edit edit = {.path = copy_text(path)};
+    for (int side = 0; side < 2; side++) {
+        struct short_text unwritten = find_in_force(edits->sides[side], path).value;
+        edit.values[side] =
+            value_text(side ? now : old, *unwritten.text ? unwritten.text : "not set");
+    }
+    if (is_same_value(edit.values)) {
+        close_edit(&edit);
+        return;
+    }
+    edits->items = make_room(edits->items, &edits->room, edits->count + 1, sizeof edit);
+    edits->items[edits->count++] = edit;
+}
+
+static bool is_object_list(const cJSON *value)
+{
+    return cJSON_IsArray(value) && cJSON_IsObject(value->child);
+}
+
+/* A distribution, such as {"uniform": ["1ms", "2ms"]}, is one value. */
+static bool has_keys(const cJSON *value, const char *path)
+{
+    bool is_section = !strchr(path, '.') || strcmp(path, "cluster.raft") == 0;
+    return !value || (cJSON_IsObject(value) &&
+                      (is_section || !cJSON_IsArray(value->child) || value->child->next));
+}
+
+static bool is_same_tree(const cJSON *old, const cJSON *now)
+{
+    struct text values[2] = {value_text(old, ""), value_text(now, "")};
+    bool same = is_same_value(values);
+    text_close(&values[0]);
+    text_close(&values[1]);
+    return same;
+}
+
+static void walk(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now);
+
+/* Where lists differ in length, the first items that differ count as added or removed. */
+// NOLINTNEXTLINE(misc-no-recursion): the depth is limited by a scenario that was read
+static void walk_lists(struct key_edits *edits, const char *path, const cJSON *old,
+                       const cJSON *now)
+{
+    int added = cJSON_GetArraySize(now) - cJSON_GetArraySize(old);
+    old = old->child;
+    now = now->child;
+    for (int old_at = 0, now_at = 0; old || now;) {
+        int step = added == 0 || is_same_tree(old, now) ? 0 : added > 0 ? 1 : -1;
+        char inner[PATH_SIZE];
+        snprintf(inner, sizeof inner, "%s[%d]", path, step < 0 ? old_at : now_at);
+        (step ? note_edit : walk)(edits, inner, step > 0 ? NULL : old, step < 0 ? NULL : now);
+        added -= step;
+        old_at += step <= 0;
+        now_at += step >= 0;
+        old = old && step <= 0 ? old->next : old;
+        now = now && step >= 0 ? now->next : now;
+    }
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): as above
+static void walk(struct key_edits *edits, const char *path, const cJSON *old, const cJSON *now)
+{
+    if (is_object_list(old) && is_object_list(now)) {
+        walk_lists(edits, path, old, now);
+        return;
+    }
+    if (!has_keys(old, path) || !has_keys(now, path)) {
+        note_edit(edits, path, old, now);
+        return;
+    }
+    const cJSON *const objects[2] = {old, now};
+    for (int side = 0; side < 2; side++)
+        for (const cJSON *key = objects[side] ? objects[side]->child : NULL; key; key = key->next) {
+            char inner[PATH_SIZE];
+            snprintf(inner, sizeof inner, "%s%s%s", path, *path ? "." : "", key->string);
+            if (side == 0 || !json_member(old, key->string))
+                walk(edits, inner, json_member(old, key->string), json_member(now, key->string));
+        }
+}
+
+static struct key_edits find_edits(const struct scenario *before, const struct scenario *after)
+{
+    static const char *const no_settings[] = {"$schema", "name", "description", STRICT_KEY};
+    struct key_edits edits = {.sides = {before, after}};
+    struct json trees[2];
+    struct error ignored;
+    for (int side = 0; side < 2; side++) {
+        const char *text = edits.sides[side]->text;
+        bool parsed = json_open(&trees[side], "", text, strlen(text), &ignored);
+        must(parsed);
+        for (size_t i = 0; i < countof(no_settings); i++)
+            cJSON_DeleteItemFromObjectCaseSensitive(trees[side].root, no_settings[i]);
+    }
+    walk(&edits, "", trees[0].root, trees[1].root);
+    json_close(&trees[0]);
+    json_close(&trees[1]);
+    return edits;
+}
+
+static void close_edits(struct key_edits *edits)
+{
+    for (size_t i = 0; i < edits->count; i++)
+        close_edit(&edits->items[i]);
+    free(edits->items);
+}
+
+static bool has_edit(const struct key_edits *edits, const char *path)
+{
+    for (size_t i = 0; i < edits->count; i++)
+        if (strcmp(edits->items[i].path, path) == 0)
+            return true;
+    return false;
+}
+
+/* ---- names ---- */
+
+static bool is_typed(const struct settings *typed, const char *path)
+{
+    for (uint32_t i = 0; i < typed->count; i++)
+        if (starts_with(typed->items[i], path) && typed->items[i][strlen(path)] == '=')
+            return true;
+    return false;
+}
+
+/* Returns NULL unless both sides are Kafka, and Kafka has a name for the key. */
+static const char *kafka_name_of(const struct key_edits *edits, const char *path)
+{
+    const char *names[2];
+    for (int side = 0; side < 2; side++) {
+        const char *preset = edits->sides[side]->preset;
+        names[side] = find_in_force(edits->sides[side], path).kafka_name;
+        if (!names[side] || !preset || !preset_has_row("kraft", preset, INHERITS_SETTINGS))
+            return NULL;
+    }
+    return strcmp(names[0], REBALANCE_SWITCH) == 0 ? names[0] : names[1];
+}
+
+static void add_value(const char *kafka_name, const char *value, struct text *lines)
+{
+    struct text safe = {0};
+    uint64_t ns;
+    bool is_time = duration_parse(value, &ns);
+    text_escape(&safe, value);
+    if (is_time && ends_with(kafka_name, ".ms"))
+        text_add(lines, "%.10g ms", (double)ns / NS_PER_MS);
+    else if (is_time && ends_with(kafka_name, ".enable"))
+        text_add(lines, "%s", switch_text(ns > 0).text);
+    else if (ends_with(kafka_name, ".version"))
+        text_add(lines, "%d", strcmp(value, "true") == 0);
+    else
+        text_shortened(lines, text_of(&safe), VALUE_COLUMNS);
+    text_close(&safe);
+}
+
+static void add_key_line(const struct key_edits *edits, const struct key_edit *edit,
+                         const struct settings *typed, struct text *lines)
+{
+    const struct scenario *after = edits->sides[1];
+    const char *path = edit->path,
+               *name = is_typed(typed, path) ? NULL : kafka_name_of(edits, path);
+    text_escape(lines, name ? name : path);
+    if (name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
+                 (starts_with(path, "clients") && after->client_count > 1)))
+        text_add(lines, " of %.*s", (int)strcspn(path, "."), path);
+    for (int side = 0; side < 2; side++) {
+        text_add(lines, side ? " → " : ": ");
+        add_value(name ? name : "", text_of(&edit->values[side]), lines);
+    }
+    text_add(lines, "\n");
+}
+
+/* If the setting changed, adds its line and returns NAME=VALUE, which the caller frees. */
+static char *add_setting_line(const struct key_edits *edits, const struct setting *setting,
+                              struct text *lines)
+{
+    const struct node_options preset = system_preset(edits->sides[0]->preset);
+    struct text words[2] = {{0}, {0}}, item = {0};
+    double values[2];
+    bool only_follows = setting->follows;
+    for (int side = 0; side < 2; side++) {
+        const struct node_options options = common_options(edits->sides[side]);
+        values[side] = setting_value(setting, &preset, &options);
+        only_follows &= is_near(values[side], setting_default(setting, &preset, &options));
+        if (values[side] < 0 || !setting_is_coherent(setting, &preset, &options))
+            return NULL;
+    }
+    if (only_follows || !is_whole(values[0]) || !is_whole(values[1]) ||
+        llround(values[0]) == llround(values[1]))
+        return NULL;
+    size_t start = strlen(setting->name) + strlen(" = ");
+    setting_text(setting, values[0], &words[0]);
+    setting_text(setting, values[1], &words[1]);
+    const char *now = text_of(&words[1]) + start, *argument = strchr(setting->name, '=');
+    const char *name = argument ? argument + 1 : setting->name;
+    text_add(lines, "%s: %s → %s\n", name, text_of(&words[0]) + start, now);
+    text_add(&item, "%s%s=%.*s%s", RAFT_PATH, name, (int)strcspn(now, " "), now,
+             setting_is_time(setting) ? "ms" : "");
+    text_close(&words[0]);
+    text_close(&words[1]);
+    return item.data;
+}
+
+/* Adds the system's own settings that changed, and applies them to the old scenario. False: they
+ * cannot be applied, and nothing was added. The caller always closes `applied`. */
+static bool add_system_lines(const struct key_edits *edits, struct scenario *applied,
+                             struct text *lines)
+{
+    const char *preset = edits->sides[0]->preset, *other = edits->sides[1]->preset;
+    if (!preset || !other || strcmp(preset, other) != 0 || system_is_free(preset))
+        return false;
+    char *owned[SYSTEM_SETTINGS_MAX];
+    const char *items[SYSTEM_SETTINGS_MAX];
+    struct settings changes = {.items = items};
+    struct text found = {0};
+    struct error ignored;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        const struct setting *setting = setting_at(i);
+        if (!setting_applies(setting, preset) || setting_primary(setting, preset) != setting ||
+            setting->unit == UNIT_OF_WORD)
+            continue;
+        items[changes.count] = owned[changes.count] = add_setting_line(edits, setting, &found);
+        changes.count += items[changes.count] != NULL;
+    }
+    bool ok = scenario_change(applied, edits->sides[0], &changes, &ignored);
+    text_add(lines, "%s", ok ? text_of(&found) : "");
+    for (uint32_t i = 0; i < changes.count; i++)
+        free(owned[i]);
+    text_close(&found);
+    return ok;
+}
+
+void edits_text(const struct scenario *before, const struct scenario *after,
+                const struct settings *typed, struct text *lines)
+{
+    struct key_edits edits = find_edits(before, after);
+    struct scenario applied = {0};
+    bool renames = false;
+    for (size_t i = 0; i < edits.count; i++)
+        renames |=
+            starts_with(edits.items[i].path, RAFT_PATH) && !is_typed(typed, edits.items[i].path);
+    renames = renames && add_system_lines(&edits, &applied, lines);
+    /* A Raft option needs a line only if the system's settings do not account for its change. */
+    struct key_edits left = {0};
+    if (renames && !scenarios_have_same_settings(&applied, after))
+        left = find_edits(&applied, after);
+    for (size_t i = 0; i < edits.count; i++) {
+        const char *path = edits.items[i].path;
+        if (!renames || !starts_with(path, RAFT_PATH) || has_edit(&left, path))
+            add_key_line(&edits, &edits.items[i], typed, lines);
+    }
+    close_edits(&left);
+    close_edits(&edits);
+    scenario_close(&applied);
+}

@@ -1,0 +1,55 @@
+#include "sim/show/comment.h"
+
+#include <string.h>
+
+#include "sim/base/markdown.h"
+#include "sim/show/objectives.h"
+
+enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
+
+void comment_list(struct doc *doc, const char *title, struct text *lines)
+{
+    uint32_t count = 0;
+    if (!lines->count)
+        return;
+    doc_print(doc, "\n%s:\n\n", title);
+    for (char *line = lines->data, *end; (end = strchr(line, '\n')); line = end + 1) {
+        *end = 0;
+        if (count++ == UNFOLDED_ITEMS_MAX) {
+            comment_fold(doc, "More");
+            doc_print(doc, "\n");
+        }
+        if (count > ITEMS_MAX)
+            continue;
+        doc_print(doc, "- ");
+        markdown_cell(doc_text(doc), line);
+        doc_print(doc, "\n");
+    }
+    if (count > ITEMS_MAX)
+        doc_print(doc, "- and %u more\n", count - ITEMS_MAX);
+    if (count > UNFOLDED_ITEMS_MAX)
+        comment_fold_end(doc);
+    text_clear(lines);
+}
+
+void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
+                       struct text *lines)
+{
+    objective_name_text(answer, lines);
+    text_add(lines, ": %s, %s", objective_answer_word(answer), answer->value_text);
+    if (*answer->reason)
+        text_add(lines, " (%s)", answer->reason);
+    if (before)
+        text_add(lines, " (A: %s, %s)", objective_answer_word(before), before->value_text);
+    text_add(lines, "\n");
+}
+
+void comment_fold(struct doc *doc, const char *title)
+{
+    doc_print(doc, "\n<details><summary>%s</summary>\n", title);
+}
+
+void comment_fold_end(struct doc *doc)
+{
+    doc_print(doc, "\n</details>\n");
+}

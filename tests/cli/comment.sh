@@ -1,0 +1,79 @@
+# A comment for a pull request shows what changed, and a comparison's page begins with what decided.
+. tests/cli/lib/claims.sh
+
+crash='"timeline": [{"at": "9s", "do": "crash", "node": "leader"}]'
+plan etcd '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, '"$crash"'}'
+plan kafka '{"duration": "60s", "network": {"transport": "tcp"},
+  "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
+  "topics": [{"name": "t", "partitions": 3, "replication_factor": 3}],
+  "clients": [{"produce": {"topic": "t", "every": "1s", "from": "8s"}}],
+  "timeline": [{"at": "15s", "do": "crash", "node": "b1", "power": true}]}'
+printf 'heartbeat-interval: 100\nelection-timeout: 1000\npre-vote: true\n' >"$folder/old.yaml"
+printf 'heartbeat-interval: 100\nelection-timeout: 2000\n' >"$folder/new.yaml"
+
+comment() # command, scenario, flags ...: leaves the part that is not folded in out
+{
+    rm -f "$folder/comment.md"
+    "$program" "$1" "$folder/$2.json" "${@:3}" --summary "$folder/comment.md" >"$folder/terminal" 2>"$folder/err"
+    sed '/^<details/,/^<\/details/d; s/&#95;/_/g; s/&#91;/[/g; s/&#93;/]/g' "$folder/comment.md" >"$folder/out"
+}
+lists() { diff <(printf -- '- %s\n' "$@") <(grep '→' "$folder/out"); } # exactly these changes
+one_table() { [ "$(grep -c '^|---' "$folder/out")" -eq 1 ] && [ "$(wc -l <"$folder/out")" -le 25 ]; }
+first() { grep -o "$1" "$folder/page/index.html" | head -n 1 | grep -- "$2"; } # pattern, what its first match has
+tile='class="tile"><h2>[^<]*'
+chart='href="[^"]*\.svg"'
+
+comment compare etcd --settings "$folder/old.yaml" --settings "$folder/new.yaml" --runs 20 \
+    --objective 'terms.begun<=20' --objective 'failover_ms<=2s' --out "$folder/page"
+holds "two settings files list only the setting that changed" lists "election-timeout: 1000 ms → 2000 ms"
+holds "  with the objectives" says_like 'failover_ms .* 2s: missed'
+holds "  and one table" one_table
+holds "a missed objective is the first tile" first "$tile" failover_ms
+holds "  and the first chart" first "$chart" objective-2
+
+comment compare etcd --set heartbeat-interval=50 --set cluster.raft.check_quorum=false --runs 2
+holds "an option without a system's name keeps its path" \
+    lists "heartbeat-interval: 100 ms → 50 ms" "cluster.raft.check_quorum: true → false"
+comment compare etcd --set cluster.raft.election_ticks=20 --runs 2
+holds "so does an option that was given by its path" lists "cluster.raft.election_ticks: 10 → 20"
+comment compare etcd --set election-timeout=1s --runs 2
+tells "a default that is written out is no change" "No setting that raftsim simulates has changed"
+
+sed 's/"nodes": 3/"nodes": 5/; s/"timeline": \[/&{"at": "1s", "do": "heal"}, /' "$folder/etcd.json" >"$folder/other.json"
+comment compare etcd --with "$folder/other.json" --runs 2
+holds "another file lists its keys, and an inserted step once" \
+    lists "cluster.nodes: 3 → 5" "timeline[0]: not set → {at:1s,do:heal}"
+
+comment compare kafka --set broker.session.timeout.ms=12000 --set auto.leader.rebalance.enable=false --runs 2
+holds "Kafka's settings have their defaults as old values" \
+    lists "broker.session.timeout.ms: 9000 ms → 12000 ms" "auto.leader.rebalance.enable: true → false"
+comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<=60s' --runs 20 --out "$folder/page"
+holds "the deciding criterion is the first tile" first "$tile" "Client wait"
+holds "  the first chart" grep -q 'client wait (s)' "$folder/page/kafka-compared-curves.svg"
+holds "  and the terminal's first row" grep -q '^Client wait' "$folder/terminal"
+holds "no scenario is suggested that refuses the setting" test "$(grep -c 'Try the same' "$folder/page/index.html")" -eq 0
+comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<=20s' --runs 20 --out "$folder/page"
+holds "an objective that only B meets is the first chart" first "$chart" objective-1
+
+comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
+holds "a deciding harm is the first tile" first "$tile" "(runs)"
+holds "  and the first chart" first "$chart" compared-verdict
+
+"$program" baseline save "$folder/etcd.json" "$folder/other.json" --settings "$folder/old.yaml" --runs 20 >"$folder/out"
+sed -i 's/"nodes": 5/"nodes": 7/' "$folder/other.json"
+comment test etcd "$folder/other.json" --settings "$folder/new.yaml" --objective 'failover_ms<=9s' --runs 5
+holds "a test lists each change from the baselines once" lists "election-timeout: 1000 ms → 2000 ms" \
+    "objectives.failover_ms: not set → &#60;= 9s" "cluster.nodes: 5 → 7 (in other)"
+holds "  with one table" one_table
+
+plan flap '{"duration": "4m", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
+  "network": {"transport": "tcp", "rtt": "2ms"},
+  "timeline": [{"at": "30s", "do": "flap", "node": "leader", "down": "5s", "up": "10s", "for": "3m"}]}'
+holds "a picture does not count the time as leader as a wait for one" python3 -c "
+import base64, json, re, sys, zlib
+packed = max(re.findall('[A-Za-z0-9+/=\n]{200,}', open(sys.argv[1]).read()), key=len)
+campaigns = json.loads(zlib.decompress(base64.b64decode(packed), 47).split(b'\n')[0])['campaigns']
+waits = [(won['at'], wait['heard']) for won in campaigns for wait in campaigns
+         if won['won'] and won['node'] == wait['node'] and won['at'] < wait['at'] and wait['heard']]
+assert waits and all(won < heard for won, heard in waits)
+" "$(PATH=/nowhere "$program" plot "$folder/flap.json" --out "$folder/flap" 2>"$folder/err" | head -n 1)"
