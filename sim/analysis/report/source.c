@@ -73,6 +73,8 @@ enum store_end source_make(struct source *source, const char *path, struct run_c
     enum store_end end =
         cache ? run_cache_open(cache, &source->store, &source->columns, settings, error)
               : store_open(&source->store, path, &source->columns, settings, error);
+    if (end == STORE_OPEN && cache && cache->is_own)
+        store_omit_starts(source->store); /* no page shows them */
     hide_folder(&source->scenario);
     return end;
 }

@@ -128,14 +128,19 @@ const char *store_asked_kind(uint32_t kind)
     return names[kind];
 }
 
-static bool add_asked(struct store *store, uint64_t seed)
+static bool add_asked(struct store *store, uint64_t seed, int64_t expectation, double value,
+                      const char *kind)
 {
-    struct asked_result result = unpack_asked(&store->unpacking);
     sqlite3_bind_int64(store->asked, 1, (sqlite3_int64)seed);
-    sqlite3_bind_int64(store->asked, 2, (sqlite3_int64)result.expectation);
-    bind_number(store->asked, 3, result.value);
-    bind_text(store->asked, 4, store_asked_kind(result.kind));
+    sqlite3_bind_int64(store->asked, 2, expectation);
+    bind_number(store->asked, 3, value);
+    bind_text(store->asked, 4, kind);
     return insert(store, store->asked);
+}
+
+void store_omit_starts(struct store *store)
+{
+    store->omits_starts = !columns_need_starts(store->columns);
 }
 
 static bool begin(struct store *store)
@@ -152,11 +157,17 @@ bool store_add(struct store *store, const struct bytes *packed)
     bool ok = begin(store) && add_run(store, &result);
     for (uint32_t i = 0; i < result.episode_count; i++)
         ok = add_episode(store, result.seed, i) && ok;
-    ok = block_add_all(store, &result) && ok;
-    for (uint32_t i = 0; i < result.asked_count; i++)
-        ok = add_asked(store, result.seed) && ok;
+    uint32_t omitted = block_add_all(store, &result);
+    if (omitted)
+        ok = add_asked(store, result.seed, -1, omitted, STARTS_OMITTED) && ok;
+    for (uint32_t i = 0; i < result.asked_count; i++) {
+        struct asked_result asked = unpack_asked(&store->unpacking);
+        ok = add_asked(store, result.seed, asked.expectation, asked.value,
+                       store_asked_kind(asked.kind)) &&
+             ok;
+    }
     unpack_end(&store->unpacking);
-    return ok;
+    return ok && !store->failed;
 }
 
 bool store_ask(struct store *store, uint64_t first, uint64_t last)

@@ -205,6 +205,8 @@ static void bind_field(sqlite3_stmt *statement, const struct block *block, uint3
 static void insert(struct store *store, struct block *block, uint64_t seed, uint32_t end)
 {
     sqlite3_stmt *statement = store->partition;
+    if (block->count == 0)
+        return;
     sqlite3_bind_int64(statement, 1 + SEED, (sqlite3_int64)seed);
     sqlite3_bind_int64(statement, 1 + NUMBER, end - block->count);
     sqlite3_bind_int64(statement, 1 + COUNT, block->count);
@@ -219,16 +221,22 @@ static void insert(struct store *store, struct block *block, uint64_t seed, uint
     block->count = 0;
 }
 
-bool block_add_all(struct store *store, const struct result *run)
+uint32_t block_add_all(struct store *store, const struct result *run)
 {
     if (run->partition_count == 0)
-        return true;
-    uint32_t fields = field_count(store->columns);
+        return 0;
+    uint32_t fields = field_count(store->columns), omitted = 0;
     struct block block = {.fields = fields,
                           .numbers = allocate((size_t)fields * (BLOCK_MAX + 1), sizeof(uint64_t)),
                           .digits = allocate((size_t)fields * BLOCK_MAX, DIGITS_MAX)};
     for (uint32_t number = 0; number < run->partition_count; number++) {
         struct episode_result episode = unpack_partition(&store->unpacking);
+        if (store->omits_starts && episode.cause == PARTITION_LOST_START &&
+            episode.outcome == PARTITION_ELECTED) {
+            insert(store, &block, run->seed, number);
+            omitted++;
+            continue;
+        }
         uint64_t *numbers = block.numbers + (size_t)block.count * fields;
         take_numbers(numbers, &episode, fields);
         if (block.count > 0 && !fits(&block, &episode, numbers)) {
@@ -242,7 +250,7 @@ bool block_add_all(struct store *store, const struct result *run)
     insert(store, &block, run->seed, run->partition_count);
     free(block.numbers);
     free(block.digits);
-    return !store->failed;
+    return omitted;
 }
 
 /* ---- reading ---- */

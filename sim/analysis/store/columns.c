@@ -63,6 +63,30 @@ void columns_close(struct columns *columns)
     free(columns->values);
 }
 
+bool metric_is_of_starts(const struct metric_ref *ref)
+{
+    return ref->metric->kind == METRIC_PARTITION && ref->one_cause &&
+           ref->cause == PARTITION_LOST_START;
+}
+
+static bool any_is_of_starts(const struct expectations *list)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        struct metric_ref ref;
+        const char *statistic;
+        if (!list->items[i].word && expectation_resolve(&list->items[i], &ref, &statistic) &&
+            metric_is_of_starts(&ref))
+            return true;
+    }
+    return false;
+}
+
+bool columns_need_starts(const struct columns *columns)
+{
+    return any_is_of_starts(&columns->scenario->sweep_expect) ||
+           any_is_of_starts(&columns->scenario->objectives);
+}
+
 /* ---- packing ---- */
 
 /* The fixed part, first. */
@@ -70,8 +94,8 @@ struct head {
     uint64_t seed, trace_hash, events, simulated_ns;
     uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
     uint32_t later_size, harms, expected, outweighed, open;
-    uint8_t broken, absent, unjudged, judged, harms_known, older;
-    uint8_t unused[6];
+    uint8_t broken, absent, unjudged, judged, harms_known, older, lacks_starts;
+    uint8_t unused[5];
 };
 
 /* The fixed part of an episode; its values follow. */
@@ -98,6 +122,7 @@ void pack_head(const struct columns *columns, const struct result *result, struc
                         .unjudged = result->unjudged,
                         .judged = result->judged,
                         .older = result->older,
+                        .lacks_starts = result->lacks_starts,
                         .harms_known = result->harms_known,
                         .harms = result->harms,
                         .expected = result->expected,
@@ -332,6 +357,7 @@ struct result unpack_head(struct unpacking *unpacking)
                             .unjudged = head.unjudged,
                             .judged = head.judged,
                             .older = head.older,
+                            .lacks_starts = head.lacks_starts,
                             .harms_known = head.harms_known,
                             .harms = head.harms,
                             .expected = head.expected,

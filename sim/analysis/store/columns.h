@@ -28,6 +28,10 @@ struct columns {
  * failover cannot measure. */
 void columns_open(struct columns *columns, const struct scenario *scenario);
 void columns_close(struct columns *columns);
+/* Is the metric about the first elections of partitions? */
+bool metric_is_of_starts(const struct metric_ref *ref);
+/* Does an objective or a check of the sweep use such a metric? */
+bool columns_need_starts(const struct columns *columns);
 
 /* Verdict of a run that was not finished because raftsim itself ended at it. */
 enum { VERDICT_DIED = VERDICT_COUNT };
@@ -48,8 +52,9 @@ struct result {
     /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
      * pass: that leaves a sweep undecided only if it is true of all runs. */
     bool unjudged;
-    bool older;  /* another version of raftsim stored it */
-    bool judged; /* its liveness held or was absent */
+    bool older;        /* another version of raftsim stored it */
+    bool lacks_starts; /* see store_omit_starts */
+    bool judged;       /* its liveness held or was absent */
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */
     uint32_t harms, expected, outweighed; /* as in struct account */

@@ -161,7 +161,8 @@ static void read_run(struct sampling *at, bool counts_faults)
         if (objective_needs_answer(scenario, objective))
             add(at, ASKED_CUT_OFF, 0);
     } else if (!sampled) {
-        at->from_column = !objective->window && !is_outdated(at) && find_column(at);
+        bool omitted = at->run.lacks_starts && metric_is_of_starts(&at->ref);
+        at->from_column = !objective->window && !omitted && !is_outdated(at) && find_column(at);
         if (!at->from_column)
             add(at, ASKED_NOT_STORED, 0);
     }

@@ -18,10 +18,15 @@ struct store {
     struct unpacking unpacking;
     bool open;  /* a transaction is */
     bool older; /* its results are of another version: nothing is added to them */
-    bool only_reads;
+    bool only_reads, omits_starts;
     bool failed;
     struct error error; /* the first: those after it are its consequences */
 };
+
+/* A row of this kind in the table `asked` marks a run that lacks first elections, and counts them.
+ * Its expectation is -1. The mark is copied with the run, so a store may hold runs of both kinds.
+ */
+#define STARTS_OMITTED "starts omitted"
 
 enum { STORE_APPLICATION = 0x72667369, STORE_VERSION = 1 };
 /* The tables, with a comment for each column. */
@@ -64,8 +69,8 @@ bool store_take_older(struct store *store, const char *path);
 /* The table partition_block, and the view partition_episode. */
 void block_schema(struct text *sql, const struct columns *columns);
 uint32_t block_columns(const struct columns *columns);
-/* Adds the run's episodes, which are next in store->unpacking. */
-bool block_add_all(struct store *store, const struct result *run);
+/* Adds the run's episodes, which are next in store->unpacking. Returns how many it omitted. */
+uint32_t block_add_all(struct store *store, const struct result *run);
 /* Packs the episodes of a row of partition_block. Returns how many. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out);
 /* As store_copy_table, whether `part` has blocks or is older. */

@@ -107,6 +107,7 @@ static void read_rows(struct scan *scan, struct result *run)
     run->older = scan->store->older;
     for (; is_at(scan, &scan->asked, run->seed); advance(scan, &scan->asked)) {
         sqlite3_stmt *row = scan->asked.row;
+        run->lacks_starts |= strcmp(store_text(row, 3), STARTS_OMITTED) == 0;
         if (number_at(row, 1) >=
             columns->scenario->sweep_expect.count + columns->scenario->objectives.count)
             continue;

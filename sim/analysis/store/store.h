@@ -37,6 +37,9 @@ bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
  * Only their `events` are not stored. */
 bool store_each_run(struct store *store, const char *where,
                     void (*each)(void *context, const struct bytes *packed), void *context);
+/* Runs that are added from now on lack the successful first elections of partitions, unless
+ * columns_need_starts. In a large cluster these are nearly all episodes. */
+void store_omit_starts(struct store *store);
 /* Adds one run, as columns_pack packed it. */
 bool store_add(struct store *store, const struct bytes *packed);
 

@@ -25,10 +25,12 @@ struct missed {
 bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct bytes *packed)
 {
     struct error error;
-    if (!one->store &&
-        store_open(&one->store, NULL, &one->columns, suite->settings, &error) != STORE_OPEN) {
-        snprintf(suite->store_error, sizeof suite->store_error, "%s", error.text);
-        return false;
+    if (!one->store) {
+        if (store_open(&one->store, NULL, &one->columns, suite->settings, &error) != STORE_OPEN) {
+            snprintf(suite->store_error, sizeof suite->store_error, "%s", error.text);
+            return false;
+        }
+        store_omit_starts(one->store);
     }
     if (store_add(one->store, packed))
         return true;

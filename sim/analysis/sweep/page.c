@@ -464,6 +464,9 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, enum swee
         print_page(&report, &doc);
         doc_write(&doc, report.out);
     }
+    if (sweep->lacking_starts && format != SWEEP_CSV)
+        fprintf(stderr, "note: partition[start] is left out: a report stored %s without it\n",
+                short_counted(sweep->lacking_starts, "run").text);
     int status = sweep_status(sweep, findings, report.finding_count);
     free(findings);
     return status;

@@ -126,7 +126,7 @@ static void summarise(void *context, const char *name, const struct metric_ref *
     uint32_t column = 0;
     while (column < work->pools->count && work->pools->columns[column].ref.index != ref->index)
         column++;
-    if (column == work->pools->count)
+    if (column == work->pools->count || (work->sweep->lacking_starts && metric_is_of_starts(ref)))
         return;
     for (size_t scope = 0; scope < SCOPES; scope++)
         if (has_scope(ref, scope))

@@ -109,7 +109,8 @@ struct sweep {
     uint64_t recovered_late; /* runs whose open states all ended when they were simulated further */
     /* Runs in which it was neither, and that end without a leader although that is not expected. */
     uint64_t liveness_in_doubt;
-    uint64_t cut_off; /* undecided runs that ended early under "max_events" */
+    uint64_t lacking_starts; /* stored runs; if there is one, partition[start] has no summaries */
+    uint64_t cut_off;        /* undecided runs that ended early under "max_events" */
     struct harm_runs harms[HARM_COUNT];
     /* The same without the runs in which the harm follows from a graver one: what pages print. */
     struct harm_runs news[HARM_COUNT];

@@ -47,16 +47,7 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
 
 void totals_leave_out_starts(struct totals *totals)
 {
-    const struct expectations *expect = &totals->columns->scenario->sweep_expect;
-    for (uint32_t i = 0; i < expect->count; i++) {
-        struct metric_ref ref;
-        const char *statistic;
-        if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic) &&
-            ref.metric->kind == METRIC_PARTITION && ref.one_cause &&
-            ref.cause == PARTITION_LOST_START)
-            return;
-    }
-    totals->without_starts = true;
+    totals->without_starts = !columns_need_starts(totals->columns);
 }
 
 /* ---- one run ---- */
@@ -293,6 +284,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     unpack_begin(&totals->unpacking, totals->columns, packed);
     struct result run = unpack_head(&totals->unpacking);
     totals->sweep.runs++;
+    totals->sweep.lacking_starts += run.lacks_starts;
     totals->sweep.verdicts[run.verdict]++;
     if (run.verdict != VERDICT_PASS || run.unjudged)
         add_failure(&totals->sweep, &run);
