@@ -221,6 +221,15 @@ static void fill_gap(const struct outcome *a, const struct outcome *b, struct qu
     free(changes);
 }
 
+void bootstrap_no_gaps(const struct sample *sample, uint32_t clusters, struct quantile_gap *gaps,
+                       uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++) {
+        gaps[i].bounded = clusters >= BOOTSTRAP_CLUSTERS_LEAST && is_supported(sample, &gaps[i]);
+        gaps[i].paired = gaps[i].strict = gaps[i].apart = (struct confidence){0, 0};
+    }
+}
+
 void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
                     uint32_t count, uint32_t workers)
 {

@@ -45,5 +45,8 @@ struct quantile_gap {
  * workers (0: one for each processor) changes no result. */
 void bootstrap_gaps(const struct sample samples[2], uint32_t clusters, struct quantile_gap *gaps,
                     uint32_t count, uint32_t workers);
+/* The same for a side that is compared with itself. Every gap is 0, so no draw is needed. */
+void bootstrap_no_gaps(const struct sample *sample, uint32_t clusters, struct quantile_gap *gaps,
+                       uint32_t count);
 
 #endif

@@ -83,7 +83,10 @@ static void find_quantiles(struct comparison *c)
     for (int i = 0; i < CHANGE_QUANTILES; i++)
         gaps[i] = (struct quantile_gap){.share = compare_quantiles[i].share,
                                         .of = compare_quantiles[i].of};
-    bootstrap_gaps(c->samples, clusters_of(c), gaps, countof(gaps), c->runs->jobs);
+    if (c->sides[0] == c->sides[1])
+        bootstrap_no_gaps(c->samples, clusters_of(c), gaps, countof(gaps));
+    else
+        bootstrap_gaps(c->samples, clusters_of(c), gaps, countof(gaps), c->runs->jobs);
     for (size_t i = 0; i < countof(gaps); i++) {
         struct change *change = &c->changes[CHANGE_P50 + i];
         double a = sample_quantile(&c->samples[0], gaps[i].share, gaps[i].of);
