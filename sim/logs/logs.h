@@ -22,6 +22,8 @@ struct log_source {
     uint64_t node;
     uint64_t first_ns, last_ns; /* of its first and last line, on its own clock */
     int64_t ahead_ns;           /* of the clock that all logs share */
+    uint64_t reboot_line;       /* marks the latest reboot of its host; 0: none */
+    bool is_newest_first;
     bool has_year;
     bool is_nameless; /* no line gives the member's id, so `node` is made up */
     bool is_mixed;    /* while reading: its lines may be those of several members */

@@ -19,6 +19,7 @@
 #include "sim/logs/members.h"
 #include "sim/logs/owner.h"
 #include "sim/logs/prefix.h"
+#include "sim/logs/reboot.h"
 #include "sim/logs/split.h"
 #include "sim/logs/track.h"
 
@@ -41,6 +42,7 @@ struct log_reader {
     struct file *files; /* the last is being read */
     size_t file_count, file_room;
     struct tracks tracks;
+    struct reboots reboots;
     struct unread_table *unread, *warnings;
     struct log_prefixes prefixes;
     struct map origins; /* (file, unit) of the lines that matched */
@@ -227,6 +229,7 @@ static void count_entry(struct log_reader *reader, struct level_mark mark)
                                                 reader->fate != FATE_NO_TIME,
                                      .is_outside = is_outside(reader, stamp),
                                      .fates = file->fates};
+    reboots_read(&reader->reboots, entry, line.is_outside && reader->logs->until.grain_ns);
     if (line.is_read) {
         unread_add_known(reader->warnings, &line, &reader->fact);
         map_put(&reader->origins, line.file, name_hash(entry->origin.unit), 0);
@@ -324,6 +327,9 @@ static void read_file(void *context, struct log_stream *stream)
         source->last_ns = stretch->last_ns;
         source->has_year = stretch->has_year;
         source->is_mixed = stretch->is_mixed;
+        source->is_newest_first = is_newest_first(tracks);
+        source->reboot_line =
+            reboots_latest(&reader->reboots, stretch->origin.label, source->is_newest_first);
     }
     size_t first = logs->count;
     while (first > 0 && logs->sources[logs->facts[first - 1].source].file == reader->file_count - 1)
@@ -334,6 +340,7 @@ static void read_file(void *context, struct log_stream *stream)
     if (is_newest_first(tracks) && first < logs->count)
         turn_round(logs->facts + first, logs->facts + logs->count);
     tracks_close(tracks);
+    reboots_close(&reader->reboots);
 }
 
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error)

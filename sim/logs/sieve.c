@@ -6,6 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/logs/line.h"
 #include "sim/logs/reason.h"
+#include "sim/logs/reboot.h"
 
 /* The search looks up the GRAM bytes at every STRIDE-th place. The table has STRIDE neighbouring
  * grams of each part, so one of them is met wherever the part stands. */
@@ -100,6 +101,9 @@ struct sieve *sieve_new(void)
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
             add_text(sieve, log_format_at(i), text->text);
+    static const char *const reboots[] = REBOOT_MARKS;
+    for (size_t i = 0; i < countof(reboots); i++)
+        add_part(sieve, reboots[i]);
     size_t position = 0;
     for (const char *phrase; (phrase = reason_next_phrase(&position)) != NULL;)
         add_part(sieve, phrase);

@@ -131,6 +131,21 @@ static void add_wipe(const struct incident *incident, struct text *text)
                                     : ".");
 }
 
+static void add_reboots(const struct incident *incident, struct text *text)
+{
+    const struct logs *logs = incident->logs;
+    for (size_t i = 0; i < logs->member_count; i++) {
+        if (!logs->members[i].has_log)
+            continue;
+        const struct fact reboot = final_reboot(incident, logs->members[i].id);
+        if (!reboot.line)
+            continue;
+        text_add(text, " The host of %s rebooted (", name_text(logs, logs->members[i].id).text);
+        place_text(logs, &reboot, text);
+        text_add(text, "), and its log does not show it rejoining.");
+    }
+}
+
 void end_text(const struct incident *incident, struct text *text)
 {
     const struct obstacle obstacle = obstacle_of(incident);
@@ -141,6 +156,7 @@ void end_text(const struct incident *incident, struct text *text)
     text_add(text, ".");
     misconfiguration_text(incident, text);
     add_hint(incident, text);
+    add_reboots(incident, text);
     add_wipe(incident, text);
     add_stall(incident, text);
     const struct logs *logs = incident->logs;
@@ -214,6 +230,8 @@ static void member_text(const struct incident *incident, const struct standing *
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = obstacle_of(incident);
     add_stance(incident, standing, text);
+    if (final_reboot(incident, standing->id).line)
+        text_add(text, "; then its host rebooted");
     if (standing->voter_count && standing->stance != STANCE_DOWN &&
         (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
         const char *separator = "; its voter list is";

@@ -10,6 +10,7 @@
 #include "sim/analysis/diagnose/infer/needs.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/logs/match.h"
+#include "sim/logs/search.h"
 
 /* ---- times ---- */
 
@@ -185,11 +186,42 @@ static const char *open_sentence(const struct incident *incident,
                                            : "was lost";
 }
 
+/* Returns the evidence in which the leader itself learned of a newer term from a reply, or NULL. */
+static const struct fact *deposing_reply(const struct incident *incident,
+                                         const struct logged_outage *outage)
+{
+    for (uint32_t i = 0; outage->rival && i < outage->evidence_count; i++) {
+        const struct fact *fact = &incident->logs->facts[outage->evidence[i]];
+        if (fact->kind == FACT_HIGHER_TERM && fact->by_reply && fact->peer &&
+            fact->node == outage->before->leader)
+            return fact;
+    }
+    return NULL;
+}
+
+static void add_deposal(const struct incident *incident, const struct fact *reply,
+                        struct text *text)
+{
+    enum { RECENT_TIMEOUTS = 30 };
+    const struct logs *logs = incident->logs;
+    uint64_t recent_ns = min_u64(reply->low_ns, RECENT_TIMEOUTS * incident->election_ns);
+    const struct search silence = {.kinds = KIND(DISCONNECTED) | KIND(UNANSWERED),
+                                   .node = reply->node,
+                                   .peer = reply->peer,
+                                   .from = search_end(logs, reply->low_ns - recent_ns),
+                                   .to = (size_t)(reply - logs->facts)};
+    text_add(text, "was deposed when ");
+    add_name(incident, reply->peer, text);
+    text_add(text, "%s with a newer term",
+             search_first(logs, &silence) ? ", which had been silent, came back" : " answered it");
+}
+
 void outage_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
     bool stood_still = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
+    const struct fact *reply = cause == LOST_COUNT ? deposing_reply(incident, outage) : NULL;
     if (outage->before->leader) {
         add_name(incident, outage->before->leader, text);
         text_add(text, ", the leader at the time, ");
@@ -198,11 +230,13 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
         text_add(text, outage->sure ? "All members restarted" : "Most members restarted");
     else if (stood_still)
         text_add(text, "was paused, or blocked by its disk");
+    else if (reply)
+        add_deposal(incident, reply, text);
     else if (cause == LOST_COUNT)
         text_add(text, "%s", open_sentence(incident, outage));
     else
         add_sentence(incident, outage, cause, text);
-    if (cause == LOST_COUNT && !outage->after && outage->first != SIZE_MAX &&
+    if (cause == LOST_COUNT && !reply && !outage->after && outage->first != SIZE_MAX &&
         !incident->end.leader_is_lost && outage->before->leader) {
         /* Whoever asks for votes may be the one that was cut off. */
         text_add(text, ", at least as seen by ");
@@ -212,7 +246,10 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
     add_when_lost(incident->logs, outage, text);
     text_add(text, "). ");
     if (cause == LOST_COUNT && outage->before->leader)
-        text_add(text, "These logs do not show %s. ", stood_still ? "which" : "why");
+        text_add(text, "These logs do not show %s. ",
+                 stood_still ? "which"
+                 : reply     ? "why the term rose"
+                             : "why");
     if (!outage->after) {
         text_add(text, outage->later_naming ? "The length of the outage is unknown."
                                             : "The logs show no new leader after that.");

@@ -145,4 +145,8 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
 /* The cause if there is only one, else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage);
 
+/* Returns the source and line of a reboot that follows the member's last fact. The line is 0 if
+ * there is none (needs.c). */
+struct fact final_reboot(const struct incident *incident, uint64_t node);
+
 #endif

@@ -265,13 +265,30 @@ static bool is_still_member(const struct incident *incident)
     return search_first(incident->logs, &removal) == NULL;
 }
 
-/* A panic or a kill ends a process whether or not a rule reads that line. */
+static const struct fact *last_fact_of(const struct incident *incident, uint64_t node)
+{
+    for (size_t i = search_end(incident->logs, incident->end.at_ns); i-- > 0;)
+        if (incident->logs->facts[i].node == node)
+            return &incident->logs->facts[i];
+    return NULL;
+}
+
+struct fact final_reboot(const struct incident *incident, uint64_t node)
+{
+    const struct fact *last = last_fact_of(incident, node);
+    const struct log_source *source = last ? &incident->logs->sources[last->source] : NULL;
+    if (!source || (source->reboot_line > last->line) == source->is_newest_first)
+        return (struct fact){0};
+    return (struct fact){.source = last->source, .line = source->reboot_line};
+}
+
+/* A panic, a kill or a reboot ends a process whether or not a rule reads that line. */
 static bool outlives_fatal_lines(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    const struct fact *last = NULL;
-    for (size_t i = search_end(logs, incident->end.at_ns); i-- > 0 && !last;)
-        last = logs->facts[i].node == incident->end.leader ? &logs->facts[i] : NULL;
+    const struct fact *last = last_fact_of(incident, incident->end.leader);
+    if (final_reboot(incident, incident->end.leader).line)
+        return false;
     for (const struct unread *group = logs->unread;
          last && group < logs->unread + logs->unread_count && group->level == LEVEL_FATAL; group++)
         for (size_t i = 0; i < group->writer_count; i++) {

@@ -1,0 +1,26 @@
+/* Finds the reboots of hosts in one file. A server cannot log these itself. */
+#ifndef SIM_LOGS_REBOOT_H
+#define SIM_LOGS_REBOOT_H
+
+#include "sim/base/map.h"
+#include "sim/logs/entry.h"
+
+/* journalctl prints one of the first two between boots, and the kernel starts with the third. */
+#define REBOOT_MARKS                                                                               \
+    {                                                                                              \
+        "-- Boot ", "-- Reboot --", "Linux version "                                               \
+    }
+
+/* {0} is a file without lines. */
+struct reboots {
+    struct map lines; /* (host, newest first): the line of the latest reboot in that order */
+    uint64_t host;    /* of the previous line */
+    bool is_outside;  /* the previous line was outside --since and --until */
+};
+
+void reboots_read(struct reboots *reboots, const struct log_entry *entry, bool is_outside);
+/* Returns the line that marks the host's latest reboot, or 0. */
+uint64_t reboots_latest(const struct reboots *reboots, const char *host, bool is_newest_first);
+void reboots_close(struct reboots *reboots);
+
+#endif
