@@ -45,6 +45,7 @@ struct system_commands system_commands(const char *preset)
         preset_row_in(commands, preset_base(preset, INHERITS_TOOLS), INHERITS_TOOLS);
     struct system_commands all = base ? *base : *own;
     all.systems = own->systems;
+    all.defragments |= own->defragments;
     all.hand_over = own->hand_over ? own->hand_over : all.hand_over;
     all.remove = own->remove ? own->remove : all.remove;
     all.leave = own->leave ? own->leave : all.leave ? all.leave : all.remove;

@@ -14,6 +14,7 @@ struct system_commands {
     const char *hand_over; /* moves the leadership away from a server */
     const char *remove;    /* removes a voter; this needs a quorum */
     const char *leave;     /* a running server leaves the cluster; default: `remove` */
+    bool defragments;      /* operators defragment its database, which stalls the state machine */
 };
 /* Each command is the system's own, or else that of its base. `preset` may be NULL. */
 struct system_commands system_commands(const char *preset);

@@ -111,7 +111,7 @@ END
 explain "$folder/forgets.json"
 tells "an acknowledged entry is lost by the node that forgot it" \
     "n2 had stored entry 300, but restarted without that entry at 40.000 s, after the disk wipe on n2 (line 5)." \
-    "So it voted for n3, which never had that entry." "must come back as a new member" \
+    "So it voted for n3, which also lacked that entry." "must come back as a new member" \
     "n2 starts in term 0, and its log ends at index 0 <- conflicting event"
 sed -i 's/{"at": "40s", "do": "wipe", "node": "n2"}/{"at": "15s", "do": "disk-lie", "node": "n2", "for": "40s"},\
    {"at": "39s", "do": "crash", "node": "n2", "for": "1.5s"}/; s/nats/etcd-3.5/' "$folder/forgets.json"

@@ -90,7 +90,7 @@ expect "a search that could never judge liveness is undecided" 6 \
 tells "and says so" UNDECIDED "Recovery could not be checked in 10 of 10 schedules"
 expect "a harm that outlasts the repair passes, though the file is strict" 0 \
     "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
-tells "and is reported" "PASS, but harm found in 40 schedules" "HARM clients not served"
+tells "and is reported" "PASS, but harm found: searched 40 schedules" "runs had a harm." "HARM clients not served"
 expect "its scenario expects it" 0 "$program" run "$folder"/harms/clients-unserved-*.json --strict
 tells "and has it" "with expected harm: the client was n"
 expect "--strict fails it" 1 "$program" explore "$folder/lossy.json" --runs 40 --strict --format json

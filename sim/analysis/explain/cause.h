@@ -64,6 +64,8 @@ struct forgotten {
 
 /* Did such a loss break the rule? */
 bool memory_find(const struct explain *explain, struct forgotten *forgotten);
+/* Warns of a voter that forgot entries without breaking a rule. Returns false if none did. */
+bool memory_risk_line(const struct explain *explain, struct lines *lines);
 void memory_text(const struct explain *explain, const struct forgotten *forgotten,
                  struct text *text);
 

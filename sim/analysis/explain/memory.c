@@ -13,11 +13,15 @@
 void memory_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record)
 {
+    for (uint32_t id = 1; record->kind == RECORD_MEMBERS && id <= cluster->scenario->node_count;
+         id++)
+        watch->nodes[id].promised.released |= !is_voter(cluster, id);
     struct promised *promised = &watch->nodes[record->node].promised;
     bool stores = record->kind == RECORD_SENT && raft_message_acknowledges(record->message) &&
                   !record->reject;
     if ((stores || record->kind == RECORD_DURABLE) && record->index > promised->last) {
         promised->last = record->index;
+        promised->released = !is_voter(cluster, record->node);
     } else if (record->kind == RECORD_LOG && record->index <= promised->last) {
         promised->last = record->index - 1; /* a leader replaces what is not committed */
     } else if (record->kind == RECORD_VOTED) {
@@ -151,6 +155,25 @@ static void advice_text(const struct explain *explain, const struct memory_loss 
     text_add(text, ".");
 }
 
+bool memory_risk_line(const struct explain *explain, struct lines *lines)
+{
+    const struct watch *watch = explain->watch;
+    for (uint32_t i = 0; i < watch->loss_count && !explain->cluster->stream->judge.broken; i++) {
+        const struct memory_loss *loss = &watch->losses[i];
+        if (loss->before.released || loss->after.last >= loss->before.last ||
+            !deed_on(explain, loss, 0, EFFECT(ERASES_DISK) | EFFECT(FAKES_DURABILITY)))
+            continue;
+        struct text *text = lines_add(lines, "risk");
+        text_add(text,
+                 "At %s %s came back as a voter without entries that it had stored. Its vote could "
+                 "elect a leader that lacks committed writes.",
+                 short_at(loss->at_ns).text, name_of(explain, loss->node));
+        advice_text(explain, loss, text);
+        return true;
+    }
+    return false;
+}
+
 void memory_text(const struct explain *explain, const struct forgotten *forgotten,
                  struct text *text)
 {
@@ -174,7 +197,7 @@ void memory_text(const struct explain *explain, const struct forgotten *forgotte
         text_add_terms(text, explain->page.scenario,
                        ". It then became the leader of term %" PRIu64 ".", forgotten->term);
     else if (forgotten->entry)
-        text_add(text, ". So it voted for %s, which never had that entry.", leader);
+        text_add(text, ". So it voted for %s, which also lacked that entry.", leader);
     else
         text_add_terms(text, explain->page.scenario, ". So it voted for %s in the same term.",
                        leader);

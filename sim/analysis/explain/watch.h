@@ -128,6 +128,7 @@ struct decision {
 struct promised {
     uint64_t last; /* entries up to here */
     uint64_t term; /* in which it last voted */
+    bool released; /* the node has been outside the voters since it stored its last entry */
 };
 
 /* A node restarted with less than it had acknowledged or granted. */

@@ -97,14 +97,17 @@ static void print_headline(const struct explore *explore, struct doc *doc)
                         : light == LIGHT_RED                    ? "UNDECIDED"
                         : light == LIGHT_AMBER                  ? "PASS, but harm found"
                                                                 : "NOTHING FOUND";
-    doc_print(doc, "%s%s%s in %s", doc_colour(doc, light_paint(light)), words,
-              doc_colour(doc, PAINT_NONE), short_counted(counts->schedules, "schedule").text);
+    uint64_t harmed = counts->by_end[EXPLORE_HARMED];
+    doc_print(doc, "%s%s%s%s %s", doc_colour(doc, light_paint(light)), words,
+              doc_colour(doc, PAINT_NONE), light == LIGHT_GREEN ? " in" : ": searched",
+              short_counted(counts->schedules, "schedule").text);
     if (counts->storms)
-        doc_print(doc, " and %s of repeated faults", short_counted(counts->storms, "storm").text);
+        doc_print(doc, " and %s%s", short_counted(counts->storms, "storm").text,
+                  light == LIGHT_GREEN ? " of repeated faults" : "");
     doc_print(doc, "\n");
-    if (failed)
-        doc_print(doc, "%s of %s did not pass.\n", short_count(failed).text,
-                  short_counted(runs, "run").text);
+    if (failed || harmed)
+        doc_print(doc, "%s of %s %s.\n", short_count(failed ? failed : harmed).text,
+                  short_counted(runs, "run").text, failed ? "did not pass" : "had a harm");
     if (counts->accepted)
         doc_print(doc, "An accepted rule was violated in %s.\n",
                   short_counted(counts->accepted, "run").text);

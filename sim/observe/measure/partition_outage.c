@@ -11,13 +11,20 @@ static uint64_t overlap_ns(const struct partition_outage *a, const struct partit
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
-/* Partitions that lose the same broker at the same instant have one outage. */
+static bool has_downtime(const struct partition_episode *episode)
+{
+    return episode->outcome == PARTITION_OPEN || !episode->lost ||
+           episode->stopped_ns < episode->end_ns;
+}
+
+/* Partitions that lose the same broker at the same instant have one outage. Partitions that move
+ * without downtime are counted separately. */
 bool partition_outage_has(const struct partition_outage *outage,
                           const struct partition_episode *episode)
 {
     const struct partition_episode *own = outage->episode;
     return own && own->begin_ns == episode->begin_ns && own->lost == episode->lost &&
-           own->cause == episode->cause &&
+           own->cause == episode->cause && has_downtime(own) == has_downtime(episode) &&
            (own->outcome == PARTITION_OPEN) == (episode->outcome == PARTITION_OPEN);
 }
 

@@ -50,6 +50,7 @@ void cure_pair(struct cures *pairs, const struct cure *first, const struct cure 
         pair->traits |= both[i]->traits;
         pair->shortens |= both[i]->shortens;
         pair->outnumbers |= both[i]->outnumbers;
+        pair->is_setting |= both[i]->is_setting;
         pair->softens |= both[i]->softens;
     }
     variant_add(&pair->variant, &first->variant);
@@ -153,6 +154,15 @@ static bool can_be_set(const struct scenario *was, const struct scenario *is,
     return true;
 }
 
+static bool is_setting(const struct cure *cure)
+{
+    const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
+                              1U << EFFORT_LONGER | 1U << EFFORT_SHORTER;
+    if (cure->traits & MENDS || cure->names_version)
+        return false;
+    return settings >> cure->effort & 1 || (cure->effort == EFFORT_VERSION && *cure->own);
+}
+
 /* Names the changed settings as the system does, unless the cure has such words already. */
 static void describe(const struct scenario *was, const struct scenario *is, struct cure *cure)
 {
@@ -163,6 +173,7 @@ static void describe(const struct scenario *was, const struct scenario *is, stru
     if (!*cure->own)
         cure_say(cure, own, "%s", text_of(&own));
     text_close(&own);
+    cure->is_setting = is_setting(cure);
     cure->shortens |= shortens_timeouts(was, is);
     cure->lengthens = least_election_ns(&to.raft) > least_election_ns(&from.raft);
     cure->softens |= cure->effort >= EFFORT_LONGER && cure->traits & TIMERS;

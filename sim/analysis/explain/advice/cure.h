@@ -80,6 +80,7 @@ struct cure {
     bool softens; /* at best: it wishes an accident away, or is a timer that hides or shortens it */
     bool shortens; /* a timeout after which a leader counts as lost */
     bool lengthens;
+    bool is_setting;      /* it changes the configuration, and gives up no protection */
     bool outnumbers;      /* it adds copies beyond three, which a wider fault would take down too */
     bool prevents_loss;   /* it turns off the setting that allowed the loss of data */
     bool helps;           /* it is advised */

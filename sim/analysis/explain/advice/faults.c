@@ -2,6 +2,7 @@
  * Each mends all faults of its kind, because another seed has another leader. */
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/system_tools.h"
 
 /* etcd's documentation asks for syncs within 10 ms. */
 #define FAST_WRITE_NS (10 * NS_PER_MS)
@@ -34,8 +35,8 @@ static const struct cure_kind kinds[] = {
              .does = "Give the servers enough CPU and memory: avoid long pauses, such as those "
                      "caused by garbage collection or VM snapshots"},
     [STATE_MACHINES] = {EFFORT_MACHINES, MENDS,
-                        .does = "Keep the state machine from stalling: defragment only followers "
-                                "that serve no clients, and split large requests"},
+                        .does = "Keep the state machine from stalling: look for maintenance, log "
+                                "replay or large requests that block it"},
     [CLOCKS] = {EFFORT_MACHINES, MENDS, .does = "Keep the clocks from jumping and drifting"},
     [ADDRESSES] = {EFFORT_NETWORK, MENDS,
                    .does = "Give the servers stable addresses, or update their peers as soon as an "
@@ -55,17 +56,29 @@ static bool hits_only_clients(const struct item *item)
     const uint64_t of_clients = RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(PRODUCE_REPLY) |
                                 RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(METADATA_REPLY) |
                                 RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY);
-    const uint64_t *messages = item_param(item, "kinds", FIELD_KINDS);
-    return messages && *messages && !(*messages & ~of_clients);
+    return !deed_takes(&(struct deed){.action = item->action, .params = item->params}, ~of_clients);
+}
+
+static const struct deed *first_deed(const struct cures *cures, const struct item *item)
+{
+    const struct fault_query query = {.item = (uint32_t)(item - cures->scenario->items) + 1};
+    return fault_next(cures->run->cluster, &query, NULL);
+}
+
+/* A fault may end by its own duration or by a heal. */
+static bool is_temporary(const struct cures *cures, const struct item *item)
+{
+    const struct deed *deed = first_deed(cures, item);
+    return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
 }
 
 /* A delay without an end is the distance between servers, not a fault of the network. */
-static enum part part_of_item(const struct item *item)
+static enum part part_of_item(const struct cures *cures, const struct item *item)
 {
     const struct action *action = item->action;
     if (hits_only_clients(item))
         return CLIENT_LINKS;
-    if (action_does(action, EFFECT(DELAYS)) && !item->for_given)
+    if (action_does(action, EFFECT(DELAYS)) && !is_temporary(cures, item))
         return DISTANCE;
     if (action_does(action, EFFECT(STALLS_APPLY)))
         return STATE_MACHINES;
@@ -92,9 +105,10 @@ static struct cure *mend_items(struct cures *cures, enum part part)
     bool accidents = true;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct item *item = &scenario->items[i];
-        if (part_of_item(item) != part)
+        if (part_of_item(cures, item) != part)
             continue;
-        accidents &= action_does(item->action, EFFECT(PARTITIONS)) && item->for_given;
+        const struct deed *deed = first_deed(cures, item);
+        accidents &= !deed || (splits_network(scenario, deed) && is_temporary(cures, item));
         bool lasts = item->action->ends_by && part != ADDRESSES;
         cure_set(cure, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
     }
@@ -230,6 +244,10 @@ void cures_of_faults(struct cures *cures)
         cure_say(cure, does,
                  "Keep the state machine from stalling: brokers and controllers must apply "
                  "metadata changes immediately");
+    else if (system_commands(system_of(cures->scenario)).defragments)
+        cure_say(cure, does,
+                 "Keep the state machine from stalling: defragment only followers that serve no "
+                 "clients, and split large requests");
     mend_items(cures, ADDRESSES);
     mend_items(cures, CLIENT_LINKS);
     mend_network(cures);

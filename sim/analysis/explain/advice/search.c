@@ -16,6 +16,7 @@ enum { EVENTS_A_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
 /* How much of it, in percent, may be spent by the end of each stage. */
 enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, CONFIRMED_MAX = 6, ADVISED_MAX = 3, FIRSTS_MAX = 4 };
+enum { EXTRA_SETTINGS_MAX = 2 };
 /* A rule must have broken in so many trials, or a cure may have held by luck. */
 enum { BROKEN_LEAST = 5 };
 
@@ -393,21 +394,25 @@ static bool misses_objective(const struct search *search, struct cure *cure)
 }
 
 /* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the
- * page shows the trade-off. */
+ * page shows the trade-off. If no setting is among the best cures, the next few settings are tried.
+ */
 static void confirm(struct search *search)
 {
     struct advice *advice = search->advice;
     struct trials *trials = &advice->trials;
-    uint32_t confirmed = 0, advised = 0;
-    for (size_t i = 0; i < advice->cures.count && advised < ADVISED_MAX; i++) {
+    uint32_t confirmed = 0, advised = 0, extra = 0;
+    bool has_setting = false;
+    for (size_t i = 0; i < advice->cures.count; i++) {
         struct cure *cure = &advice->cures.items[i];
         const struct judgement *judgement = &cure->judgement;
         if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
             adds_nothing(&advice->cures, cure))
             continue;
-        if ((confirmed >= CONFIRMED_MAX && advised > 0) ||
-            (confirmed > 0 && trials->spent > search->budget))
-            break;
+        bool enough = advised >= ADVISED_MAX || (confirmed >= CONFIRMED_MAX && advised > 0) ||
+                      (confirmed > 0 && trials->spent > search->budget);
+        if (enough && (has_setting || !cure->is_setting || !is_sound(judgement) ||
+                       extra++ >= EXTRA_SETTINGS_MAX))
+            continue;
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &cure->variant, trials->count);
         cure->judgement = cure_judge(trials, &advice->before, cure);
@@ -415,6 +420,7 @@ static void confirm(struct search *search)
             helps(advice, cure) && !is_worse(advice, cure) && !misses_objective(search, cure);
         confirmed++;
         advised += cure->helps;
+        has_setting |= cure->helps && cure->is_setting;
     }
     sort(&advice->cures);
 }

@@ -6,6 +6,7 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
+#include "sim/show/ending.h"
 
 #define EFFECTS_OF_STEPS                                                                           \
     (EFFECT(SHUTS_DOWN) | EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS))
@@ -80,6 +81,14 @@ static void pin(const struct cures *cures, struct cure *cure, const struct deed 
 
 /* ---- which faults were somebody's steps ---- */
 
+/* Items with the same random duration count as equally long. */
+static uint64_t length_of(const struct cures *cures, const struct deed *deed)
+{
+    const struct distribution *length = &item_of(cures, deed)->length;
+    return length->kind == DISTRIBUTION_CONSTANT ? fault_end_ns(deed) - deed->began_ns
+                                                 : distribution_min(length);
+}
+
 /* Several servers are killed, one by one, and each for as long. */
 static bool is_rolling(const struct cures *cures, const struct deed *deed)
 {
@@ -87,9 +96,7 @@ static bool is_rolling(const struct cures *cures, const struct deed *deed)
     for (const struct deed *other = NULL; (other = next_deed(cures, EFFECT(KILLS), other));) {
         const struct raft_set hit = hit_together(cures, other);
         if (raft_set_count(&hit) == 1 && !is_for_good(other) &&
-            distribution_min(&item_of(cures, other)->length) ==
-                distribution_min(&item_of(cures, deed)->length) &&
-            !json_member(item_tree(cures, item_of(cures, other)), "power"))
+            length_of(cures, other) == length_of(cures, deed) && ending_by(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
     return raft_set_count(&deed->hit) == 1 && raft_set_has(&killed, raft_set_next(&deed->hit, 0)) &&
@@ -222,15 +229,25 @@ static void leave_first(const struct cures *cures, struct turns *turns, uint32_t
     turns->free_ns += turns->wait_ns;
 }
 
+/* A fault that a heal ended needs a duration of its own once it has moved. */
+static void postpone(const struct cures *cures, struct cure *cure, const struct deed *deed,
+                     uint64_t at_ns)
+{
+    const struct short_text path = path_of(cures, deed);
+    cure_set(cure, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
+    if (action_is_lasting_fault(deed->action) && !item_of(cures, deed)->for_given &&
+        fault_end_ns(deed) < NS_MAX)
+        cure_set(cure, "%s.for=%s", path.text, duration_write(length_of(cures, deed)).text);
+}
+
 /* The item keeps its first node. Each further one gets a copy of it. */
 static void take_turn(const struct cures *cures, struct turns *turns, const struct deed *deed,
                       uint32_t id)
 {
     const struct short_text path = path_of(cures, deed);
-    const struct short_text at = duration_write(round_up(turns->free_ns, 4));
     if (id == 0 || id == raft_set_next(&deed->hit, 0)) {
         if (turns->free_ns > deed->began_ns)
-            cure_set(turns->cure, "%s.at=%s", path.text, at.text);
+            postpone(cures, turns->cure, deed, turns->free_ns);
         if (id && (raft_set_count(&deed->hit) > 1 || turns->retires))
             cure_set(turns->cure, "%s.node=%s", path.text, cures->scenario->nodes[id].name);
         return;
@@ -268,12 +285,11 @@ static uint64_t move_aftermath(const struct cures *cures, const struct turns *tu
                     (raft_set_count(&deed->to) == 1 && raft_set_has(&deed->to, id));
         if (!hits || deed->began_ns < step->began_ns ||
             deed->began_ns > back_ns + settling_ns(cures->scenario) ||
-            fault_end_ns(deed) == NS_MAX || !item_of(cures, deed)->for_given ||
+            fault_end_ns(deed) == NS_MAX || !action_is_lasting_fault(deed->action) ||
             is_planned(cures, deed))
             continue;
         if (delay_ns && item_of(cures, deed)->at_given)
-            cure_set(turns->cure, "%s.at=%s", path_of(cures, deed).text,
-                     duration_write(round_up(deed->began_ns + delay_ns, 4)).text);
+            postpone(cures, turns->cure, deed, deed->began_ns + delay_ns);
         end_ns = max_u64(end_ns, fault_end_ns(deed));
     }
     return end_ns - step->began_ns;
@@ -491,8 +507,8 @@ static void add_transfer_before_stall(struct cures *cures)
 {
     static const struct cure_kind before = {
         EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
-        .does = "Transfer leadership before maintenance that stalls the leader, such as "
-                "defragmentation: a follower can safely stall while it serves no clients"};
+        .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
+                "safely stall while it serves no clients"};
     const struct episode *episodes;
     uint64_t lead_ns = min_u64(least_election_ns(cures->options), NS_PER_S);
     uint32_t count = measures_episodes(cures->run->measures, &episodes), at = 0;

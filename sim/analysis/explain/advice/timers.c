@@ -61,13 +61,23 @@ static void add_defaults(struct cures *cures)
 
 /* ---- longer ---- */
 
-/* The longest time that a distribution among the parameters of a deed gives; 0: it has none. */
-static uint64_t parameter_high_ns(const struct deed *deed, const char *name)
+/* The longest step or write under this fault, or the delay that it adds to a message. The action's
+ * own hooks answer, so the result does not depend on how the fault is spelled. */
+static uint64_t slowest_under(const struct scenario *scenario, const struct deed *deed)
 {
-    const struct field *field = field_find(deed->action->fields, name);
-    return field && field->kind == FIELD_DISTRIBUTION
-               ? distribution_high((const void *)((const char *)deed->params + field->offset))
-               : 0;
+    enum { SAMPLES = 200 };
+    const struct action *action = deed->action;
+    const struct distribution *delay =
+        action->link_effect ? action->link_effect(deed->params).delay : NULL;
+    uint64_t longest_ns = delay ? distribution_high(delay) : 0;
+    uint64_t step_ns = distribution_high(&scenario->step_time),
+             fsync_ns = distribution_high(&scenario->fsync);
+    uint32_t node = raft_set_next(&deed->hit, 0);
+    for (uint64_t i = 0; action->on_step && i < SAMPLES; i++)
+        longest_ns = max_u64(longest_ns, action->on_step(deed, node, i, step_ns));
+    for (uint64_t i = 0; action->on_write && i < SAMPLES; i++)
+        longest_ns = max_u64(longest_ns, action->on_write(deed, node, i, fsync_ns));
+    return longest_ns;
 }
 
 /* The longest silence of a node that then went on: a write, a pause, or links that held messages.
@@ -81,9 +91,10 @@ static uint64_t longest_silence_ns(const struct cures *cures)
          (deed = fault_next(cures->run->cluster, &lasting, deed));) {
         if (action_does(deed->action, silent) && fault_end_ns(deed) < NS_MAX)
             longest_ns = max_u64(longest_ns, fault_end_ns(deed) - deed->began_ns);
-        longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "add"));
-        longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "down"));
-        longest_ns = max_u64(longest_ns, parameter_high_ns(deed, "fsync"));
+        uint64_t length_ns = min_u64(fault_end_ns(deed), cures->run->simulated_ns) - deed->began_ns;
+        if (deed->turns > 2) /* links that flap are down for less than one cycle */
+            longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
+        longest_ns = max_u64(longest_ns, slowest_under(cures->scenario, deed));
     }
     return longest_ns;
 }
@@ -96,7 +107,7 @@ static uint64_t broadcast_ns(const struct cures *cures)
     for (uint32_t i = 0; i < cures->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&cures->scenario->classes[i].latency));
     for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &delays, deed));)
-        added_ns = max_u64(added_ns, parameter_high_ns(deed, "add"));
+        added_ns = max_u64(added_ns, slowest_under(cures->scenario, deed));
     uint64_t syncs = syncs_of_votes(&usual_node(cures->scenario)->host);
     return 2 * (link_ns + added_ns) +
            syncs * min_u64(distribution_high(&cures->scenario->fsync), NS_MAX / syncs);

@@ -4,8 +4,10 @@
 
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/explain/advice/advice.h"
+#include "sim/analysis/explain/cause.h"
 #include "sim/scenario/epochs.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/tally.h"
 
 /* ---- the cause ---- */
 
@@ -167,10 +169,17 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
     else
         text_add(text, " The fix helps on %u of %u other seeds: the median goes from %s to %s.",
                  judgement->better, judgement->seeds, before.text, after.text);
-    if (judgement->left == HARM_COUNT)
-        return;
-    text_add(text, " Even with %s, most runs %s.", change_words(cure),
-             harm_at(judgement->left)->predicate);
+}
+
+static void drawbacks_text(const struct cure *cure, struct text *text)
+{
+    const char *first = cure->kind->price, *second = cure->second ? cure->second->price : NULL;
+    if (cure->judgement.left != HARM_COUNT)
+        text_add(text, " Even with %s, most runs %s.", change_words(cure),
+                 harm_at(cure->judgement.left)->predicate);
+    if (first || second)
+        text_add(text, " Cost: %s%s%s.", first ? first : "", first && second ? "; " : "",
+                 second ? second : "");
 }
 
 /* The system's words if it has any, else a change that is short enough to read. */
@@ -187,13 +196,19 @@ static void name_text(const struct advice *advice, const struct cure *cure, stru
         text_add(text, " (%s)", cure->variant.sets[0]);
 }
 
-/* "Turn pre-vote on (etcd-3.4: pre-vote = true). A node then .. In this run, .." */
-static void cure_text(const struct advice *advice, const struct cure *cure, struct text *text)
+/* Adds "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the rest of `does`. */
+static const char *instruction_text(const struct advice *advice, const struct cure *cure,
+                                    struct text *text)
 {
     const char *why = cure->does + (cure->second ? strlen(cure->does) : strcspn(cure->does, ":"));
     text_bytes(text, cure->does, (size_t)(why - cure->does));
     name_text(advice, cure, text);
-    cure_reason_text(why, text);
+    return why;
+}
+
+static void cure_text(const struct advice *advice, const struct cure *cure, struct text *text)
+{
+    cure_reason_text(instruction_text(advice, cure, text), text);
     text_add(text, ".");
     effect_text(advice, cure, text);
 }
@@ -206,10 +221,26 @@ static void cure_lines(const struct explain *explain, const struct advice *advic
     struct text *text = lines_add(lines, label);
     cure_text(advice, cure, text);
     seeds_text(advice, cure, text);
-    const char *first = cure->kind->price, *second = cure->second ? cure->second->price : NULL;
-    if (first || second)
-        text_add(text, " Cost: %s%s%s.", first ? first : "", first && second ? "; " : "",
-                 second ? second : "");
+    drawbacks_text(cure, text);
+    variant_line(explain, &advice->staging, &cure->variant, lines);
+}
+
+/* The best fix may be beyond the user's reach, so the short answer adds the best setting. */
+static void setting_lines(const struct explain *explain, const struct advice *advice,
+                          struct lines *lines)
+{
+    const struct cure *best = advice->cures.items, *cure = best, *end = best + advice->cures.count;
+    while (cure < end && !(cure->helps && cure->is_setting))
+        cure++;
+    if (cure == best || cure == end)
+        return;
+    struct text *text = lines_add(lines, "setting");
+    instruction_text(advice, cure, text);
+    text_add(text, ".");
+    effect_text(advice, cure, text);
+    if (!cure->judgement.seeds)
+        seeds_text(advice, cure, text);
+    drawbacks_text(cure, text);
     variant_line(explain, &advice->staging, &cure->variant, lines);
 }
 
@@ -384,10 +415,31 @@ static void limits_line(const struct explain *explain, struct lines *lines)
             "many partitions or consumer groups, a real cluster can take minutes longer.");
 }
 
+/* A run does not explain the real cluster's elections unless it has about as many. */
+static bool measured_line(const struct run *run, struct lines *lines)
+{
+    const struct scenario *scenario = run->scenario;
+    if (!scenario->measured.leader_changes)
+        return false;
+    const struct change_rates rates = results_of_run(run).rates;
+    struct text *text = lines_add(lines, "measured");
+    text_add(text, "The real cluster had %s leader change%s",
+             short_count(scenario->measured.leader_changes).text,
+             scenario->measured.leader_changes == 1 ? "" : "s");
+    if (scenario->measured.over_ns)
+        text_add(text, " in %s", short_duration(scenario->measured.over_ns).text);
+    text_add(text, ", and this run had %s in %s. ", short_count(rates.simulated.changes.hits).text,
+             short_duration(run->simulated_ns).text);
+    rates_text(&rates, text);
+    return true;
+}
+
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines)
 {
     const struct cure *cures = advice->cures.items;
     bool any = advice->cures.count && cures[0].helps, missed = false;
+    bool warned = memory_risk_line(explain, lines);
+    warned |= measured_line(explain->run, lines);
     if (advice->buggy)
         text_add(
             lines_add(lines, "the code"),
@@ -407,7 +459,7 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
                  short_duration(advice->scenario.duration_ns).text);
     const struct cure_kind *safer = any ? NULL : safer_line(advice, lines);
     bool conflicts = !any && !advice->at_floor && conflict_line(explain, advice, lines);
-    if (!any && !safer && !conflicts && !(advice->at_floor && risk_line(advice, lines)))
+    if (!any && !safer && !conflicts && !(advice->at_floor && (risk_line(advice, lines) || warned)))
         none_line(advice, lines);
     else if (any && advice->at_floor)
         text_add(lines_add(lines, "ordinary"),
@@ -417,7 +469,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         cure_lines(explain, advice, &cures[i], lines);
         missed |= cures[i].variant.scores[0].missed;
     }
-    if (any && !brief)
+    if (brief)
+        setting_lines(explain, advice, lines);
+    else if (any)
         conflict_line(explain, advice, lines);
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),

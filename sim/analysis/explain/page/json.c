@@ -143,6 +143,7 @@ static cJSON *tree_of_cure(const struct advice *advice, const struct cure *cure)
     add_sets(tree, "set", &cure->variant);
     tree_add_text(tree, "own_names", *cure->own ? cure->own : NULL);
     cJSON_AddBoolToObject(tree, "helps", cure->helps);
+    cJSON_AddBoolToObject(tree, "setting", cure->is_setting);
     cJSON_AddBoolToObject(tree, "same_faults", !judgement->other_faults);
     cJSON_AddStringToObject(tree, "does", cure->does);
     tree_add_text(tree, "price", cure->kind->price);

@@ -5,6 +5,7 @@
 #include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/analysis/explain/trials/trial.h"
+#include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
 
 static uint64_t metric_ns(const struct run *run, const char *name)
@@ -17,13 +18,20 @@ static uint32_t harms_of(const struct run *run)
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
 
-/* A client's wait includes its pause between two commands, which is no loss. */
-static uint64_t longest_wait_ns(const struct run *run)
+/* Neither an ordinary cold start nor a client's pause between two commands is a loss. */
+static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
-    uint64_t wait_ns = metric_ns(run, "client.outage_ms"), pause_ns = 0;
     if (measures_of_topics(run->measures))
         return max_u64(metric_ns(run, "produce.stall_ms"),
                        metric_ns(run, "partition.longest_outage_ms"));
+    const struct episode *start;
+    measures_episodes(run->measures, &start);
+    bool ordinary =
+        start->outcome != OUTCOME_OPEN && start->end_ns <= harm_failover_ns(view, false);
+    const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
+    uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
+    if (ordinary) /* this metric also leaves out the retry that ends the cold start */
+        wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
     const struct service_wait *other = run_long_wait(run); /* which may be for a read */
@@ -41,6 +49,28 @@ static uint32_t needless_terms(const struct run *run)
         needless += terms[i].episode == UINT32_MAX || is_unplanned(&episodes[terms[i].episode]) ||
                     (i > 0 && terms[i - 1].episode == terms[i].episode);
     return needless;
+}
+
+bool splits_network(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct action *action = deed->action;
+    const struct link_effect effect =
+        action->link_effect ? action->link_effect(deed->params) : (struct link_effect){0};
+    bool splits = deed->both && !effect.choosy &&
+                  (action_does(action, EFFECT(CUTS_LINKS)) || effect.loss == UINT64_MAX);
+    for (uint32_t id = 1; splits && id <= scenario->node_count; id++)
+        splits = raft_set_has(&deed->from, id) || raft_set_has(&deed->to, id);
+    return splits || action_does(action, EFFECT(PARTITIONS));
+}
+
+static bool began_with_split(const struct run *run, const struct episode *episode)
+{
+    if (episode->cause != CAUSE_LINK || !episode->item)
+        return false;
+    const struct deed *deed =
+        fault_find(run->cluster,
+                   (struct fault_query){timespan_until(episode->begin_ns), .item = episode->item});
+    return deed && splits_network(run->scenario, deed);
 }
 
 /* A leader that dies costs a failover under any settings, and a split vote may add a term to it.
@@ -63,10 +93,11 @@ static void count_losses(const struct run *run, const struct aim *aim, struct sc
         if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
             continue;
         score->deposed += is_deposed(episode->cause, episode->outcome);
-        score->ordinary &= episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
-                           (gone >> episode->cause & 1 ||
-                            (own >> episode->cause & 1 && episode->outcome == OUTCOME_ELECTED &&
-                             episode->leader != episode->lost && !borne++));
+        score->ordinary &=
+            episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
+            (gone >> episode->cause & 1 ||
+             ((own >> episode->cause & 1 || began_with_split(run, episode)) &&
+              episode->outcome == OUTCOME_ELECTED && episode->leader != episode->lost && !borne++));
     }
 }
 
@@ -110,7 +141,7 @@ struct score score_of(const struct run *run, const struct aim *aim)
     struct score score = {
         .harms = harms_of(run),
         .outweighed = run->account.outweighed,
-        .wait_ns = longest_wait_ns(run),
+        .wait_ns = longest_wait_ns(run, &view),
         .failover_ns = harm_failover_ns(&view, measures_of_topics(run->measures)),
         .terms = measures_terms(run->measures, &terms),
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,

@@ -51,6 +51,9 @@ static inline bool is_broken(const struct score *score)
     return harms_have(score->harms, HARM_safety);
 }
 
+/* Does the fault split the network into groups, whichever action was used for that? */
+bool splits_network(const struct scenario *scenario, const struct deed *deed);
+
 struct aim aim_of(const struct run *run);
 struct score score_of(const struct run *run, const struct aim *aim);
 /* The amount for people: a state at the end counts 1, so it is shown by its time. */

@@ -1,0 +1,38 @@
+# The short advice names the best setting, ignores spelling, and is not rated worse by compare.
+. tests/cli/lib/claims.sh
+
+explain() # items of the timeline, flags ...
+{
+    plan s '{"duration": "30s", "cluster": {"nodes": 3, "step": "1ms", "raft": {"preset": "etcd-3.6"}},
+        "network": {"latency": "1ms"}, "disk": {"fsync": "2ms"}, "timeline": ['"$1"']}'
+    "$program" explain "$folder/s.json" --runs 3 --jobs 1 "${@:2}" >"$folder/out"
+}
+
+"$program" explain scenarios/migration-pauses.json --runs 4 >"$folder/out"
+holds "the best fix for pauses is to avoid them" advised 1 "Avoid long pauses"
+holds "  and the best setting follows with its effect and cost" \
+    advised setting "election-timeout =" "goes from" "Cost:" "--set cluster.raft.election_ticks"
+"$program" explain scenarios/half-link-tcp.json --runs 2 >"$folder/out"
+holds "a setting that comes first is not repeated" test "$(grep -c '^  setting' "$folder/out")" -eq 0
+
+holds "compare does not rate the advice for shipped scenarios as worse" \
+    python3 -B tests/drawn/shipped_advice.py "$program" 8 scenarios/{flapping-leader-link,cloudflare-2020,leader-paused}.json
+
+fixes() { explain "$1" --format json && jq -c '.ordinary, (.advice[] | [.does, .own_names, .helps])' "$folder/out"; }
+alike() { fixes "$1" >"$folder/first" && fixes "$2" | diff "$folder/first" -; }
+spellings() # name, the rest of one item, the rest of its equivalent
+{
+    local crash='{"at": "22s", "do": "crash", "node": "leader"}'
+    holds "$1 get the same advice" alike "$crash"', {"at": "5s", '"$2}" "$crash"', {"at": "5s", '"$3}"
+}
+slow='"do": "slow", "node": "all", "for": "9s"'
+spellings '"add" and "factor"' "$slow"', "add": "2499ms"' "$slow"', "factor": 2500'
+for length in 700ms 3s 20s; do
+    link='"from": "n3", "both": true, "for": "'$length'"'
+    spellings "a cut and total loss for $length" '"do": "cut", '"$link" '"do": "loss", "probability": 1, '"$link"
+    spellings "a cut and a partition for $length" '"do": "cut", '"$link" \
+        '"do": "partition", "sides": [["n3"], ["n1", "n2"]], "for": "'$length'"'
+done
+for fault in '"pause", "node": "all"' '"delay", "from": "all", "add": "3s"' '"partition", "sides": [["n1"], ["n2"], ["n3"]]'; do
+    spellings "${fault%%,*} with \"for\" and with a heal" '"for": "7s", "do": '"$fault" '"do": '"$fault"'}, {"at": "12s", "do": "heal"'
+done

@@ -1,0 +1,48 @@
+"""`compare` never rates a fix that `explain` advises as worse.
+
+usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
+Prints the command for each failure. The last line has the counts."""
+import json
+import shlex
+import subprocess
+import sys
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+PROGRAM, RUNS = sys.argv[1:3]
+
+
+def call(*words):
+    ran = subprocess.run([PROGRAM, *words, "--runs", RUNS, "--jobs", "1", "--format", "json"],
+                         capture_output=True, check=False)
+    return json.loads(ran.stdout) if ran.stdout else {"verdict": "error"}
+
+
+def check(file):
+    """Returns the verdict and the command for the best fix and for the best setting."""
+    explained = call("explain", file)
+    if "advice" not in explained:
+        return [("error", ["explain", file])]
+    fixes = [fix for fix in explained["advice"] if fix["helps"]]
+    setting = next((fix for fix in fixes if fix["setting"]), None)
+    commands = [["compare", file, *(word for change in fix["set"] for word in ("--set", change))]
+                for fix in fixes if fix is fixes[0] or fix is setting]
+    return [(call(*command)["verdict"], command) for command in commands]
+
+
+def main():
+    files = [str(file) for path in map(Path, sys.argv[3:])
+             for file in (sorted(path.rglob("*.json")) if path.is_dir() else [path])]
+    verdicts = Counter()
+    with ThreadPoolExecutor(2) as pool:
+        for results in pool.map(check, files):
+            for verdict, command in results:
+                verdicts[verdict] += 1
+                if verdict in ("worse", "error"):
+                    print(f"{verdict}: raftsim {shlex.join(command)} --runs {RUNS}", flush=True)
+    print(f"{sum(verdicts.values())} fixes in {len(files)} scenarios: {dict(verdicts)}")
+    sys.exit(not verdicts or "worse" in verdicts or "error" in verdicts)
+
+
+main()
