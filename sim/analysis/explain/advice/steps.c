@@ -267,6 +267,9 @@ static void take_turn(const struct cures *cures, struct turns *turns, const stru
 /* The only node that the deed hit, or the single node at one end of its links; 0: there is none. */
 static uint32_t faulty_node(const struct deed *deed)
 {
+    for (uint32_t side = 0; deed->side_count == 2 && side < 2; side++)
+        if (raft_set_count(&deed->sides[side]) == 1)
+            return raft_set_next(&deed->sides[side], 0);
     const struct raft_set *nodes = raft_set_count(&deed->hit) == 1    ? &deed->hit
                                    : raft_set_count(&deed->from) == 1 ? &deed->from
                                                                       : &deed->to;
