@@ -113,6 +113,10 @@ void baseline_check_judge(struct baseline_check *check, double tolerance);
 void baseline_check_settle(struct baseline_check *check);
 /* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
+/* If the scenario was changed, passes each failed check whose symptom is gone and that the saved
+ * scenario has too. `check` may be NULL. Returns whether there was such a check. */
+bool baseline_excuse_gone(const struct baseline_check *check, struct expectation_result *findings,
+                          uint32_t count);
 /* Adds the sentences of the veto, if there is one. It changes no exit status. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);

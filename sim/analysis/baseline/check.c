@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/batch/checks.h"
 #include "sim/base/json.h"
 
 bool baseline_exists(const char *scenario)
@@ -16,6 +17,19 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
+/* How a client waits and retries is a change to judge. The rest of a client is its load. */
+static void drop_client_settings(cJSON *root)
+{
+    static const char *const keys[] = {"acks", "timeout", "give_up", "ask"};
+    cJSON *clients = cJSON_GetObjectItemCaseSensitive(root, "clients");
+    for (cJSON *client = clients ? clients->child : NULL; client; client = client->next)
+        for (size_t i = 0; i < countof(keys); i++) {
+            cJSON_DeleteItemFromObjectCaseSensitive(client, keys[i]);
+            for (cJSON *part = client->child; part; part = part->next)
+                cJSON_DeleteItemFromObjectCaseSensitive(part, keys[i]);
+        }
+}
+
 /* The first key of what is done to the cluster that differs, or NULL. Runs that differ in it cannot
  * tell whether the cluster became worse. */
 static const char *other_experiment(const struct scenario *saved, const struct scenario *now)
@@ -27,6 +41,8 @@ static const char *other_experiment(const struct scenario *saved, const struct s
     bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
                     json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
     must(read[0] && read[1]);
+    drop_client_settings(trees[0].root);
+    drop_client_settings(trees[1].root);
     for (size_t i = 0; i < countof(keys) && !differs; i++) {
         const cJSON *a = json_member(trees[0].root, keys[i]);
         const cJSON *b = json_member(trees[1].root, keys[i]);
@@ -355,6 +371,28 @@ void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
         check->objectives = answers_of(check->runs, NOW, check->given);
+}
+
+static bool has_check(const struct expectations *checks, const struct expectation *check)
+{
+    for (uint32_t i = 0; i < checks->count; i++)
+        if (same_expectation(&checks->items[i], check))
+            return true;
+    return false;
+}
+
+bool baseline_excuse_gone(const struct baseline_check *check, struct expectation_result *findings,
+                          uint32_t count)
+{
+    bool any = false;
+    for (uint32_t i = 0; check && i < count; i++) {
+        struct expectation_result *one = &findings[i];
+        if (!one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER &&
+            (has_check(&check->saved.expect, one->expectation) ||
+             has_check(&check->saved.sweep_expect, one->expectation)))
+            one->held = any = true;
+    }
+    return any;
 }
 
 void baseline_veto_text(const struct baseline_check *check, struct text *text)

@@ -61,6 +61,9 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
     /* A check may pass without evidence if the scenario is unchanged, or a harm is cured. */
     if (worth == WORTH_SAME || (worth == WORTH_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
+    /* Shorter waits without acknowledgements are no gain. */
+    if (worth == WORTH_BETTER && verdict->reason == REASON_COPIES && verdict->worth == WORTH_WORSE)
+        return;
     if (verdict->decider->verdict == worth)
         write_criterion(verdict, verdict->decider, label, doc);
     if (verdict->against && verdict->against->verdict == worth)
@@ -116,6 +119,10 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
     const struct comparison *c = check->change.decider;
     if (harms->verdict == WORTH_WORSE) {
         text_add(text, "%s", harm_row_name(harms_leading_row(harms)));
+        return;
+    }
+    if (check->change.reason) {
+        text_add(text, check->change.reason == REASON_COPIES ? "acknowledgements" : "objectives");
         return;
     }
     text_add(text, "%s", c->runs->metrics[c->by_outages ? c->outages : c->metric].name);

@@ -28,3 +28,13 @@ enum check_side check_side(const struct expectation_result *failed)
     bool too_high = bound->op == BOUND_NULL || bound->op == BOUND_LT || got > bound->number;
     return too_high == (ref.metric->worse == WORSE_HIGHER) ? CHECK_WORSE : CHECK_BETTER;
 }
+
+bool same_expectation(const struct expectation *one, const struct expectation *other)
+{
+    bool same = strcmp(one->text, other->text) == 0 && one->bound_count == other->bound_count &&
+                strcmp(one->word ? one->word : "", other->word ? other->word : "") == 0;
+    for (uint32_t i = 0; same && i < one->bound_count; i++)
+        same = one->bounds[i].op == other->bounds[i].op &&
+               one->bounds[i].number == other->bounds[i].number;
+    return same;
+}

@@ -8,5 +8,6 @@ enum check_side { CHECK_NEUTRAL, CHECK_WORSE, CHECK_BETTER };
 
 /* Compares the value of a failed check with the values that would pass. */
 enum check_side check_side(const struct expectation_result *failed);
+bool same_expectation(const struct expectation *one, const struct expectation *other);
 
 #endif

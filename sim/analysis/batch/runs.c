@@ -11,6 +11,8 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/observe/measure/service.h"
+#include "sim/observe/run/expectation.h"
 
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
 {
@@ -125,6 +127,11 @@ static float amount_of(const struct run *run, const struct metric_ref *ref)
 static void measure_harms(const struct runs *runs, const struct side *side, const struct run *run,
                           struct run_account *account)
 {
+    for (uint32_t i = 0; i < run->scenario->client_count; i++) {
+        uint32_t risk = measures_service(run->measures)->clients[i][FLOW_COMMANDS].risk;
+        account->ack_risk = risk > account->ack_risk ? risk : account->ack_risk;
+        account->ack_risks += risk;
+    }
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct metric_ref *own = &runs->harm_metrics[id];
         struct harm_amount *amount = &account->amounts[id];
@@ -146,7 +153,9 @@ static void take_checks(const struct run *run, struct run_account *account)
         uint64_t bit = UINT64_C(1) << missed_bit(position);
         if (finding->held && finding->unended && !finding->got.known)
             account->too_bad |= bit;
-        if (finding->held || finding->unchecked || expectation_is_strict(finding->expectation))
+        /* `test` may have passed a check whose symptom is gone, so the bound is asked again. */
+        bool held = finding->bound ? bound_holds(finding->bound, finding->got) : finding->held;
+        if (held || finding->unchecked || expectation_is_strict(finding->expectation))
             continue;
         enum check_side side = check_side(finding);
         account->missed |= bit;

@@ -59,6 +59,8 @@ struct run_account {
     uint64_t missed;                      /* expectations by their position, without "strict" */
     uint64_t gone;    /* the missed checks whose values are too good: see checks.h */
     uint64_t too_bad; /* the checks whose values are too bad, or never ended */
+    /* The highest enum ack_risk of any producer, and the sum over all producers. */
+    uint32_t ack_risk, ack_risks;
     struct harm_amount amounts[HARM_COUNT];
 };
 

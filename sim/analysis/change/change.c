@@ -5,6 +5,8 @@
 
 #include "sim/analysis/change/ranking.h"
 #include "sim/analysis/change/veto.h"
+#include "sim/observe/measure/service.h"
+#include "sim/show/light.h"
 
 static uint32_t first_listed(const struct criteria *criteria)
 {
@@ -100,6 +102,35 @@ static void weigh_harms(struct change_verdict *verdict)
     }
 }
 
+/* Weaker acknowledgements risk data, so no gain makes them better. Without acknowledgements a
+ * producer never waits, so its shorter waits are no gain at all. */
+static void weigh_acks(struct change_verdict *verdict)
+{
+    static const char *const words[] = {
+        [ACK_BY_LAST_REPLICA] = "acknowledged with only one replica in sync",
+        [ACK_BY_LEADER] = "acknowledged without waiting for a follower",
+        [ACK_NEVER] = "sent without any acknowledgement"};
+    const struct harm_comparison *harms = &verdict->harms;
+    bool weaker = harms->acks.worth != WORTH_BETTER;
+    enum worth rest = verdict->worth;
+    if (harms->acks.worth == WORTH_SAME || harms->rows[HARM_data_lost].worth == WORTH_WORSE ||
+        harms->rows[HARM_safety].runs[1] || verdict->reason ||
+        (weaker ? harms->verdict == WORTH_WORSE : rest != WORTH_WORSE && rest != WORTH_SAME))
+        return;
+    bool gains = (rest == WORTH_BETTER || rest == WORTH_MIXED) && harms->ack_risk[1] != ACK_NEVER;
+    if (weaker)
+        verdict->worth = gains ? WORTH_MIXED : worth_worst(rest, harms->acks.worth);
+    else
+        verdict->worth = rest == WORTH_WORSE ? WORTH_MIXED : WORTH_BETTER;
+    verdict->reason = REASON_COPIES;
+    text_add(&verdict->reason_words, "acknowledgements are %s in %s",
+             weaker ? "weaker" : "stronger",
+             runs_subject(harms->acks.against[weaker], harms->seeds).text);
+    if (harms->ack_risk[weaker] > harms->ack_risk[!weaker])
+        text_add(&verdict->reason_words, ": records are %s %s", weaker ? "now" : "no longer",
+                 words[harms->ack_risk[weaker]]);
+}
+
 static struct change_verdict weigh(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
@@ -109,6 +140,7 @@ static struct change_verdict weigh(const struct runs *runs, const struct criteri
     weigh_harms(&verdict);
     if (plans[0] && before != after)
         veto_weigh(&verdict, plans);
+    weigh_acks(&verdict);
     return verdict;
 }
 

@@ -25,9 +25,10 @@ struct tolerance {
     double share; /* of the smaller value, as the user gave it; also points of a rate of terms */
     double least_share; /* applies if it is larger */
     double least_ms;
-    const char *title;  /* of the criterion; NULL: the user named the metric */
-    bool of_cold_start; /* it is compared only because A lost no leader */
-    bool without_churn; /* another comparison judges deposed leaders and rising terms */
+    double least_outage_ms; /* for each outage, in the total time without a leader */
+    const char *title;      /* of the criterion; NULL: the user named the metric */
+    bool of_cold_start;     /* it is compared only because A lost no leader */
+    bool without_churn;     /* another comparison judges deposed leaders and rising terms */
 };
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the

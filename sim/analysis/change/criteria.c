@@ -81,6 +81,29 @@ static bool all_have_topics(const struct runs *runs)
     return true;
 }
 
+static bool is_sum_over_partitions(const char *metric)
+{
+    return harm_lists("partition.unavailable_ms partition.leaderless partition.under_replicated_ms "
+                      "partition.under_min_isr_ms",
+                      metric);
+}
+
+bool sums_are_comparable(const char *metric, const struct scenario *one,
+                         const struct scenario *other)
+{
+    return one->layout.partition_count == other->layout.partition_count ||
+           !is_sum_over_partitions(metric);
+}
+
+static bool is_comparable(const struct criterion *row, const struct runs *runs)
+{
+    const struct side *last = &runs->sides[runs->side_count - 1];
+    for (const struct side *side = runs->sides; side < last; side++)
+        if (side->plan && !sums_are_comparable(row->metric, side->plan, last->plan))
+            return false;
+    return true;
+}
+
 /* "partition[crash].convergence_ms" from "partition.convergence_ms". Empty: it does not apply. */
 static void add_metric_name(const struct criterion *row, const struct usual_episodes *usual,
                             struct text *name)
@@ -121,7 +144,7 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
             if (row->listed == place)
                 request(row, runs, usual, &metric);
     for (const struct criterion *row = table; row < end; row++)
-        if (request(row, runs, usual, &metric))
+        if (request(row, runs, usual, &metric) && is_comparable(row, runs))
             add(criteria, row, metric);
 }
 
@@ -152,17 +175,22 @@ void criteria_settle(struct criteria *criteria, struct runs *runs)
     }
 }
 
+static double shortest_timeout_ms(const struct runs *runs)
+{
+    uint64_t shortest_ns = NS_MAX;
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        if (runs->sides[side].plan)
+            shortest_ns = min_u64(shortest_ns, shortest_election_ns(runs->sides[side].plan));
+    return value_ms(shortest_ns).number;
+}
+
 /* A scenario that has anything else to list is not about its first election. In the others, a tenth
  * of the election timeout lets a round of pre-votes pass, while a longer timeout still shows. */
 static double least_of_cold_start(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
-    uint64_t shortest_ns = NS_MAX;
-    for (uint32_t side = 0; side < runs->side_count; side++)
-        if (runs->sides[side].plan)
-            shortest_ns = min_u64(shortest_ns, shortest_election_ns(runs->sides[side].plan));
     must(start->row->episodes == EPISODES_OF_START);
-    return start->listed ? value_ms(shortest_ns).number / 10 : (double)INFINITY;
+    return start->listed ? shortest_timeout_ms(runs) / 10 : (double)INFINITY;
 }
 
 struct tolerance criteria_tolerance(const struct criteria *criteria,
@@ -177,7 +205,11 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     bool of_controller = row->episodes == EPISODES_OF_FAILOVER && row->with_churn &&
                          scenario->elector && scenario->elector->controller;
     tolerance.title = of_controller ? "controller failover" : row->title;
-    tolerance.least_ms = row->least_ms;
+    /* Clients do not notice a few milliseconds, unless the cluster is tuned for such times. */
+    tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
+    tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
+    if (is_sum_over_partitions(row->metric))
+        tolerance.least_ms *= scenario->layout.partition_count;
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
     tolerance.without_churn = !row->with_churn;
     if (tolerance.of_cold_start)

@@ -1,8 +1,9 @@
 #include "sim/analysis/change/harms.h"
 
 #include <math.h>
-#include <string.h>
 
+#include "sim/analysis/batch/checks.h"
+#include "sim/analysis/change/criteria.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
@@ -61,7 +62,9 @@ static int worse_of_both(const struct pair *pair, enum harm_id id)
 {
     float first = pair->accounts[0]->amounts[id].metric;
     float second = pair->accounts[1]->amounts[id].metric;
-    if (!pair->scenarios[0] || (harm_at(id)->kind == HARM_EXCESS && !pair->same_timeouts))
+    bool by_timeouts = harm_at(id)->kind == HARM_EXCESS && id != HARM_records_dropped;
+    if (!pair->scenarios[0] || (by_timeouts && !pair->same_timeouts) ||
+        !sums_are_comparable(harm_at(id)->metric, pair->scenarios[0], pair->scenarios[1]))
         return NEITHER;
     if (exceeds(second, first, pair->tolerance))
         return 1;
@@ -97,6 +100,21 @@ static void count_row(struct harm_change *row, const bool has[2], int worse, uin
         row->against[worse]++;
 }
 
+static void count_acks(struct harm_comparison *comparison, const struct pair *pair, uint64_t seed)
+{
+    bool same_clients = pair->scenarios[0]->client_count == pair->scenarios[1]->client_count;
+    bool by_sum = same_clients && pair->accounts[0]->ack_risk == pair->accounts[1]->ack_risk;
+    uint32_t risks[2];
+    for (int side = 0; side < 2; side++) {
+        const struct run_account *account = pair->accounts[side];
+        risks[side] = by_sum ? account->ack_risks : account->ack_risk;
+        if (account->ack_risk > comparison->ack_risk[side])
+            comparison->ack_risk[side] = account->ack_risk;
+    }
+    count_row(&comparison->acks, (const bool[2]){risks[0] > 0, risks[1] > 0},
+              risks[0] == risks[1] ? NEITHER : risks[1] > risks[0], seed);
+}
+
 /* A run with a graver harm may lack a lesser one for that very reason: a cluster that broke safety
  * has stopped. So a lesser harm does not count against the side that avoids the graver one, or at
  * least half of it. */
@@ -113,7 +131,9 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         enum harm_id id = harms_take(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
-        if (excused[worse])
+        /* A producer that gives up waits less, which is no excuse for its dropped records. */
+        if (excused[worse] &&
+            (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
         if (worse != NEITHER && undecided == !worse && pair->stopped_early[undecided]) {
             comparison->rows[id].unseen += worse == 1; /* that run might have had the harm too */
@@ -142,16 +162,6 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
 }
 
 /* ---- all seeds ---- */
-
-static bool same_expectation(const struct expectation *one, const struct expectation *other)
-{
-    bool same = strcmp(one->text, other->text) == 0 && one->bound_count == other->bound_count &&
-                strcmp(one->word ? one->word : "", other->word ? other->word : "") == 0;
-    for (uint32_t i = 0; same && i < one->bound_count; i++)
-        same = one->bounds[i].op == other->bounds[i].op &&
-               one->bounds[i].number == other->bounds[i].number;
-    return same;
-}
 
 static void find_partners(struct pair *pair)
 {
@@ -220,6 +230,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.stopped_early[0] = stopped_early(first, job);
         pair.stopped_early[1] = stopped_early(second, job);
         count_seed(&comparison, &pair, ~first->lacks, runs->first + second->shift + job);
+        if (first->plan)
+            count_acks(&comparison, &pair, runs->first + second->shift + job);
         comparison.seeds++;
     }
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
@@ -227,6 +239,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         change->worth = worth_with_unseen(change, row, first->shift == second->shift);
         comparison.verdict = worth_worst(comparison.verdict, change->worth);
     }
+    comparison.acks.worth =
+        worth_of(&comparison.acks, HARM_data_lost, first->shift == second->shift);
     if (first->plan &&
         coin_leans(comparison.undecided.against[0], comparison.undecided.against[1],
                    first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))

@@ -27,8 +27,11 @@ struct harm_comparison {
     /* Runs that stopped early or tested nothing, which may hide any harm. Its worth is UNSURE if B
      * has significantly more of them, else SAME; it is no part of `verdict`. */
     struct harm_change undecided;
-    uint32_t harms[2];   /* that any run of A, of B has */
-    uint32_t outweighed; /* in any run of either side: see harms_outweighed */
+    /* Runs with weaker acknowledgements than on the other side; no part of `verdict` either. */
+    struct harm_change acks;
+    uint32_t ack_risk[2]; /* the highest enum ack_risk of each side */
+    uint32_t harms[2];    /* that any run of A, of B has */
+    uint32_t outweighed;  /* in any run of either side: see harms_outweighed */
     /* The checks that only B misses by being too good, and the number of such runs. */
     uint64_t gone, gone_runs;
     enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */

@@ -65,7 +65,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
                              const struct objective_answers *after)
 {
     enum worth data = worth_of_data(&verdict->harms);
-    if (data == WORTH_WORSE || verdict->reason == REASON_COPIES ||
+    if (data == WORTH_WORSE || verdict->harms.acks.worth != WORTH_SAME ||
         verdict->decider->rates[RATE_BROKEN].sides[1].hits)
         return;
     bool gained = add_turned(before, after, OBJECTIVE_MET, &verdict->reason_words);

@@ -244,6 +244,9 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
                   comparison->sides[1]);
     outages->tolerance = (struct tolerance){.share = comparison->tolerance.share,
                                             .least_share = comparison->tolerance.least_share};
+    double episodes = (double)min_u64(comparison->samples[0].count, comparison->samples[1].count);
+    outages->tolerance.least_ms = comparison->tolerance.least_outage_ms *
+                                  fmax(1, episodes / (double)max_u64(comparison->seeds, 1));
     if (outages->pairs > 0)
         return true;
     compare_close(outages);

@@ -378,10 +378,14 @@ void change_reason_text(const struct change_verdict *verdict, const char *before
         harm_change_text(harms, harms_gravest(verdict->avoided), before, text);
     else
         text_add(text, "%s", text_of(&verdict->reason_words));
+    bool weaker = verdict->reason == REASON_COPIES && harms->acks.worth != WORTH_BETTER;
+    if (weaker && verdict->worth != WORTH_MIXED)
+        return;
     bool by_harm = verdict->worth == WORTH_MIXED && harms->verdict != WORTH_SAME;
     /* A time says more than the name of a failed check. */
     if ((!by_harm || harms_leading_row(harms) == ROW_MISSED) &&
-        add_but(verdict, verdict->worth == WORTH_WORSE ? WORTH_BETTER : WORTH_WORSE, text))
+        add_but(verdict, weaker || verdict->worth == WORTH_WORSE ? WORTH_BETTER : WORTH_WORSE,
+                text))
         return;
     if (by_harm) {
         text_add(text, "; but ");

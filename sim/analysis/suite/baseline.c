@@ -80,11 +80,15 @@ static void note_change(struct suite_case *one)
     one->change = identical ? "identical" : worth_name(is_open ? WORTH_UNSURE : change->worth);
     if (identical || change->worth == WORTH_UNSAFE)
         return;
-    if (change->harms.verdict != WORTH_SAME)
+    if (change->reason)
+        change_reason_text(change, "in the baseline", &one->change_words);
+    else if (change->harms.verdict != WORTH_SAME)
         harm_change_text(&change->harms, harms_leading_row(&change->harms), "in the baseline",
                          &one->change_words);
     else
         compare_text(change->decider, &one->change_words);
+    if (change->harms.gone && check->verdict == VERDICT_PASS)
+        text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
 }
 
 /* A seed of the baseline, which no sweep need have, broke safety or had no leader. */

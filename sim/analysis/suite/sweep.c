@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/sweep/page.h"
 
@@ -322,6 +323,7 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
         uint32_t count = sweep_findings(&sweep, findings);
+        baseline_excuse_gone(one->baseline, findings, count);
         if (sweep.results.runs)
             one->results = sweep.results;
         one->objectives = sweep.objectives;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
@@ -104,7 +105,9 @@ static const struct flag flags[] = {
      "base the verdict on this metric; may be given up to 6 times (default: client wait, failover, "
      "term churn, convergence and catch-up)",
      take_metric, .offset = AT(metrics), .repeat = REPEAT_ADDS},
-    {"tolerance", "SHARE", "ignore changes in time up to this percentage (default: 1%)",
+    {"tolerance", "SHARE",
+     "ignore changes in time up to this percentage (default: 1%, or 5% with --strict or "
+     "--settings, as for a baseline)",
      take_tolerance, .offset = AT(tolerance)},
     FLAG_JOBS(AT(jobs)),
     FLAG_SUMMARY(AT(summary)),
@@ -209,7 +212,8 @@ static void execute(struct compare_report *report, const struct compare_flags *g
         compare_csv_ask(runs);
     sides_execute(report, (uint32_t)given->jobs);
     criteria_settle(&report->criteria, runs);
-    compare_judge(report, given->tolerance);
+    double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
+    compare_judge(report, given->tolerance < 0 ? usual : given->tolerance);
 }
 
 /* ---- the result; `matrix` is NULL if there are just two sides ---- */
@@ -309,7 +313,7 @@ static int check_and_compare(struct compare_report *report, const struct compare
 
 static int command(int argc, char **argv)
 {
-    struct compare_flags given = {.format = SWEEP_TEXT};
+    struct compare_flags given = {.format = SWEEP_TEXT, .tolerance = -1};
     int operands = 0;
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)

@@ -248,6 +248,22 @@ static void end_partition_wait(struct service *service, uint32_t number, bool ac
         partition->longest = wait;
 }
 
+static void note_risk(struct service *service, const struct produced *produced, enum ack_risk risk)
+{
+    struct client_flow *client = &service->clients[produced->client - 1][FLOW_COMMANDS];
+    client->risk = risk > client->risk ? risk : client->risk;
+}
+
+static void on_acked(struct service *service, const struct produced *produced, uint32_t leader)
+{
+    const struct metadata *metadata = &service->cluster->brokers->items[leader].metadata;
+    unsigned isr = metadata->partitions[produced->partition].isr;
+    if (isr && !(isr & (isr - 1)))
+        note_risk(service, produced, ACK_BY_LAST_REPLICA);
+    else if (produced->acks == ACKS_LEADER)
+        note_risk(service, produced, ACK_BY_LEADER);
+}
+
 static void on_produced(struct service *service, const struct produced *produced)
 {
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
@@ -255,6 +271,8 @@ static void on_produced(struct service *service, const struct produced *produced
     if (produced->acks != ACKS_NONE)
         begin_request(service, &service->partitions[produced->partition].flow, FLOW_PARTITION,
                       produced->first_ns);
+    else
+        note_risk(service, produced, ACK_NEVER);
 }
 
 /* A producer with acks=0 gets no answer: it is served when a leader stores a record. */
@@ -356,8 +374,11 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
     } else if (record->kind == RECORD_PRODUCED) {
         on_produced(service, produced_at(cluster->brokers, record->value));
     } else {
-        on_outcome(service, produced_at(cluster->brokers, record->value),
-                   record->kind == RECORD_ACKED);
+        const struct produced *produced = produced_at(cluster->brokers, record->value);
+        on_outcome(service, produced, record->kind == RECORD_ACKED);
+        /* A live cluster does not say which broker answered. */
+        if (record->kind == RECORD_ACKED && record->node)
+            on_acked(service, produced, record->node);
     }
 }
 

@@ -59,7 +59,11 @@ struct partition_flow {
     struct interval longest; /* of its waits, except the one that its first acknowledgement ended */
 };
 
+/* What protected a record when its producer took it for written, the safest first. */
+enum ack_risk { ACK_REPLICATED, ACK_BY_LAST_REPLICA, ACK_BY_LEADER, ACK_NEVER };
+
 struct client_flow {
+    enum ack_risk risk; /* the highest of a producer's records */
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* its last request, and its last failure */
     uint64_t succeeded, failed;

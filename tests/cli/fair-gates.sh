@@ -1,0 +1,64 @@
+# Both gates pass a fix or a harmless change, and stop a change that puts records at risk.
+. tests/cli/lib/claims.sh
+
+fact() { holds "$1" jq -e "$2" "$folder/out"; } # name, filter
+saved() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
+gates() # name, exit status, scenario, flags ...: the output of compare is kept
+{
+    expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"
+    expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs 24 "${@:4}"
+}
+
+saved rejoin '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
+ "clients": [{"propose": {"every": "200ms"}}],
+ "timeline": [{"at": "4s", "do": "isolate", "node": "follower", "for": "4s"}],
+ "expect": {"failover.total_ms.max": "<= 15s", "terms.begun": [">= 2", "<= 50"]},
+ "sweep": {"expect": {"terms.begun.p50": ">= 2"}}}'
+gates "a fix passes although the checks describe its symptom" 0 rejoin --set pre-vote=true
+tells "  and the symptom is reported as gone" "B IS BETTER" "is gone in all 24 runs"
+expect "  but run still fails these checks" 1 "$program" run "$folder/rejoin.json" --set pre-vote=true
+expect "  and test fails a check that the change adds" 1 "$program" test "$folder/rejoin.json" --runs 24 \
+    --set pre-vote=true --set 'expect.terms.failed=>= 9'
+
+expect "less lost data for a longer outage is mixed" 6 "$program" compare scenarios/unclean-election.json \
+    --strict --runs 12 --set unclean.leader.election.enable=false
+tells "  and the headline names both" "MIXED: all 12 runs under A lost" "but median longest partition outage rises"
+
+etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+ "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "200ms"}}]'
+crash='"timeline": [{"at": {"uniform": ["8s", "9s"]}, "do": "crash", "node": "leader"}]'
+saved chatty "{$etcd, $crash}"
+sent=$("$program" run "$folder/chatty.json" --format json | jq '.metrics["messages.sent"] * 0.75 | floor')
+slower=(--set election-timeout=1500 --set heartbeat-interval=300)
+gates "a slower failover is stopped" 1 chatty "${slower[@]}"
+gates "  also within objectives that were already met" 1 chatty "${slower[@]}" --objective 'client.wait_ms<=20s'
+gates "  but not if it meets a missed objective" 0 chatty "${slower[@]}" --objective "messages.sent<=$sent"
+tells "  and the headline names gain and cost" "B IS BETTER: the objective messages.sent" "However, "
+gates "  unless it misses another" 1 chatty "${slower[@]}" --objective "messages.sent<=$sent" \
+    --objective 'client.wait_ms<=2s'
+plan demanding "{$etcd, $crash, \"objectives\": {\"client.wait_ms\": \"<= 1s\"}}"
+expect "a file without objectives inherits A's" 1 "$program" compare "$folder/demanding.json" \
+    --with "$folder/chatty.json" --strict --runs 3
+expect "  also beside an objective from a flag" 1 "$program" compare "$folder/demanding.json" \
+    --with "$folder/chatty.json" --strict --runs 3 --objective 'terms.begun<=99'
+
+saved handover "{$etcd, \"timeline\": [{\"at\": \"8s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
+gates "a handover may take a few milliseconds longer" 0 handover --set disk.fsync=3ms
+gates "  but not a tenth of a second" 1 handover --set disk.fsync=40ms
+
+saved broker '{"duration": "22s", "network": {"transport": "tcp"},
+ "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},
+ "topics": [{"name": "t", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
+ "clients": [{"produce": {"topic": "t", "every": "250ms", "from": "6s"}}],
+ "timeline": [{"at": "8s", "do": "crash", "node": "b1"}]}'
+gates "more partitions are no regression" 0 broker --set 'topics[0].partitions=6'
+gates "acks=0 is worse, although the producer never waits" 1 broker --set acks=0
+tells "  and the headline says why" "B IS WORSE: acknowledgements are weaker"
+gates "acks=1 is worse" 1 broker --set acks=1
+gates "acks=all with one replica in sync is worse" 1 broker --set replication.factor=2 --set min.insync.replicas=1
+gates "dropped records are worse" 1 broker --set request.timeout.ms=2000 --set 'clients[0].produce.give_up=3s'
+expect "stronger acknowledgements pass" 0 "$program" compare "$folder/broker.json" --strict --runs 24 \
+    --both acks=1 --set acks=all --format json
+fact "  and are better" '.verdict == "better"'
+expect "another load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
+    --set 'clients[0].produce.every=1s'
