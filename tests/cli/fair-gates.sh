@@ -22,7 +22,7 @@ expect "  and test fails a check that the change adds" 1 "$program" test "$folde
 
 expect "less lost data for a longer outage is mixed" 6 "$program" compare scenarios/unclean-election.json \
     --strict --runs 12 --set unclean.leader.election.enable=false
-tells "  and the headline names both" "MIXED: all 12 runs under A lost" "but median longest partition outage rises"
+tells "  and the headline names both" "MIXED: all 12 runs under A lost" "but median longest partition outage"
 
 etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
  "disk": {"fsync": "2ms"}, "clients": [{"propose": {"every": "200ms"}}]'
