@@ -121,8 +121,11 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
         text_add(text, "%s", harm_row_name(harms_leading_row(harms)));
         return;
     }
-    if (check->change.reason) {
-        text_add(text, check->change.reason == REASON_COPIES ? "acknowledgements" : "objectives");
+    if (check->change.reason > REASON_TRADED_HARMS) {
+        static const char *const names[] = {[REASON_OBJECTIVE] = "objectives",
+                                            [REASON_NEEDLESS] = "needless elections",
+                                            [REASON_COPIES] = "acknowledgements"};
+        text_add(text, "%s", names[check->change.reason]);
         return;
     }
     text_add(text, "%s", c->runs->metrics[c->by_outages ? c->outages : c->metric].name);

@@ -114,7 +114,7 @@ static void weigh_acks(struct change_verdict *verdict)
     bool weaker = harms->acks.worth != WORTH_BETTER;
     enum worth rest = verdict->worth;
     if (harms->acks.worth == WORTH_SAME || harms->rows[HARM_data_lost].worth == WORTH_WORSE ||
-        harms->rows[HARM_safety].runs[1] || verdict->reason ||
+        harms->rows[HARM_safety].runs[1] || (verdict->reason && rest != WORTH_BETTER) ||
         (weaker ? harms->verdict == WORTH_WORSE : rest != WORTH_WORSE && rest != WORTH_SAME))
         return;
     bool gains = (rest == WORTH_BETTER || rest == WORTH_MIXED) && harms->ack_risk[1] != ACK_NEVER;
@@ -123,6 +123,7 @@ static void weigh_acks(struct change_verdict *verdict)
     else
         verdict->worth = rest == WORTH_WORSE ? WORTH_MIXED : WORTH_BETTER;
     verdict->reason = REASON_COPIES;
+    text_clear(&verdict->reason_words);
     text_add(&verdict->reason_words, "acknowledgements are %s in %s",
              weaker ? "weaker" : "stronger",
              runs_subject(harms->acks.against[weaker], harms->seeds).text);
@@ -204,7 +205,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return veto_gate(verdict, gate_of(verdict->worth));
+    return verdict->reason ? gate_of(verdict->worth) : veto_gate(verdict, gate_of(verdict->worth));
 }
 
 bool change_has_caveat(const struct change_verdict *verdict)

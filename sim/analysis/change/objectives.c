@@ -48,8 +48,7 @@ static enum worth worth_of_data(const struct harm_comparison *harms)
         harms->rows[HARM_records_dropped].worth);
 }
 
-/* A met objective pays for longer times, but not for a new harm, or a metric that the user named.
- */
+/* A met objective pays for longer times, but not for a new harm or a named metric. */
 static enum worth worth_with_gain(const struct change_verdict *verdict)
 {
     const struct comparison *decider = verdict->decider;
@@ -68,19 +67,23 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
     if (data == WORTH_WORSE || verdict->harms.acks.worth != WORTH_SAME ||
         verdict->decider->rates[RATE_BROKEN].sides[1].hits)
         return;
-    bool gained = add_turned(before, after, OBJECTIVE_MET, &verdict->reason_words);
-    bool lost = add_turned(before, after, OBJECTIVE_MISSED, &verdict->reason_words);
+    struct text words = {0};
+    bool gained = add_turned(before, after, OBJECTIVE_MET, &words);
+    bool lost = add_turned(before, after, OBJECTIVE_MISSED, &words);
     enum worth worth = WORTH_UNSURE;
     if (lost && (gained || data == WORTH_BETTER))
         worth = WORTH_MIXED;
     else if (lost && verdict->worth != WORTH_WORSE)
         worth = WORTH_WORSE;
-    else if (gained && meets_all(after) && !verdict->veto.count)
+    else if (gained && meets_all(after) && verdict->reason != REASON_NEEDLESS)
         worth = worth_with_gain(verdict);
-    if (worth == WORTH_UNSURE)
-        return;
-    verdict->worth = worth;
-    verdict->reason = REASON_OBJECTIVE;
+    if (worth != WORTH_UNSURE) {
+        verdict->worth = worth;
+        verdict->reason = REASON_OBJECTIVE;
+        text_clear(&verdict->reason_words);
+        text_add(&verdict->reason_words, "%s", text_of(&words));
+    }
+    text_close(&words);
 }
 
 void objectives_setting(const struct scenario *scenario, struct text *setting)

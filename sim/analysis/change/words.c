@@ -342,6 +342,8 @@ static const char *headline_of(const struct change_verdict *verdict)
         [WORTH_WORSE] = "B IS WORSE",      [WORTH_MIXED] = "MIXED",
         [WORTH_UNSAFE] = "NOT JUDGED",     [WORTH_UNSURE] = "TOO FEW RUNS",
         [WORTH_DIFFERS] = "B DIFFERS"};
+    if (verdict->reason && verdict->worth != WORTH_BETTER)
+        return verdict->worth == WORTH_UNSURE ? "CANNOT TELL" : words[verdict->worth];
     if (verdict->of_criteria == WORTH_BETTER && verdict->veto.count &&
         (verdict->worth == WORTH_BETTER || verdict->too_short.count))
         return VETOED_HEADLINE;
