@@ -54,6 +54,8 @@ holds "  and the terminal's first row" grep -q '^Client wait' "$folder/terminal"
 holds "no scenario is suggested that refuses the setting" test "$(grep -c 'Try the same' "$folder/page/index.html")" -eq 0
 comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<=20s' --runs 20 --out "$folder/page"
 holds "an objective that only B meets is the first chart" first "$chart" objective-1
+comment compare kafka --set acks=0 --runs 20 --out "$folder/page"
+holds "weaker acknowledgements come before the shorter wait" first "$tile" "Weaker ack"
 
 comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
 holds "a deciding harm is the first tile" first "$tile" "(runs)"

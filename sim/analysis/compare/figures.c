@@ -23,6 +23,15 @@ struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t 
     return figure;
 }
 
+static struct pair_figure figure_of_acks(const struct harm_comparison *harms)
+{
+    struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
+                                 .result = worth_name(harms->acks.worth)};
+    for (int side = 0; side < 2; side++)
+        set_count(&figure, side, harms->acks.against[side], harms->seeds);
+    return figure;
+}
+
 static struct pair_figure figure_of_rate(const struct rate *rate)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
@@ -126,6 +135,8 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
     }
     if (change->reason == REASON_TRADED_HARMS)
         return figure_of_harm(&change->harms, harms_gravest(change->avoided));
+    if (change->reason == REASON_COPIES)
+        return figure_of_acks(&change->harms);
     struct compare_findings findings = findings_in_order(report);
     struct compare_finding first = findings.items[0];
     uint32_t row = harms_leading_row(&change->harms);

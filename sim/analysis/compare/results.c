@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/analysis/compare/figures.h"
+#include "sim/base/paths.h"
 
 /* ---- A beside B: a row for each figure ---- */
 
@@ -150,6 +151,9 @@ static void lead_row(const struct compare_report *report, struct doc *doc)
     if (lead.kind == FIGURE_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
         return;
     figure_capitalise(&lead);
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        if (starts_with(lead.title, result_name(kind)))
+            return; /* the table has a row of this name */
     doc_row(doc, lead.title);
     doc_cell(doc, "");
     doc_cell(doc, lead.texts[0].text);
