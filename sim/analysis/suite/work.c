@@ -192,7 +192,6 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         excuse_gone(one, run);
         head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }
-    head.work_ns = wall_ns() - began_ns;
     now.kind = head.kind;
     const struct run_failure failure = run_failure(run);
     now.key = failure.key;
@@ -205,6 +204,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         excuse_gone(one, run);
         detail = words_for(suite, one, &report, head.kind);
     }
+    size_t head_at = result->size;
     pack(result, &head, now.key, detail);
     if (head.own)
         pack_results(run, result);
@@ -213,6 +213,9 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         runs_reuse(one->baseline->runs, state->worlds, run, result);
     else if (!head.own && !one->swarm)
         columns_pack(&one->columns, run, result);
+    uint64_t work_ns = wall_ns() - began_ns; /* with the runs that a baseline added */
+    memcpy(result->data + head_at + offsetof(struct suite_result, work_ns), &work_ns,
+           sizeof work_ns);
     free(detail);
 }
 
