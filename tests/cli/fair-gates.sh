@@ -54,6 +54,7 @@ saved broker '{"duration": "22s", "network": {"transport": "tcp"},
 gates "more partitions are no regression" 0 broker --set 'topics[0].partitions=6'
 gates "acks=0 is worse, although the producer never waits" 1 broker --set acks=0
 tells "  and the headline says why" "B IS WORSE: acknowledgements are weaker"
+holds "  and no time is called better" lacks better
 gates "acks=1 is worse" 1 broker --set acks=1
 gates "acks=all with one replica in sync is worse" 1 broker --set replication.factor=2 --set min.insync.replicas=1
 gates "dropped records are worse" 1 broker --set request.timeout.ms=2000 --set 'clients[0].produce.give_up=3s'

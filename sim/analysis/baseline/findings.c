@@ -61,9 +61,6 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
     /* A check may pass without evidence if the scenario is unchanged, or a harm is cured. */
     if (worth == WORTH_SAME || (worth == WORTH_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
-    /* Shorter waits without acknowledgements are no gain. */
-    if (worth == WORTH_BETTER && verdict->reason == REASON_COPIES && verdict->worth == WORTH_WORSE)
-        return;
     if (verdict->decider->verdict == worth)
         write_criterion(verdict, verdict->decider, label, doc);
     if (verdict->against && verdict->against->verdict == worth)

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/observe/measure/service.h"
+
 static const struct criterion table[] = {
 #define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
 #include "sim/analysis/change/criteria.def"
@@ -99,7 +101,9 @@ static bool is_comparable(const struct criterion *row, const struct runs *runs)
 {
     const struct side *last = &runs->sides[runs->side_count - 1];
     for (const struct side *side = runs->sides; side < last; side++)
-        if (side->plan && !sums_are_comparable(row->metric, side->plan, last->plan))
+        if (side->plan && (!sums_are_comparable(row->metric, side->plan, last->plan) ||
+                           (row->needs_acks && any_sends_without_acks(side->plan) !=
+                                                   any_sends_without_acks(last->plan))))
             return false;
     return true;
 }

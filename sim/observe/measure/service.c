@@ -17,7 +17,7 @@ static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 static void observe_stored(void *state, const struct cluster_state *cluster,
                            const struct record *record);
 
-static bool any_sends_without_acks(const struct scenario *scenario)
+bool any_sends_without_acks(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks == ACKS_NONE)

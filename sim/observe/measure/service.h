@@ -113,6 +113,7 @@ void service_observe(void *service, const struct cluster_state *cluster,
 void service_finish(void *service, const struct cluster_state *cluster);
 void service_close(void *service);
 
+bool any_sends_without_acks(const struct scenario *scenario);
 const struct service *measures_service(const struct measures *measures);
 
 /* A request may take this long in a healthy cluster: LONG_WAIT_NS, or what its delays explain. */
