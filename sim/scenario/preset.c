@@ -165,6 +165,12 @@ uint32_t preset_least_round_trips(const char *preset)
     return row ? row->round_trips : 0;
 }
 
+const char *preset_floor_source(const char *preset)
+{
+    const struct floor *row = preset_row_in(floors, preset, INHERITS_BEHAVIOUR);
+    return row->systems;
+}
+
 /* ---- presets by name and version ---- */
 
 const char *preset_of_version(const char *preset, const char *version)

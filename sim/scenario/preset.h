@@ -54,6 +54,8 @@ const char *preset_group_unit(const char *preset);
 /* The system's documentation asks for an election timeout of at least so many round trips; 0: it
  * sets no such floor. `preset` may be NULL. */
 uint32_t preset_least_round_trips(const char *preset);
+/* The system that recommends this number, which must not be 0: "etcd" for kubeadm. */
+const char *preset_floor_source(const char *preset);
 /* The preset for a version, such as "3.7.4", of the system that `preset` belongs to. A version that
  * is newer than all presets gets the newest, and an older one the oldest. Returns `preset` if the
  * text is no version, or if the system has only one preset. */

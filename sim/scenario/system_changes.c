@@ -208,8 +208,18 @@ static bool is_told(const struct setting *setting, const struct node_options *wa
     return !same_value(before, value);
 }
 
-void system_add_changes(const char *preset, const struct node_options *from,
-                        const struct node_options *to, struct text *text)
+/* A system's file takes a time either without a unit, or with no space before the unit. */
+static void setting_file_text(const struct setting *setting, double value, struct text *text)
+{
+    if (!setting_is_time(setting))
+        setting_text(setting, value, text);
+    else
+        text_add(text, "%s = %.10g%s", setting->name, value,
+                 setting->unit == UNIT_OF_MS ? "" : "ms");
+}
+
+static void add_changes(const char *preset, const struct node_options *from,
+                        const struct node_options *to, bool for_file, struct text *text)
 {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct start_check needed, present = {0};
@@ -234,10 +244,25 @@ void system_add_changes(const char *preset, const struct node_options *from,
         double value = needs ? needed.instead[i] : setting_value(setting, &was, to);
         if ((needs || is_told(setting, &was, from, to)) && can_advise(setting, value)) {
             text_add(text, "%s", before);
-            setting_text(setting, value, text);
+            (for_file ? setting_file_text : setting_text)(setting, value, text);
             before = ", ";
         }
     }
+}
+
+void system_add_changes(const char *preset, const struct node_options *from,
+                        const struct node_options *to, struct text *text)
+{
+    add_changes(preset, from, to, false, text);
+}
+
+void system_add_file_settings(const char *preset, const struct raft_options *timers,
+                              struct text *text)
+{
+    if (system_is_free(preset))
+        return;
+    const struct node_options options = with_raft(preset, timers);
+    add_changes(preset, NULL, &options, true, text);
 }
 
 void system_add_settings(const char *preset, const struct raft_options *from,

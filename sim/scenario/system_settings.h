@@ -39,6 +39,9 @@ bool system_can_set(const char *preset, const struct raft_options *from,
                     const struct raft_options *to);
 void system_add_settings(const char *preset, const struct raft_options *from,
                          const struct raft_options *to, struct text *text);
+/* Adds all timer settings, with values as the system's own file takes them. */
+void system_add_file_settings(const char *preset, const struct raft_options *timers,
+                              struct text *text);
 
 /* Makes the election timeouts (and what goes with them there) by / of as long, or as near as the
  * system's setting comes. False: it has none, or that changes nothing. */

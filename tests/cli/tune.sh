@@ -19,7 +19,7 @@ holds "the recommendation comes first" sh -c "
     head -n 1 '$folder/out' | grep -q '^RECOMMENDED: election timeout 150-285 ms, heartbeat 15 ms'"
 holds "as flags" said "--set cluster.raft.tick=15ms --set cluster.raft.election_ticks=10"
 holds "as JSON" said '"tick": "15ms", "election_ticks": 10, "heartbeat_ticks": 1'
-holds "and as etcd has it" said "heartbeat-interval = 15 ms, election-timeout = 150 ms"
+holds "and as etcd has it" said "heartbeat-interval = 15, election-timeout = 150$"
 holds "the page fits 80 columns" fits
 if at_full_speed; then
     holds "other seeds agree: the command that it prints finds p99 better" sh -c "

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/analysis/batch/fault_effect.h"
 #include "sim/analysis/batch/loss.h"
 #include "sim/analysis/batch/quiet.h"
 
@@ -62,10 +63,8 @@ static uint64_t stacked_ns(const struct scenario *quiet, uint64_t slack_ns)
     double sum = 0;
     for (uint32_t i = 0; i < quiet->item_count; i++) {
         const struct item *item = &quiet->items[i];
-        const struct distribution *add = item_param(item, "add", FIELD_DISTRIBUTION);
-        uint64_t ns = add ? distribution_sample(add, UINT64_MAX / 100 * 99) : 0;
-        if (!action_does(item->action, EFFECT(DUPLICATES)))
-            sum += (double)ns * (item_overlaps(item) - (ns > slack_ns / 2));
+        uint64_t ns = item_added_ns(quiet, item);
+        sum += (double)ns * (item_overlaps(item) - (ns > slack_ns / 2));
     }
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
@@ -238,20 +237,31 @@ static bool is_negligible(const struct delays *delays, const struct scenario *qu
                 RANGE_LEAST);
 }
 
+static bool is_constant(const struct distribution *distribution)
+{
+    return distribution_share_above(distribution, distribution_min(distribution)) == 0;
+}
+
+/* A constant time per step is no source, because item_silence_ns covers it. */
 static void add_item(struct delays *delays, const struct scenario *quiet, struct item *item)
 {
     uint64_t slack_ns = delays->margins.slack_ns;
     uint32_t sources = delays->source_count;
+    bool by_chance = false;
+    delays->long_steps |= item->action->on_step && item_added_ns(quiet, item) > slack_ns / 2;
     for (const struct field *field = item->action->fields; field->name; field++) {
         void *param = (char *)item->params + field->offset;
-        if (field->kind == FIELD_DISTRIBUTION)
+        if (field->kind == FIELD_PROBABILITY)
+            by_chance |= *(uint64_t *)param > 0 && *(uint64_t *)param < UINT64_MAX;
+        if (field->kind == FIELD_DISTRIBUTION && !(item->action->on_step && is_constant(param)))
             add_source(delays,
                        (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX},
                        slack_ns);
     }
-    if (sources < delays->source_count && field_find(item->action->fields, "probability") &&
-        item_param_is_given(item, "probability"))
+    if (sources < delays->source_count && by_chance)
         delays->unseen = "a long delay applies to only a random share of messages";
+    if (item_does(item, EFFECT(FLAPS_LINKS)))
+        delays->obstacle = "sampling does not cover flapping links";
     if (item->chaos && item->action->ends_by && !item->for_given)
         delays->obstacle = "some chaos faults never end";
     if (!item->chaos || (sources == delays->source_count && is_negligible(delays, quiet, item)))
@@ -264,10 +274,8 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
 static uint64_t step_factor(const struct scenario *quiet)
 {
     uint64_t most = 1;
-    for (uint32_t i = 0; i < quiet->item_count; i++) {
-        const uint64_t *factor = item_param(&quiet->items[i], "factor", FIELD_FACTOR);
-        most = factor ? max_u64(most, (*factor >> 32) + 1) : most;
-    }
+    for (uint32_t i = 0; i < quiet->item_count; i++)
+        most = max_u64(most, item_step_factor(&quiet->items[i]));
     return most;
 }
 
@@ -277,7 +285,7 @@ static bool loses_packets(const struct scenario *quiet)
         if (quiet->classes[i].loss)
             return true;
     for (uint32_t i = 0; i < quiet->item_count; i++)
-        if (action_does(quiet->items[i].action, EFFECT(LOSES_PACKETS)))
+        if (item_does(&quiet->items[i], EFFECT(LOSES_PACKETS)))
             return true;
     return false;
 }
@@ -332,7 +340,9 @@ uint64_t item_silence_ns(const struct delays *delays, const struct scenario *qui
     const struct action *action = item->action;
     if (action_does(action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(HOLDS_MESSAGES)))
         return length_ns;
-    if (loss_is_heavy(item))
+    if (action->on_step && delays->long_steps)
+        return length_ns + delays->margins.slack_ns / 2;
+    if (loss_is_heavy(item) || item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return quiet->tcp ? 2 * length_ns + RESEND_NS : length_ns;
     /* Nothing is known of these, so they count as the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))

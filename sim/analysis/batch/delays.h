@@ -51,6 +51,7 @@ struct delays {
     size_t source_room, range_room;
     const char *obstacle; /* why they cannot be sampled; NULL: they can */
     bool assumes;         /* a delay that no run has takes over a quarter of the slack */
+    bool long_steps;      /* a fault makes steps take over half of the slack */
     const char *unseen;   /* what may cause elections that sampling does not find; or NULL */
 };
 

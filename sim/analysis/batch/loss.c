@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/analysis/batch/fault_effect.h"
 #include "sim/analysis/batch/quiet.h"
 #include "sim/base/quantity.h"
 
@@ -226,7 +227,7 @@ static double item_loss(const struct item *item)
 
 bool loss_is_heavy(const struct item *item)
 {
-    return action_does(item->action, EFFECT(LOSES_PACKETS)) && item_loss(item) >= HEAVY_LOSS;
+    return item_does(item, EFFECT(LOSES_PACKETS)) && item_loss(item) >= HEAVY_LOSS;
 }
 
 static double added_loss(const struct scenario *scenario, const struct raft_options *timers)
@@ -236,7 +237,7 @@ static double added_loss(const struct scenario *scenario, const struct raft_opti
         const struct item *item = &scenario->items[i];
         bool is_short = (double)distribution_high(&item->length) <
                         (double)timer_least_ns(timers, timers->election_min);
-        if (action_does(item->action, EFFECT(LOSES_PACKETS)) &&
+        if (item_does(item, EFFECT(LOSES_PACKETS)) &&
             (item->chaos ? !(loss_is_heavy(item) && is_short) : item_is_standing(scenario, item)))
             arrives *= pow(1 - item_loss(item), item_overlaps(item));
     }

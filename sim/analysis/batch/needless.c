@@ -241,6 +241,8 @@ struct needless needless_estimate(const struct needless_request *request)
     }
     needless.loss_bound = loss_bound_of_voters(&quiet);
     needless.obstacle = NULL;
+    const struct item *left_out = quiet_left_out(request->scenario);
+    needless.left_out = left_out ? left_out->action->name : NULL;
     struct tilt *tilt = tilt_new(&quiet, request->of_elector);
     count_plain(request, tilt, &needless);
     struct sampled_rate found = {.bounds.high = INFINITY};

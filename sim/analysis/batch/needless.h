@@ -36,6 +36,7 @@ struct needless {
     uint64_t tilted_runs, events;
     uint64_t lost;        /* runs at which raftsim itself ended */
     const char *obstacle; /* why the rate is unknown */
+    const char *left_out; /* the action of quiet_left_out, or NULL */
     char cause[120];      /* of most elections: "slow syncs"; "": not known */
 };
 

@@ -6,23 +6,11 @@
 #include "sim/analysis/batch/quiet.h"
 #include "sim/analysis/batch/shorter.h"
 
-/* The estimate runs without such faults, although they can depose running leaders all month. */
-static bool is_left_out(const struct item *item)
-{
-    uint64_t disturbs = EFFECTS_ON_SOME_LINKS | EFFECT(FLAPS_LINKS);
-    if (!item->chaos)
-        return !item->for_given && action_does(item->action, disturbs);
-    return !(item->action->traits & ACTION_BACKGROUND) &&
-           action_does(item->action, disturbs | EFFECT(PARTITIONS) | EFFECT(FORCES_CAMPAIGN) |
-                                         EFFECT(SETS_TIMEOUT) | EFFECT(SILENCES_BROKER));
-}
-
 /* Why no estimate can show that this scenario's rate is low, or NULL. */
 static const char *blind_spot(const struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (is_left_out(&scenario->items[i]))
-            return "the estimate leaves out a recurring or lasting fault";
+    if (quiet_left_out(scenario))
+        return "the estimate leaves out a recurring or lasting fault";
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }
 

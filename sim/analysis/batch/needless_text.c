@@ -63,13 +63,16 @@ void needless_text(const struct needless *needless, bool with_cause, struct text
     }
     if (!needless_is_measured(needless) || is_tiny(needless)) {
         bool of_loss = needless->method == NEEDLESS_LOSS_BOUND && !is_tiny(needless);
-        text_add(text, "causes at most %s needless elections per month%s.",
+        text_add(text, "causes at most %s needless elections per month%s",
                  upper_bound(needless).text,
                  of_loss ? " (an upper bound calculated from packet loss)" : "");
-        return;
+    } else {
+        const char *cause = with_cause ? needless->cause : "";
+        text_add(text, "causes %s needless elections per month (95 %% interval: %s to %s)%s%s",
+                 per_month(needless->rate).text, per_month(needless->bounds.low).text,
+                 upper_bound(needless).text, *cause ? ", mostly due to " : "", cause);
     }
-    const char *cause = with_cause ? needless->cause : "";
-    text_add(text, "causes %s needless elections per month (95 %% interval: %s to %s)%s%s.",
-             per_month(needless->rate).text, per_month(needless->bounds.low).text,
-             upper_bound(needless).text, *cause ? ", mostly due to " : "", cause);
+    if (needless->left_out)
+        text_add(text, ", not counting the scenario's \"%s\" fault", needless->left_out);
+    text_add(text, ".");
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/batch/batch.h"
+#include "sim/analysis/batch/fault_effect.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
@@ -41,11 +42,41 @@ static void drop_times(const struct scenario *scenario, cJSON *object)
 bool item_is_standing(const struct scenario *scenario, const struct item *item)
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
-                     EFFECT(LOSES_PACKETS) | EFFECT(REORDERS);
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (action_does(scenario->items[i].action, EFFECT(HEALS)))
-            return false;
-    return !item->chaos && !item->for_given && action_does(item->action, slows);
+                     EFFECT(LOSES_PACKETS) | EFFECT(REORDERS) | EFFECT(FLAPS_LINKS);
+    return item_does(item, slows) && item_never_ends(scenario, item);
+}
+
+static bool is_recurring_slowdown(const struct item *item)
+{
+    return item->chaos && item->action->traits & ACTION_BACKGROUND &&
+           !item_does(item, EFFECT(CUTS_LINKS));
+}
+
+/* A cut that nearly always lasts longer is an outage, which needs an election. */
+#define SHORT_CUT_NS (10 * NS_PER_S)
+
+bool item_is_everyday(const struct scenario *scenario, const struct item *item)
+{
+    if (!item->chaos)
+        return item_is_standing(scenario, item);
+    if (item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
+        return distribution_share_above(&item->length, SHORT_CUT_NS) < UINT64_MAX / 100 * 99;
+    return is_recurring_slowdown(item) || item_does(item, EFFECT(FLAPS_LINKS));
+}
+
+const struct item *quiet_left_out(const struct scenario *scenario)
+{
+    uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
+                       EFFECT(SILENCES_BROKER);
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        if (item->chaos && item_does(item, deposes) && !item_is_everyday(scenario, item))
+            return item;
+        if (item_does(item, EFFECTS_ON_SOME_LINKS) && item_never_ends(scenario, item) &&
+            (!item_does(item, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
+            return item;
+    }
+    return NULL;
 }
 
 /* The number of overlapping faults is Poisson-distributed, and capped if the gaps have a minimum.
@@ -65,9 +96,14 @@ uint32_t item_overlaps(const struct item *item)
     return count;
 }
 
+static const char *kind_of(const struct item *item)
+{
+    return item_does(item, EFFECT(CUTS_LINKS)) ? "cut" : item->action->name;
+}
+
 static bool are_alike(const struct item *a, const struct item *b)
 {
-    return a->action == b->action &&
+    return strcmp(kind_of(a), kind_of(b)) == 0 &&
            distribution_median(&a->every) == distribution_median(&b->every) &&
            distribution_median(&a->length) == distribution_median(&b->length);
 }
@@ -79,8 +115,8 @@ static void rename_item(const struct scenario *scenario, const struct item *item
     uint32_t before = 0;
     for (const struct item *other = scenario->items; other < item; other++)
         before += are_alike(item, other);
-    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", item->action->name,
-             distribution_median(&item->every), distribution_median(&item->length), before);
+    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", kind_of(item), distribution_median(&item->every),
+             distribution_median(&item->length), before);
     put(tree, "id", cJSON_CreateString(text_of(&id)));
     text_close(&id);
 }
@@ -95,8 +131,7 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
         cJSON *list = item->chaos ? chaos : timeline;
         int at = item->chaos ? i - first_chaos : i;
         cJSON *tree = cJSON_GetArrayItem(list, at);
-        if (item->chaos ? !(item->action->traits & ACTION_BACKGROUND)
-                        : !(standing && item_is_standing(scenario, item))) {
+        if (standing ? !item_is_everyday(scenario, item) : !is_recurring_slowdown(item)) {
             cJSON_DeleteItemFromArray(list, at);
             continue;
         }
@@ -105,6 +140,7 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
         if (item->chaos)
             continue;
         drop(tree, "at");
+        drop(tree, "for");
         drop(tree, "after");
         put(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
         put(tree, "optional", cJSON_CreateTrue());
@@ -164,7 +200,7 @@ static void stop_observers(struct scenario *quiet)
         quiet->client_count || distribution_high(&quiet->step_time))
         return;
     for (uint32_t i = 0; i < quiet->item_count; i++)
-        if (quiet->items[i].action->traits & ACTION_BACKGROUND)
+        if (item_is_everyday(quiet, &quiet->items[i]))
             return;
     for (uint32_t id = 1; id <= quiet->node_count; id++)
         if (!raft_set_has(&quiet->members.voters, id))

@@ -1,5 +1,6 @@
 /* A scenario on an ordinary day: its network, disks, hosts and clients and the slowdowns of its
- * chaos, without its crashes, cuts and operations. Every election after the first is unnecessary.
+ * chaos, without its crashes, outages and operations. Every election after the first is
+ * unnecessary.
  */
 #ifndef SIM_ANALYSIS_BATCH_QUIET_H
 #define SIM_ANALYSIS_BATCH_QUIET_H
@@ -14,13 +15,18 @@ enum { DAYS_A_MONTH = 30 };
 
 struct quiet_plan {
     uint64_t duration_ns; /* after the last node has started */
-    bool standing;        /* slowdowns of the timeline that never end stay too */
+    bool standing;        /* every item stays for which item_is_everyday holds */
     bool topics;          /* topics stay even if they cannot slow the voters */
     struct settings changes;
 };
 
 /* Is it a slowdown of the timeline that never ends, such as one node's slow disk? */
 bool item_is_standing(const struct scenario *scenario, const struct item *item);
+/* Does the estimate of needless elections include it? That goes for standing and recurring
+ * slowdowns, and for recurring short cuts. */
+bool item_is_everyday(const struct scenario *scenario, const struct item *item);
+/* Another fault that can depose running leaders all month, or NULL. */
+const struct item *quiet_left_out(const struct scenario *scenario);
 /* How many faults of the item are ever in effect at once, short of once in a thousand months. */
 uint32_t item_overlaps(const struct item *item);
 /* When the last node starts. */

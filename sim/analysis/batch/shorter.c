@@ -2,8 +2,11 @@
 
 #include <string.h>
 
+#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/batch/loss.h"
 #include "sim/analysis/batch/needless.h"
 #include "sim/analysis/batch/quiet.h"
+#include "sim/analysis/batch/silence.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/run/run.h"
@@ -56,6 +59,8 @@ struct cut {
     uint64_t timeout_ns; /* the least that is drawn; 0: no timeout gets shorter */
     uint64_t heartbeat_ns;
     uint64_t was_ns, was_longest_ns; /* the range that it had */
+    uint64_t was_heartbeat_ns;
+    bool of_elector;
 };
 
 /* A longer delay, at the end of a heartbeat's interval, outlasts the timeout. */
@@ -86,15 +91,19 @@ static struct cut shortest_cut(const struct scenario *was, const struct scenario
             {to->candidate_min, from->candidate_min, from->candidate_max},
             {to->quorum_timeout, from->quorum_timeout, from->quorum_timeout}};
         for (size_t i = 0; i < countof(timers); i++)
-            keep_shortest(&cut, (struct cut){.timeout_ns = timers[i][0] * timer_unit_ns(to),
-                                             .was_ns = timers[i][1] * timer_unit_ns(from),
-                                             .was_longest_ns = timers[i][2] * timer_unit_ns(from),
-                                             .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
+            keep_shortest(&cut,
+                          (struct cut){.timeout_ns = timers[i][0] * timer_unit_ns(to),
+                                       .was_ns = timers[i][1] * timer_unit_ns(from),
+                                       .was_longest_ns = timers[i][2] * timer_unit_ns(from),
+                                       .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
+                                       .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
     }
     if (was->elector && was->elector == is->elector)
         keep_shortest(&cut, (struct cut){.timeout_ns = is->elector_options.timeout_ns,
                                          .was_ns = was->elector_options.timeout_ns,
                                          .was_longest_ns = was->elector_options.timeout_ns,
+                                         .was_heartbeat_ns = was->elector_options.heartbeat_ns,
+                                         .of_elector = true,
                                          .heartbeat_ns = is->elector_options.heartbeat_ns});
     return cut;
 }
@@ -130,7 +139,7 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
         text_add(why,
                  "A timeout of %s is too short: %s recommends at least %u round trips, and a round "
                  "trip between %s and %s takes %s.",
-                 short_duration(timeout_ns).text, scenario->preset, trips,
+                 short_duration(timeout_ns).text, preset_floor_source(scenario->preset), trips,
                  scenario->nodes[ends[0]].name, scenario->nodes[ends[1]].name,
                  short_span(slowest_ns).text);
     return true;
@@ -138,59 +147,29 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
 
 /* ---- faults of the timeline ---- */
 
-/* A fault that stops a node or its messages, and that the present timeouts may outlast. One that
- * they cannot outlast is a failure, after which an election is wanted. */
-static bool is_outlasted_only_now(const struct item *item, const struct cut *cut)
+/* A silence that the current timeouts cannot outlast is a failure, which needs an election. */
+static bool faults_forbid(const struct scenario *was, const struct cut *cut, struct text *why)
 {
-    const uint64_t silences = EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(PARTITIONS) |
-                              EFFECTS_ON_SOME_LINKS | EFFECT(FLAPS_LINKS);
-    const struct distribution *down = item_param(item, "down", FIELD_DISTRIBUTION);
-    const struct distribution *length = down ? down : &item->length;
-    return !(item->chaos && item->action->traits & ACTION_BACKGROUND) &&
-           action_does(item->action, silences) &&
-           distribution_share_above(length, cut_silence_ns(cut)) -
-                   distribution_share_above(length, cut->was_longest_ns) >
-               UINT64_MAX / 10;
-}
-
-/* A slowdown of the timeline that ends, and probably has a sync, step or message that outlasts the
- * timeout. The estimate of needless elections covers only slowdowns that never end. */
-static bool slows_too_much(const struct item *item, const struct cut *cut)
-{
-    if (item->chaos || !item->for_given ||
-        !action_does(item->action, EFFECT(SLOWS_WRITES) | EFFECT(SLOWS_STEPS) | EFFECT(DELAYS)))
-        return false;
-    const struct distribution *delay = item_param(item, "fsync", FIELD_DISTRIBUTION);
-    delay = delay ? delay : item_param(item, "add", FIELD_DISTRIBUTION);
-    uint64_t gap_ns = max_u64(min_u64(cut->heartbeat_ns, 100 * NS_PER_MS), NS_PER_MS);
-    uint64_t draws = distribution_median(&item->length) / gap_ns + 1;
-    return distribution_share_above(delay, cut_silence_ns(cut)) > UINT64_MAX / 10 / draws;
-}
-
-static bool faults_forbid(const struct scenario *scenario, const struct cut *cut, struct text *why)
-{
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (!is_outlasted_only_now(item, cut) && !slows_too_much(item, cut))
-            continue;
-        if (why)
-            text_add(why,
-                     "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
-                     "can delay heartbeats by more than %s.",
-                     short_duration(cut->timeout_ns).text, item->chaos ? "recurring " : "",
-                     item->action->name, short_duration(cut_silence_ns(cut)).text);
-        return true;
-    }
-    return false;
+    const struct silence found = silence_find(
+        was, (struct silence_query){cut->of_elector, cut->was_heartbeat_ns, cut_silence_ns(cut),
+                                    cut->was_longest_ns + cut->was_heartbeat_ns});
+    if (found.item && why)
+        text_add(why,
+                 "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
+                 "delayed heartbeats by %s.",
+                 short_duration(cut->timeout_ns).text, found.item->chaos ? "recurring " : "",
+                 found.item->action->name, short_span(found.delay_ns).text);
+    return found.item != NULL;
 }
 
 /* ---- needless elections ---- */
 
 /* The seed is fixed, so that all commands get the same answer. */
-static struct needless estimate(const struct scenario *scenario, bool of_elector)
+static struct needless estimate(const struct scenario *scenario, bool of_elector, uint32_t hits)
 {
-    return needless_estimate(&(struct needless_request){
-        scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
+    return needless_estimate(&(struct needless_request){scenario, of_elector,
+                                                        needless_limit(scenario), hits,
+                                                        .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
 static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, struct text *why)
@@ -202,10 +181,14 @@ static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, 
     return true;
 }
 
+static const struct raft_options *voter_timers(const struct scenario *scenario)
+{
+    return &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
+}
+
 static uint64_t voter_timeout_ns(const struct scenario *scenario)
 {
-    const struct raft_options *timers =
-        &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
+    const struct raft_options *timers = voter_timers(scenario);
     return timers->election_base * timer_unit_ns(timers);
 }
 
@@ -213,14 +196,115 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate(scenario, false);
+    const struct needless found = estimate(scenario, false, 0);
     return needless_verdict(&found, needless_limit(scenario)) == NEEDLESS_TOO_MANY &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
 
+static bool has_longer_tail(const struct distribution *was, const struct distribution *is,
+                            uint64_t timeout_ns)
+{
+    for (uint64_t ns = timeout_ns / 2 + 1; ns < 4 * timeout_ns; ns *= 2)
+        if (distribution_share_above(is, ns) > distribution_share_above(was, ns))
+            return true;
+    return false;
+}
+
+/* An estimate can take seconds, so only these changes get one. */
+static bool needless_may_rise(const struct scenario *was, const struct scenario *is)
+{
+    const struct raft_options *from = voter_timers(was), *to = voter_timers(is);
+    uint64_t timeout_ns = voter_timeout_ns(is);
+    for (uint32_t i = 0; i < is->class_count; i++)
+        if (has_longer_tail(&was->classes[i < was->class_count ? i : 0].latency,
+                            &is->classes[i].latency, timeout_ns))
+            return true;
+    return shortens_timeouts(was, is) || (refuses_pre_votes(from) && !refuses_pre_votes(to)) ||
+           (timeout_ns == voter_timeout_ns(was) &&
+            to->heartbeat * timer_unit_ns(to) > from->heartbeat * timer_unit_ns(from)) ||
+           has_longer_tail(&was->fsync, &is->fsync, timeout_ns) ||
+           has_longer_tail(&was->step_time, &is->step_time, timeout_ns);
+}
+
+bool needless_rise(const struct scenario *was, const struct scenario *is, struct text *why)
+{
+    enum { PRECISE_HITS = 200 };
+    if (!needless_may_rise(was, is) || delays_are_placeholders(is))
+        return false;
+    bool of_elector = shortens_elector(was, is);
+    struct needless after = estimate(is, of_elector, 0);
+    if (after.bounds.low <= needless_limit(is))
+        return false;
+    struct needless before = estimate(was, of_elector, 0);
+    if (after.bounds.low <= before.bounds.high && before.method == NEEDLESS_SAMPLED) {
+        before = estimate(was, of_elector, PRECISE_HITS);
+        after = estimate(is, of_elector, PRECISE_HITS);
+    }
+    if (after.bounds.low <= before.bounds.high)
+        return false;
+    text_add(why, "needless elections per month rise from ");
+    needless_figure(&before, why);
+    text_add(why, " to ");
+    needless_figure(&after, why);
+    text_add(why, ", and the limit is %s", per_month(needless_limit(is)).text);
+    return true;
+}
+
+static bool timeouts_suffice(const struct scenario *scenario)
+{
+    if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
+        return false;
+    const struct needless found = estimate(scenario, false, 0);
+    return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
+           needless_limit(scenario);
+}
+
+static bool variant_with_timers(struct scenario *variant, const struct scenario *scenario,
+                                const struct raft_options *timers)
+{
+    struct option_text options[TIMER_OPTIONS_MAX];
+    struct text texts[TIMER_OPTIONS_MAX] = {{0}};
+    const char *items[TIMER_OPTIONS_MAX];
+    struct error error;
+    uint32_t count = timer_options(timers, options);
+    for (uint32_t i = 0; i < count; i++) {
+        text_add(&texts[i], "cluster.raft.%s=%s", options[i].key, options[i].value.text);
+        items[i] = text_of(&texts[i]);
+    }
+    bool ok = variant_read(variant, scenario->file, scenario->text,
+                           &(struct settings){count, items}, &error);
+    for (uint32_t i = 0; i < count; i++)
+        text_close(&texts[i]);
+    return ok;
+}
+
+/* A timeout is excessive if one that is this many times shorter would suffice. */
+enum { EXCESS_FACTOR = 3 };
+
+static bool timeouts_are_excessive(const struct scenario *scenario)
+{
+    struct raft_options timers = *voter_timers(scenario);
+    uint64_t *times[] = {&timers.tick_ns,       &timers.heartbeat,     &timers.election_base,
+                         &timers.election_min,  &timers.election_max,  &timers.candidate_min,
+                         &timers.candidate_max, &timers.quorum_timeout};
+    for (size_t i = timers.tick_ns ? 1 : countof(times); i-- > 0;)
+        *times[i] /= EXCESS_FACTOR;
+    struct scenario shorter;
+    bool excessive =
+        !variant_with_timers(&shorter, scenario, &timers) || timeouts_suffice(&shorter);
+    scenario_close(&shorter);
+    return excessive;
+}
+
+bool longer_is_justified(const struct scenario *was, const struct scenario *is)
+{
+    return timeouts_suffice(is) && (voter_timeout_ns(is) / EXCESS_FACTOR <= voter_timeout_ns(was) ||
+                                    !timeouts_are_excessive(is));
+}
+
 bool needless_exceed(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate(scenario, false);
+    const struct needless found = estimate(scenario, false, 0);
     return found.bounds.low > needless_limit(scenario) &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
@@ -295,7 +379,7 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
     if (!cut.timeout_ns)
         return false;
     if (!delays_are_placeholders(was))
-        return timeout_is_below_floor(is, cut.timeout_ns, why) || faults_forbid(is, &cut, why);
+        return timeout_is_below_floor(is, cut.timeout_ns, why) || faults_forbid(was, &cut, why);
     if (why)
         placeholders_text(was, why);
     return true;
@@ -307,7 +391,7 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
         return false;
     if (shorter_is_forbidden(was, is, why))
         return true;
-    const struct needless found = estimate(is, shortens_elector(was, is));
+    const struct needless found = estimate(is, shortens_elector(was, is), 0);
     return found.bounds.high > needless_limit(is) &&
            blame_timeout(shortest_cut(was, is).timeout_ns, &found, why);
 }

@@ -20,7 +20,7 @@ bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, st
 
 /* The same without its last check, a long run for new harms. */
 bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
-/* The same without any run. */
+/* The same without the estimate of needless elections. */
 bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
 
 /* Are the scenario's election timeouts known to be too short for its own delays? `why` gets a
@@ -28,6 +28,12 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
+/* Does the change raise their rate significantly, to above that limit? `why` gets a clause. The
+ * answer for placeholder delays is no. */
+bool needless_rise(const struct scenario *was, const struct scenario *is, struct text *why);
+/* Given that the timeouts of `was` are too short: are the new ones long enough, but not far longer
+ * than needed? */
+bool longer_is_justified(const struct scenario *was, const struct scenario *is);
 /* Is this election timeout shorter than the scenario's system asks for on its links? */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
 

@@ -27,7 +27,7 @@ static void add_p50(struct diagram *diagram, const struct tune *tune)
     struct series *series = NULL;
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        if (one->present || !one->p50.at.known)
+        if (!one->p50.at.known)
             continue;
         series = series ? series : diagram_add(diagram, SERIES_POINTS, BLUE, "p50");
         add_point(series, one, &one->p50);
@@ -39,7 +39,7 @@ static void add_p99(struct diagram *diagram, const struct tune *tune)
     struct series *series = NULL;
     for (uint32_t i = 0; i < tune->count; i++) {
         const struct candidate *one = &tune->candidates[i];
-        if (one->present || !one->p99.at.known)
+        if (!one->p99.at.known)
             continue;
         series = series ? series : diagram_add(diagram, SERIES_POINTS, VERMILION, "p99");
         add_point(series, one, &one->p99);
@@ -54,10 +54,17 @@ static void add_mark(struct diagram *diagram, const struct candidate *one, enum 
         add_point(diagram_add(diagram, SERIES_POINTS, colour, name), one, &one->p99);
 }
 
-/* 1, 2 and 5 times each power of ten. */
+/* 1, 2 and 5 times each power of ten. A narrow axis gets equal steps instead. */
 static void add_round_ticks(struct axis *axis)
 {
     static const double steps[] = {1, 2, 5};
+    if (axis->from < axis->to && axis->to < 5 * axis->from) {
+        double span = axis->to - axis->from, step = pow(10, floor(log10(span / 2)));
+        step *= span > 12 * step ? 5 : span > 6 * step ? 2 : 1;
+        for (int i = (int)ceil(axis->from / step); i * step <= axis->to; i++)
+            text_add(&axis->ticks, "%s%.7g", axis->ticks.count ? ", " : "", i * step);
+        return;
+    }
     for (double unit = 0.01; unit < axis->to; unit *= 10)
         for (size_t i = 0; i < countof(steps); i++)
             if (unit * steps[i] >= axis->from && unit * steps[i] <= axis->to)

@@ -45,7 +45,7 @@ void tune_options(const struct tune *tune, bool all, struct doc *doc)
     char label[64];
     snprintf(label, sizeof label, "  %s",
              short_name(scenario->preset ? scenario->preset : "", 9).text);
-    system_add_settings(scenario->preset, NULL, timers, &setting);
+    system_add_file_settings(scenario->preset, timers, &setting);
     print_setting(label, "In the system's own settings:", &setting, doc);
 }
 

@@ -98,10 +98,12 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     struct text words = {0};
     add_trouble(tune, &words);
     text_add(&words, "%s", words.count ? " " : "");
-    add_placeholders(tune, &words);
-    text_add(&words, "%s", tune->placeholders ? " " : "");
     add_advice(tune, &words);
     web_sentence(&doc, tune_light(tune), text_of(&words));
+    text_clear(&words);
+    add_placeholders(tune, &words);
+    if (words.count)
+        web_sentence(&doc, light_of(true, true), text_of(&words));
     tune_objectives(tune, &doc);
     notes_print(tune->scenario, NULL, &doc);
     add_tiles(tune, &doc);

@@ -267,14 +267,14 @@ static void add_left_out(const struct tune *tune, struct text *text)
         if (!item->chaos)
             timeline++;
         else
-            *(item->action->traits & ACTION_BACKGROUND ? &stays : &goes) += 1;
+            *(item_is_everyday(scenario, item) ? &stays : &goes) += 1;
     }
     if (stays)
-        text_add(text, " Slowdowns from \"chaos\" are included.");
+        text_add(text, " Slowdowns and short cuts from \"chaos\" are included.");
     if (timeline || goes)
         text_add(text, " raftsim used the scenario's %s%s%s only to check for new problems.",
                  timeline ? "timeline" : "", timeline && goes ? " and the " : "",
-                 goes ? "chaos faults that stop nodes or cut links" : "");
+                 goes ? "chaos faults that cause outages" : "");
 }
 
 /* Does the latency between voters vary? */

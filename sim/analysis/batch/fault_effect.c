@@ -1,0 +1,103 @@
+#include "sim/analysis/batch/fault_effect.h"
+
+#include "sim/base/statistics.h"
+#include "sim/cluster/faults.h"
+#include "sim/observe/run/run.h"
+
+/* ---- from the action's hooks ---- */
+
+bool item_does(const struct item *item, uint64_t effects)
+{
+    const struct action *action = item->action;
+    const struct link_effect link =
+        action->link_effect ? action->link_effect(item->params) : (struct link_effect){0};
+    if (action_does(action, EFFECT(PARTITIONS)) || (link.loss == UINT64_MAX && !link.choosy))
+        return (effects & EFFECT(CUTS_LINKS)) != 0;
+    return action_does(action, effects);
+}
+
+static uint64_t step_under(const struct item *item, uint64_t draw, uint64_t step_ns)
+{
+    const struct deed deed = {.action = item->action, .params = item->params};
+    return item->action->on_step ? item->action->on_step(&deed, 1, draw, step_ns) : step_ns;
+}
+
+static uint64_t delay_under(const struct item *item, uint64_t draw, enum raft_message_kind kind)
+{
+    const struct deed deed = {.action = item->action, .params = item->params};
+    struct fate fate = {.copies = 1, .number = draw};
+    item->action->on_send(&deed, &(struct raft_message){.kind = kind, .from = 1, .to = 2}, &fate);
+    return fate.delay_ns;
+}
+
+uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
+{
+    enum { DRAWS = 400 };
+    bool delays = item_does(item, EFFECT(DELAYS) | EFFECT(REORDERS));
+    uint64_t step_ns = distribution_median(&scenario->step_time), most_ns = 0;
+    for (enum raft_message_kind kind = 0; kind < (delays ? RAFT_MSG_KINDS : 1); kind++) {
+        double added[DRAWS];
+        for (uint64_t i = 0; i < DRAWS; i++)
+            added[i] = (double)(delays ? delay_under(item, i, kind)
+                                       : max_u64(step_under(item, i, step_ns), step_ns) - step_ns);
+        statistics_sort(added, DRAWS);
+        most_ns = max_u64(most_ns, (uint64_t)added[DRAWS * 99 / 100]);
+    }
+    return most_ns;
+}
+
+uint64_t item_step_factor(const struct item *item)
+{
+    uint64_t growth_ns = step_under(item, 0, 2 * NS_PER_MS) - step_under(item, 0, NS_PER_MS);
+    return (growth_ns + NS_PER_MS - 1) / NS_PER_MS;
+}
+
+/* ---- from a run ---- */
+
+static struct run *run_once(const struct scenario *scenario)
+{
+    enum { EVENTS_MAX = 2000000 };
+    struct run *run = run_new();
+    run_execute(run, scenario, 1,
+                &(struct run_options){.event_limit = EVENTS_MAX, .stops_at_duration = true});
+    return run;
+}
+
+static bool is_healed(const struct scenario *scenario, const struct item *item)
+{
+    struct run *run = run_once(scenario);
+    const struct deed *deed = fault_find(
+        run->cluster, (struct fault_query){.item = 1 + (uint32_t)(item - scenario->items)});
+    bool healed = !deed || !deed->running;
+    run_free(run);
+    return healed;
+}
+
+bool item_never_ends(const struct scenario *scenario, const struct item *item)
+{
+    bool outlasts_run =
+        scenario->duration_ns && distribution_min(&item->length) >= scenario->duration_ns;
+    if (item->chaos || (item->for_given && !outlasts_run))
+        return false;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (item_does(&scenario->items[i], EFFECT(HEALS)))
+            return !is_healed(scenario, item);
+    return true;
+}
+
+static bool reaches(const struct cluster_state *cluster, uint32_t from, uint32_t to)
+{
+    return from == to || !cluster->cuts[from * cluster->stride + to];
+}
+
+bool ends_partly_connected(const struct scenario *scenario)
+{
+    struct run *run = run_once(scenario);
+    bool partly = false;
+    for (uint32_t a = 1; a <= scenario->node_count; a++)
+        for (uint32_t b = 1; b <= scenario->node_count; b++)
+            for (uint32_t c = 1; c <= scenario->node_count && reaches(run->cluster, a, b); c++)
+                partly |= reaches(run->cluster, a, c) != reaches(run->cluster, b, c);
+    run_free(run);
+    return partly;
+}

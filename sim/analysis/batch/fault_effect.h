@@ -1,0 +1,19 @@
+/* What a fault does, however the scenario spells it. The answers come from the action's own hooks,
+ * or from a run. */
+#ifndef SIM_ANALYSIS_BATCH_FAULT_EFFECT_H
+#define SIM_ANALYSIS_BATCH_FAULT_EFFECT_H
+
+#include "sim/scenario/scenario.h"
+
+/* Like action_does, but a partition and a loss of all packets count only as CUTS_LINKS. */
+bool item_does(const struct item *item, uint64_t effects);
+/* The p99 of the time that the fault adds to a step or a message. */
+uint64_t item_added_ns(const struct scenario *scenario, const struct item *item);
+/* The factor by which the fault multiplies the time of a step, rounded up. */
+uint64_t item_step_factor(const struct item *item);
+/* Is it a fault of the timeline that neither its length nor a heal ends? */
+bool item_never_ends(const struct scenario *scenario, const struct item *item);
+/* Does a run end with cut links that do not split the nodes into separate groups? */
+bool ends_partly_connected(const struct scenario *scenario);
+
+#endif

@@ -1,0 +1,119 @@
+#include "sim/analysis/batch/silence.h"
+
+#include <stdlib.h>
+
+#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/batch/quiet.h"
+#include "sim/cluster/faults.h"
+#include "sim/cluster/stream.h"
+
+/* No further seed starts after SEARCH_EVENTS. */
+enum { SEARCH_SEEDS = 32, SEARCH_EVENTS = 300000, RUN_EVENTS_MAX = 5000000 };
+
+struct last_message {
+    uint64_t at_ns, term;
+    uint32_t starts; /* of both nodes together */
+};
+
+struct search {
+    struct silence_query query;
+    bool *watched;             /* [item_count] */
+    struct last_message *last; /* [from * stride + to] */
+    uint64_t usual_ns;         /* some systems wait up to two heartbeat intervals */
+    uint64_t longest_ns;
+    const struct item *item;
+};
+
+static const struct item *fault_during(const struct search *search,
+                                       const struct cluster_state *cluster,
+                                       const struct record *record, uint64_t since_ns)
+{
+    const uint32_t ends[] = {record->peer, record->node};
+    for (size_t i = 0; i < countof(ends); i++) {
+        const struct fault_query query = {timespan_since(since_ns), .node = ends[i],
+                                          .from = ends[i], .to = ends[!i]};
+        for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
+            if (search->watched[deed->item])
+                return &cluster->scenario->items[deed->item];
+    }
+    return NULL;
+}
+
+static bool resets_timer(const struct search *search, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    if (search->query.of_brokers)
+        return record->message == RAFT_MSG_BROKER_HEARTBEAT;
+    return (RAFT_MSGS_OF_LEADER | RAFT_MSGS_OF_FOLLOWER) >> record->message & 1 &&
+           raft_set_has(&cluster->members.voters, record->node) &&
+           raft_set_has(&cluster->members.voters, record->peer);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct search *search = state;
+    if (!resets_timer(search, cluster, record))
+        return;
+    struct last_message *last = &search->last[record->peer * cluster->stride + record->node];
+    const struct last_message before = *last;
+    *last = (struct last_message){record->at_ns, record->term,
+                                  cluster->nodes[record->peer]->incarnation +
+                                      cluster->nodes[record->node]->incarnation};
+    uint64_t gap_ns = last->at_ns - before.at_ns;
+    if (before.starts != last->starts || before.term != last->term || gap_ns <= search->usual_ns ||
+        gap_ns > search->query.up_to_ns)
+        return;
+    const struct item *item = fault_during(search, cluster, record, before.at_ns);
+    if (item && gap_ns > search->longest_ns) {
+        search->longest_ns = gap_ns;
+        search->item = item;
+    } else if (!item && gap_ns <= 2 * search->query.heartbeat_ns) {
+        search->usual_ns = gap_ns;
+    }
+}
+
+static void subscribe(void *context, const struct cluster_state *cluster)
+{
+    struct search *search = context;
+    free(search->last);
+    search->last = allocate((size_t)cluster->stride * cluster->stride, sizeof *search->last);
+    cluster_subscribe(cluster, KINDS(RECORD_DELIVERED),
+                      (struct subscription){.observe = observe, .state = search});
+}
+
+static struct silence search_runs(const struct scenario *scenario, struct search *search)
+{
+    struct silence found = {0};
+    struct run *run = run_new();
+    uint64_t events = 0;
+    for (uint64_t seed = 1; !found.item && seed <= SEARCH_SEEDS && events < SEARCH_EVENTS; seed++) {
+        run_execute(run, scenario, seed,
+                    &(struct run_options){.event_limit = RUN_EVENTS_MAX,
+                                          .stops_at_duration = true,
+                                          .subscribe = subscribe,
+                                          .context = search});
+        events += run_cost(run);
+        if (search->longest_ns > search->usual_ns + search->query.above_ns)
+            found = (struct silence){search->item, search->longest_ns - search->usual_ns};
+    }
+    run_free(run);
+    return found;
+}
+
+struct silence silence_find(const struct scenario *scenario, struct silence_query query)
+{
+    struct search search = {query, allocate(scenario->item_count + 1, sizeof(bool)),
+                            .usual_ns = query.heartbeat_ns};
+    bool any = false;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *item = &scenario->items[i];
+        search.watched[i] = action_is_lasting_fault(item->action) &&
+                            !action_does(item->action, EFFECTS_ENDING_PROCESS) &&
+                            !item_is_everyday(scenario, item);
+        any |= search.watched[i];
+    }
+    const struct silence found = any ? search_runs(scenario, &search) : (struct silence){0};
+    free(search.watched);
+    free(search.last);
+    return found;
+}
