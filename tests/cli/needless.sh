@@ -93,10 +93,10 @@ measure "syncs above a histogram's last bucket" 1 \
 expect "placeholder delays" 1 "$program" tune "$etcd" --needless --set invented_delays=true
 tells "give no verdict" "CANNOT TELL: the delays were not measured" "invented"
 slow='{"at": "0s", "do": "disk-slow", "node": "all", "fsync": {"mixture": [[5000, "1ms"], [1, "800ms"]]}, "for": "60s"}'
-expect "a shorter timeout on a disk that the timeline slows for a while" 0 "$program" compare "$etcd" --runs 20 \
+expect "a shorter timeout on a disk that the timeline slows throughout" 0 "$program" compare "$etcd" --runs 20 \
     --both duration=60s --both "timeline=[$slow, {\"at\": \"30s\", \"do\": \"crash\", \"node\": \"leader\"}]" \
     --set cluster.raft.tick=30ms
-tells "is not advised" "NOT ADVISED" "disk-slow"
+tells "is worse" "B IS WORSE" "disk-slow"
 expect "a shorter broker session on a lossy network" 0 "$program" compare scenarios/elector/elector-broker-stays-down.json \
     --runs 20 --both network.loss=0.002 --set elector.timeout=2200ms
 tells "is not advised either" "NOT ADVISED"

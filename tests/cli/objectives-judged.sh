@@ -65,8 +65,8 @@ has "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.obje
 read -ra advice < <(jq -r .recommended.flags "$folder/out")
 json "a sweep passes that advice" 0 sweep "$slow" "${advice[@]}"
 json "tune does not pass an undecided objective" 6 tune "$fast" --budget 100ms --runs 20 --objective 'client.wait_ms.p99<=9s'
-json "needless elections are undecided if recurring cuts are left out" 6 baseline save "$fast" \
-    --objective 'needless_per_month<=1' --set 'chaos=[{"do": "isolate", "node": "random", "every": "10m", "for": "2s"}]'
+json "needless elections are undecided if recurring long cuts are left out" 6 baseline save "$fast" \
+    --objective 'needless_per_month<=1' --set 'chaos=[{"do": "isolate", "node": "random", "every": "10m", "for": "20s"}]'
 
 json "explain runs a scenario that misses an objective" 0 explain "$slow" --runs 4
 has "its failover is not ordinary, and a fix is advised" \

@@ -140,7 +140,7 @@ plan lossy '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
   "timeline": [{"at": "3s", "do": "loss", "probability": 0.9, "for": "500ms"}]}'
 tune "half a second of heavy loss, which the present leader outlasts" 0 "$folder/lossy.json" "${quick[@]}" --format json
 holds "forbids the timeouts that would depose it" json "best['timeout_ms'] >= 500 and \
-    'deposed more running leaders than the current timeout' in page['why_not_shorter']"
+    'fault delayed heartbeats by' in page['why_not_shorter']"
 
 # ---- how far it searches ----
 

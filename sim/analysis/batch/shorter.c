@@ -226,7 +226,7 @@ static bool needless_may_rise(const struct scenario *was, const struct scenario 
            has_longer_tail(&was->step_time, &is->step_time, timeout_ns);
 }
 
-bool needless_rise(const struct scenario *was, const struct scenario *is, struct text *why)
+bool needless_rise(const struct scenario *was, const struct scenario *is, struct needless rates[2])
 {
     enum { PRECISE_HITS = 200 };
     if (!needless_may_rise(was, is) || delays_are_placeholders(is))
@@ -240,17 +240,12 @@ bool needless_rise(const struct scenario *was, const struct scenario *is, struct
         before = estimate(was, of_elector, PRECISE_HITS);
         after = estimate(is, of_elector, PRECISE_HITS);
     }
-    if (after.bounds.low <= before.bounds.high)
-        return false;
-    text_add(why, "needless elections per month rise from ");
-    needless_figure(&before, why);
-    text_add(why, " to ");
-    needless_figure(&after, why);
-    text_add(why, ", and the limit is %s", per_month(needless_limit(is)).text);
-    return true;
+    rates[0] = before;
+    rates[1] = after;
+    return after.bounds.low > before.bounds.high;
 }
 
-static bool timeouts_suffice(const struct scenario *scenario)
+bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
         return false;
@@ -281,25 +276,20 @@ static bool variant_with_timers(struct scenario *variant, const struct scenario 
 /* A timeout is excessive if one that is this many times shorter would suffice. */
 enum { EXCESS_FACTOR = 3 };
 
-static bool timeouts_are_excessive(const struct scenario *scenario)
+bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is)
 {
-    struct raft_options timers = *voter_timers(scenario);
+    if (voter_timeout_ns(is) / EXCESS_FACTOR <= voter_timeout_ns(was))
+        return false;
+    struct raft_options timers = *voter_timers(is);
     uint64_t *times[] = {&timers.tick_ns,       &timers.heartbeat,     &timers.election_base,
                          &timers.election_min,  &timers.election_max,  &timers.candidate_min,
                          &timers.candidate_max, &timers.quorum_timeout};
     for (size_t i = timers.tick_ns ? 1 : countof(times); i-- > 0;)
         *times[i] /= EXCESS_FACTOR;
     struct scenario shorter;
-    bool excessive =
-        !variant_with_timers(&shorter, scenario, &timers) || timeouts_suffice(&shorter);
+    bool excessive = !variant_with_timers(&shorter, is, &timers) || timeouts_suffice(&shorter);
     scenario_close(&shorter);
     return excessive;
-}
-
-bool longer_is_justified(const struct scenario *was, const struct scenario *is)
-{
-    return timeouts_suffice(is) && (voter_timeout_ns(is) / EXCESS_FACTOR <= voter_timeout_ns(was) ||
-                                    !timeouts_are_excessive(is));
 }
 
 bool needless_exceed(const struct scenario *scenario, struct text *why)

@@ -4,6 +4,7 @@
 #ifndef SIM_ANALYSIS_BATCH_SHORTER_H
 #define SIM_ANALYSIS_BATCH_SHORTER_H
 
+#include "sim/analysis/batch/needless.h"
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
@@ -28,12 +29,13 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
-/* Does the change raise their rate significantly, to above that limit? `why` gets a clause. The
- * answer for placeholder delays is no. */
-bool needless_rise(const struct scenario *was, const struct scenario *is, struct text *why);
-/* Given that the timeouts of `was` are too short: are the new ones long enough, but not far longer
- * than needed? */
-bool longer_is_justified(const struct scenario *was, const struct scenario *is);
+/* Does the change raise their rate significantly, to above that limit? If so, `rates` gets both
+ * estimates. The answer for placeholder delays is no. */
+bool needless_rise(const struct scenario *was, const struct scenario *is, struct needless rates[2]);
+/* Are the election timeouts known to be long enough for the scenario's own delays? */
+bool timeouts_suffice(const struct scenario *scenario);
+/* Does the change lengthen them by far more than that takes? */
+bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is);
 /* Is this election timeout shorter than the scenario's system asks for on its links? */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);
 

@@ -205,7 +205,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return verdict->reason ? gate_of(verdict->worth) : veto_gate(verdict, gate_of(verdict->worth));
+    return veto_gate(verdict, gate_of(verdict->worth));
 }
 
 bool change_has_caveat(const struct change_verdict *verdict)

@@ -18,16 +18,69 @@ void veto_weigh(struct change_verdict *verdict, const struct scenario *const pla
         verdict->worth = WORTH_MIXED;
 }
 
+static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
+                            const struct needless *before, const struct needless *after,
+                            double limit)
+{
+    struct text *words = &verdict->reason_words;
+    verdict->worth = worth;
+    verdict->reason = REASON_NEEDLESS;
+    text_clear(&verdict->too_short);
+    text_clear(words);
+    text_add(words, "needless elections per month %s from ",
+             worth == WORTH_WORSE ? "rise" : "fall");
+    needless_figure(before, words);
+    text_add(words, " to ");
+    needless_figure(after, words);
+    text_add(words, " (limit: %s)", per_month(limit).text);
+}
+
+/* Fewer needless elections pay for the slower failover of a longer timeout, and for nothing else.
+ */
+static bool has_other_cost(const struct change_verdict *verdict, const struct scenario *before,
+                           const struct scenario *after)
+{
+    const struct comparison *decider = verdict->decider;
+    return verdict->reason || verdict->harms.verdict != WORTH_SAME || !decider->tolerance.title ||
+           isinf(decider->loss) || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
+           (verdict->worth != WORTH_SAME && !shortens_timeouts(after, before)) ||
+           timeouts_are_excessive(before, after);
+}
+
+static void weigh_needless(struct change_verdict *verdict, const struct scenario *before,
+                           const struct scenario *after)
+{
+    struct needless rates[2];
+    if (verdict->worth != WORTH_WORSE && needless_rise(before, after, rates)) {
+        decide_by_rates(verdict, WORTH_WORSE, &rates[0], &rates[1], needless_limit(after));
+    } else if (verdict->worth == WORTH_BETTER || verdict->worth == WORTH_WORSE ||
+               has_other_cost(verdict, before, after)) {
+        return;
+    } else if (needless_rise(after, before, rates)) {
+        decide_by_rates(verdict, WORTH_BETTER, &rates[1], &rates[0], needless_limit(after));
+    } else if (verdict->too_short.count && timeouts_suffice(after)) {
+        verdict->reason = REASON_NEEDLESS;
+        text_add(&verdict->reason_words, "the longer timeout is needed. %.*s",
+                 (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
+    }
+}
+
 void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after)
 {
     if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == WORTH_BETTER)
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
+    const struct rate *broken = &verdict->decider->rates[RATE_BROKEN];
+    if (!broken->sides[0].hits && !broken->sides[1].hits)
+        weigh_needless(verdict, before, after);
 }
 
 enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise)
 {
-    bool only_vetoed = verdict->too_short.count && verdict->of_criteria == WORTH_BETTER &&
-                       !verdict->undecided && !verdict->unexercised.count;
-    return only_vetoed ? VERDICT_PASS : otherwise;
+    bool accepted =
+        verdict->reason ? verdict->reason == REASON_NEEDLESS : verdict->of_criteria == WORTH_BETTER;
+    return verdict->too_short.count && accepted && !verdict->undecided &&
+                   !verdict->unexercised.count
+               ? VERDICT_PASS
+               : otherwise;
 }

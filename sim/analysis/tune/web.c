@@ -103,7 +103,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     text_clear(&words);
     add_placeholders(tune, &words);
     if (words.count)
-        web_sentence(&doc, light_of(true, true), text_of(&words));
+        web_verdict(&doc, light_of(true, true), "WARNING:", text_of(&words));
     tune_objectives(tune, &doc);
     notes_print(tune->scenario, NULL, &doc);
     add_tiles(tune, &doc);
