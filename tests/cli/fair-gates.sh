@@ -19,6 +19,9 @@ tells "  and the symptom is reported as gone" "B IS BETTER" "is gone in all 24 r
 expect "  but run still fails these checks" 1 "$program" run "$folder/rejoin.json" --set pre-vote=true
 expect "  and test fails a check that the change adds" 1 "$program" test "$folder/rejoin.json" --runs 24 \
     --set pre-vote=true --set 'expect.terms.failed=>= 9'
+expect "a failed check on a neutral metric does not count against a fix" 0 "$program" compare "$folder/rejoin.json" \
+    --strict --runs 24 --set pre-vote=true --both 'expect.leaders.count=>= 2'
+holds "  and follows the verdict" says_like '^B IS BETTER.*failed a check'
 
 expect "less lost data for a longer outage is mixed" 6 "$program" compare scenarios/unclean-election.json \
     --strict --runs 12 --set unclean.leader.election.enable=false

@@ -54,7 +54,8 @@ static int rank_of(const struct compare_report *report, const struct compare_fin
         return 2 * worth_rank(worth_of_metric(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * worth_rank(WORTH_UNSURE);
-    if (harms->verdict == WORTH_SAME && !harms_remain(harms))
+    bool only_checks = change->worth == WORTH_BETTER && !harms->harms[1];
+    if (harms->verdict == WORTH_SAME && (only_checks || !harms_remain(harms)))
         return 2 * worth_rank(WORTH_SAME) + 1;
     return 2 * worth_rank(worth_worst(harms->verdict, WORTH_BETTER)) - 1;
 }
