@@ -12,6 +12,9 @@ explain() # items of the timeline, flags ...
 holds "the best fix for pauses is to avoid them" advised 1 "Avoid long pauses"
 holds "  and the best setting follows with its effect and cost" \
     advised setting "election-timeout =" "goes from" "Cost:" "--set cluster.raft.election_ticks"
+explain '{"at": "10s", "do": "stop", "node": "follower", "for": "20s"}, {"at": "28s", "do": "stop", "node": "leader"}' \
+    --set 'cluster.raft={"preset": "nomad", "remove_dead_after": "4s"}' --set duration=70s
+tells "min_quorum is named without -v" "min_quorum = 3"
 "$program" explain scenarios/half-link-tcp.json --runs 2 >"$folder/out"
 holds "a setting that comes first is not repeated" test "$(grep -c '^  setting' "$folder/out")" -eq 0
 

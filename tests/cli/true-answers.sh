@@ -82,7 +82,7 @@ cat >"$folder/j.log" <<'END'
 2026-05-06T08:09:00.200Z [ERROR] agent.server.raft: peer has newer term, stopping replication: peer="{Voter c 10.1.1.3:8300}"
 2026-05-06T08:09:00.201Z [INFO]  agent.server.raft: entering follower state: follower="Node at 10.1.1.1:8300 [Follower]" leader=
 END
-diagnose >"$folder/out"
+diagnose --format text >"$folder/out"
 tells "the summary names the member that deposed the leader" "10.1.1.3, which had been silent, came back with a newer term"
-sed -i 2d "$folder/j.log" && diagnose >"$folder/out"
+sed -i 2d "$folder/j.log" && diagnose --format text >"$folder/out"
 tells "  and claims no silence that was not logged" "10.1.1.3 answered it with a newer term"
