@@ -1,7 +1,7 @@
 """`compare` never rates a fix that `explain` advises as worse.
 
 usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
-Prints the command for each failure. The last line has the counts."""
+Prints the command for each failure, and for each fix that leaves some runs unsafe. The last line has the counts."""
 import json
 import shlex
 import subprocess
@@ -39,7 +39,7 @@ def main():
         for results in pool.map(check, files):
             for verdict, command in results:
                 verdicts[verdict] += 1
-                if verdict in ("worse", "error"):
+                if verdict in ("worse", "error", "unsafe"):
                     print(f"{verdict}: raftsim {shlex.join(command)} --runs {RUNS}", flush=True)
     print(f"{sum(verdicts.values())} fixes in {len(files)} scenarios: {dict(verdicts)}")
     sys.exit(not verdicts or "worse" in verdicts or "error" in verdicts)
