@@ -13,6 +13,7 @@
 #include "sim/base/quantity.h"
 #include "sim/base/terminal.h"
 #include "sim/cli/command.h"
+#include "sim/observe/measure/metric.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
@@ -175,6 +176,22 @@ bool take_setting(void *field, const char *argument, struct error *error)
     if (*flag->deployed_item && setting_has_key(argument, DEPLOYED_KEY))
         note_override(argument, flag->deployed_item);
     return take_assignment(field, argument, "PATH=VALUE", error);
+}
+
+bool take_metrics(void *field, const char *argument, struct error *error)
+{
+    enum { ASKED_MAX = 6 };
+    struct settings_flag *flag = field;
+    struct metric_ref ref;
+    struct suggestion nearest;
+    if (!metric_resolve(argument, &ref, &nearest))
+        return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
+    if (strncmp(argument, "messages.", 9) == 0 && strchr(argument + 9, '.'))
+        return refuse(error, "'%.80s' is measured only in single runs", argument);
+    if (flag->settings.count == ASKED_MAX)
+        return refuse(error, "at most %d metrics are allowed", ASKED_MAX);
+    flag->items[flag->settings.count++] = argument;
+    return true;
 }
 
 bool take_matrix(void *field, const char *argument, struct error *error)

@@ -162,6 +162,8 @@ bool take_count(void *field, const char *argument,
                 struct error *error); /* uint64_t, 1 .. 2^53 - 1 */
 bool take_duration(void *field, const char *argument, struct error *error);  /* uint64_t ns, > 0 */
 bool take_tolerance(void *field, const char *argument, struct error *error); /* double: "5%" */
+bool take_metrics(void *field, const char *argument,
+                  struct error *error);                                   /* struct settings_flag */
 bool take_matrix(void *field, const char *argument, struct error *error); /* struct settings_flag */
 bool take_setting(void *field, const char *argument,
                   struct error *error); /* struct settings_flag */

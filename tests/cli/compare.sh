@@ -104,8 +104,8 @@ holds "has the verdict and the failures" \
     json "c['verdict'] == 'unsafe' and [(f['side'], f['runs']) for f in page['failures']] == [('A', 20), ('B', 20)]"
 compare "a matrix with an unsafe setting" 3 --runs 20 --both cluster.raft.persist_after_send=false \
     --matrix cluster.raft.persist_after_send=false,true
-holds "begins with it" begins "$folder/out" "^SAFETY BROKEN: at true in 20 of 20 runs"
-holds "and marks its row" said "^true  *unsafe "
+holds "begins with it" begins "$folder/out" "^SAFETY BROKEN: at persist after send on in 20 of 20 runs"
+holds "and marks its row" said "^on  *unsafe "
 
 # ---- what the usual failover does not show ----
 

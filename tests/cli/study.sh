@@ -19,9 +19,10 @@ values() # of --matrix
 }
 
 study timeout "$crash" 400 --matrix election-timeout=1000..3000:1000
-tells "  its headline has the trend, and the best and worst value" "Failover rises with election-timeout: p50 goes from" \
+tells "  its headline has the trend, and the best and worst value" "Client wait rises with election-timeout: p50 goes from" \
     "Best: 1000 ms. Worst: 3000 ms. No harm was found."
 tells "  its table has the unit, and the PDF is named" "election-timeout (ms)" "such as crash.pdf."
+holds "  the first chart shows the result that decides" test "$(grep -o 'crash[a-z_-]*\.pdf' "$folder/timeout/index.html" | head -n 1)" = crash-client_wait.pdf
 holds "  the chart names its bands" grep -q "bands are 95 % confidence" "$folder/timeout/crash.svg"
 holds "  the axis has the unit of the setting" grep -q "election-timeout (s)" "$folder/timeout/crash.svg"
 for ending in svg png pdf; do
@@ -30,17 +31,17 @@ done
 holds "  and the PDF is one" test "$(head -c 4 "$folder/timeout/crash.pdf")" = %PDF
 
 study nodes "$crash" 200 --matrix cluster.nodes=7,3,5
-tells "  values may come in any order" "Failover falls with cluster.nodes" "Best: 7 nodes or 5 nodes. Worst: 3 nodes."
+tells "  values may come in any order" "Client wait falls with cluster size" "Best: 7 nodes. Worst: 3 nodes."
 study grid "$crash" 40 --matrix network.loss=1%,10% --matrix disk.fsync=1ms..100ms:x10
 holds "  a percentage can name a tick" grep -q ">10%<" "$folder/grid/crash-map.svg"
 study presets "$crash" 100 --matrix cluster.raft.preset=etcd-3.6,nomad,raft-rs-0.7
-tells "  names have no direction" "Failover depends on cluster.raft.preset" "Best: etcd-3.6."
+tells "  names have no direction" "Client wait depends on preset" "Best: etcd-3.6."
 study kafka scenarios/kraft-broker-crash.json 12 --matrix broker.session.timeout.ms=9000,18000
-tells "  a row whose checks fail is not the best" "Best passing value: 9000 ms." "checks fail in 1 of 2 rows; one failing check is partition"
+tells "  a row whose checks fail is not the best" "Best: 9000 ms." "checks fail in 1 of 2 rows; one failing check is partition"
 
 report() { "$program" report "$crash" --out "$folder/any" "$@" 2>&1; }
 expect "values that are far apart" 0 report --runs 5 --matrix disk.fsync=1ms..64ms:x2
-holds "  get a logarithmic axis" grep -q "disk.fsync (ms, log scale)" "$folder/any/crash.svg"
+holds "  get a logarithmic axis" grep -q "disk fsync (ms, log scale)" "$folder/any/crash.svg"
 tells "  and few runs show no trend" "too few samples to show a trend"
 holds "  nor a best value" lacks "Best"
 holds "  and the legend leaves out the absent p99" lacks "p99"
@@ -50,10 +51,10 @@ holds "  and marked in the chart" grep -q "all (harm in 30 runs)" "$folder/any/c
 expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
     --set 'until={"recovered": "20s"}' --strict
 expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
-tells "  is not the best" "Best: 1000 ms." "vetoed"
+tells "  is not the best" "Best without a veto: 1000 ms." "rules out 500 ms" "vetoed"
 
 expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
-tells "  is a change, in the order of the values" "Failover falls with cluster.nodes: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."
+tells "  is a change, in the order of the values" "Client wait falls with cluster size: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."
 holds "  and its cold start is not shown as convergence" says_like " 2 harm - "
 tells "  and the legend explains its mark" '">=" marks a lower bound'
 expect "values in falling order" 6 report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
@@ -66,11 +67,11 @@ tells "  is named" "Harm occurred at all"
 holds "  but ranks no row" lacks "Worst"
 expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'
-tells "  is no trend" "Failover shows no clear change"
+tells "  is no trend" "Every value of client timeout gives the same runs"
 expect "a change within the tolerance" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --tolerance 1000%
 holds "  ranks no row" lacks "Worst"
 expect "a named metric that does not change" 0 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric leader_changes
-holds "  keeps the headline" said "^leader_changes shows no clear change"
+holds "  keeps the headline" says_like "^leader_changes: p50 is 1. leader_changes shows no clear change"
 expect "rows that are all better than A" 0 "$program" compare "$crash" --runs 30 --both election-timeout=8000 --matrix disk.fsync=1ms,200ms \
     --both disk.fsync=500ms
 holds "  have no worst" lacks "Worst"
@@ -80,7 +81,7 @@ expect "nodes outside the zones" 0 report --runs 1 --matrix cluster.nodes=3,5,7 
 tells "  are noted for each row" "Note on 5 nodes: n4, n5 are not in any zone" "A similar note applies to 7 nodes."
 
 expect "a single value" 0 report --runs 10 --matrix cluster.nodes=3
-holds "  has no trend" said "^Failover: p50 is "
+holds "  has no trend" said "^Client wait: p50 is "
 expect "expected violations" 0 "$program" compare scenarios/read-local.json --runs 20 --matrix network.loss=0,1%
 holds "  still come first" says_like "^SAFETY BROKEN: at 0 in [0-9]+ of 20 runs \(as expected\)"
 long=$folder/a-folder-whose-name-is-longer-than-any-label
@@ -118,12 +119,12 @@ import json
 rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
-tells "a metric without values does not hide a slower failover" "no value for --metric" "Failover rises with"
+tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.01 s and 2.51 s"
 tells "  and does not clear the rows" "cannot tell whether 2 of 2 rows are worse than A"
 "$program" new --zones 3 --fault zone |
     jq 'del(.objectives) | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
 "$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"
-tells "a row with a harm does not tie with a clean one" "Best passing value: 3 nodes"
+tells "a row with a harm does not tie with a clean one" "Best: 3 nodes"
 holds "  so no harm is blamed on the clean one" lacks -E "3 nodes or|harm occurs there too"
 tells "a size at which one zone holds half of the voters gets a note" "Note on 4 nodes: Zone a holds 2 of the 4 voters"
 

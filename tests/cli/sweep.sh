@@ -171,7 +171,7 @@ expect "a failover that never happened misses its expectation" 1 "$program" swee
 holds "with a reason instead of null" said "FAILED.*<= 3s  *no failover happened"
 expect "a matrix of two metrics" 0 "$program" compare "$plan" --runs 20 \
     --matrix cluster.raft.pre_vote=false,true --metric failover.total_ms --metric availability
-holds "has a table in the unit of each" says_like "total_ms p50 false 1\\.[0-9]+ s .* availability p50 false 0\\.[0-9]{3}"
+holds "has a table in the unit of each" says_like "total_ms p50 pre-vote off 1\\.[0-9]+ s .* availability p50 pre-vote off 0\\.[0-9]{3}"
 
 lost() { echo "timeline=[{\"at\": \"3s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"$1\"},
     {\"at\": \"9s\", \"do\": \"crash\", \"node\": \"all\"}]"; }

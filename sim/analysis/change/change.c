@@ -179,6 +179,16 @@ struct change_trial *change_try(const struct scenario *before, const struct scen
     return trial;
 }
 
+struct change_verdict change_between(const struct runs *runs, const struct criteria *criteria,
+                                     uint32_t before, uint32_t after, double tolerance)
+{
+    struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
+    judge_criteria(&verdict, criteria, tolerance);
+    weigh_harms(&verdict);
+    weigh_acks(&verdict);
+    return verdict;
+}
+
 void change_trial_free(struct change_trial *trial)
 {
     change_close(&trial->verdict);

@@ -62,6 +62,11 @@ struct change_trial *change_try(const struct scenario *before, const struct scen
                                 uint64_t first_seed, uint64_t seeds, uint32_t jobs);
 void change_trial_free(struct change_trial *trial);
 
+/* Compares two rows of a study like change_judge, but without the veto and without the search for
+ * settings that no run exercised. */
+struct change_verdict change_between(const struct runs *runs, const struct criteria *criteria,
+                                     uint32_t before, uint32_t after, double tolerance);
+
 /* ---- words.c ---- */
 
 /* What stands for "B IS BETTER" if B's shorter timeout is vetoed. */

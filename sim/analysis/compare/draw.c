@@ -28,12 +28,6 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
     return samples;
 }
 
-struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
-                                  uint32_t metric)
-{
-    return samples_to_draw(&report_comparison(report, side ? side : 1, metric)->samples[side > 0]);
-}
-
 const struct comparison *compare_charted(const struct compare_report *report)
 {
     const struct comparison *c = report->variants[1].change.decider;

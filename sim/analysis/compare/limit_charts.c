@@ -18,6 +18,9 @@ const struct objective_answer *answer_like(const struct objective_answers *answe
     return NULL;
 }
 
+/* A longer name gets a line of its own. */
+enum { NAME_COLUMNS = 16 };
+
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
              const char *words)
 {
@@ -32,12 +35,15 @@ void bar_add(struct diagram *diagram, double top, struct value value, enum colou
 static void add_lane(struct diagram *diagram, const struct objective_answer *answer,
                      const char *name, double top)
 {
-    enum { NAME_COLUMNS = 16 };
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
     struct text words = {0};
-    text_shortened(&words, name, NAME_COLUMNS);
-    text_add(&words, ": %s, %s", answer->value_text, objective_state_name(answer->state));
+    if (text_width(name) > NAME_COLUMNS)
+        series_words(diagram_add(diagram, SERIES_WORDS, BLACK, NULL), (double[]){0, top + .12},
+                     name);
+    else
+        text_add(&words, "%s: ", name);
+    text_add(&words, "%s, %s", answer->value_text, objective_state_name(answer->state));
     bar_add(diagram, top, answer->value, colours[answer->state], text_of(&words));
     text_close(&words);
 }
@@ -47,9 +53,12 @@ static struct diagram chart_of(const struct judged_settings *settings,
 {
     enum { LANE_PIXELS = 46 };
     const struct bound *limit = wanted->limit;
+    double lane = 1;
+    for (uint32_t i = 0; i < settings->count; i++)
+        lane = text_width(settings->names[i].text) > NAME_COLUMNS ? 1.4 : lane;
     struct diagram diagram = {.x = {.label = "value", .time = limit->time, .to = limit->number},
-                              .y = {.label = "", .lanes = true, .to = settings->count},
-                              .height = settings->count * LANE_PIXELS};
+                              .y = {.label = "", .lanes = true, .to = settings->count * lane},
+                              .height = (uint32_t)(settings->count * lane * LANE_PIXELS)};
     objective_name_text(wanted, &diagram.title);
     text_add(&diagram.note, "%s per setting",
              short_counted(settings->answers[0]->runs, "run").text);
@@ -57,10 +66,11 @@ static struct diagram chart_of(const struct judged_settings *settings,
     for (uint32_t i = 0; i < settings->count; i++) {
         const struct objective_answer *answer = answer_like(settings->answers[i], wanted);
         if (answer)
-            add_lane(&diagram, answer, settings->names[i].text, settings->count - i);
+            add_lane(&diagram, answer, settings->names[i].text,
+                     (settings->count - i - 1) * lane + 1);
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
-    diagram_mark(&diagram, (double[]){limit->number, settings->count}, BLACK, "limit");
+    diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
     return diagram;
 }
 

@@ -50,6 +50,7 @@ void parameter_close(struct parameter *parameter)
     while (parameter->count)
         free(parameter->settings[--parameter->count]);
     free(parameter->path);
+    text_close(&parameter->title);
 }
 
 /* ---- ranges ---- */

@@ -6,6 +6,7 @@
 
 struct parameter {
     char *path;
+    struct text title;         /* for people: "disk-slow fsync" */
     char *settings[SIDES_MAX]; /* "PATH=VALUE" */
     uint32_t count;
     bool of_files; /* the values are scenarios, and set no key */
@@ -34,5 +35,16 @@ struct amount {
     double number;
 };
 struct amount amount_read(const char *text, size_t size);
+
+/* ---- parameter_names.c ---- */
+
+void parameter_set_title(struct parameter *parameter, const struct scenario *scenario);
+bool parameter_is_switch(const char *value);
+/* Adds a value for a column that has the title: "on", "150ms-155ms". The text is not escaped. */
+void parameter_plain_value(const char *value, struct text *text);
+/* Adds a value for a sentence or a key: "pre-vote on", "5 nodes", "1000 ms". */
+void parameter_label(const struct parameter *parameter, const char *value, struct text *text);
+/* Do its labels show which parameter they belong to? */
+bool parameter_labels_name_it(const struct parameter *parameter);
 
 #endif

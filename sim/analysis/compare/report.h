@@ -178,9 +178,6 @@ bool compare_draw_objectives(const struct compare_report *report, const char *fo
                              const char *name, struct doc *page, struct error *error);
 /* Copies the finite values of a sample. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample);
-/* The values of one side in a printed metric. The caller frees `items`. */
-struct drawn_samples side_samples(const struct compare_report *report, uint32_t side,
-                                  uint32_t metric);
 /* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
 void add_side_name(const struct compare_report *report, uint32_t side, struct text *text);
 /* The charts, and index.html, which is written even if there is nothing to draw.

@@ -140,8 +140,10 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
     for (uint32_t side = 0; side < report->side_count; side++)
         if (!read_side(report, request, side, error))
             return false;
-    for (uint32_t i = 0; i < report->axis_count; i++)
+    for (uint32_t i = 0; i < report->axis_count; i++) {
+        parameter_set_title(&report->axes[i], &report->variants[report->first_row].scenario);
         report->axes[i].in_ms = is_in_ms(&report->axes[i], report->variants[0].scenario.preset);
+    }
     for (uint32_t side = 1; side < report->side_count; side++)
         if (report->variants[side].scenario.until_failover !=
             report->variants[0].scenario.until_failover)
@@ -214,15 +216,6 @@ struct short_text side_id(const struct compare_report *report, uint32_t side)
     return id;
 }
 
-/* A bare number reads badly in a sentence. */
-static const char *unit_of(const struct parameter *axis, const char *value)
-{
-    if (setting_has_key(axis->path, "cluster.nodes") &&
-        amount_read(value, strlen(value)).unit == AMOUNT_PLAIN)
-        return strcmp(value, "1") == 0 ? " node" : " nodes";
-    return axis->in_ms ? " ms" : "";
-}
-
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
     enum { NAME_COLUMNS = 36 };
@@ -230,8 +223,17 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     struct text values = {0};
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
         text_add(&values, "%s", i ? " / " : "");
-        text_escape(&values, report->variants[side].values[i]);
-        text_add(&values, "%s", unit_of(&report->axes[i], report->variants[side].values[i]));
+        parameter_label(&report->axes[i], report->variants[side].values[i], &values);
+    }
+    if (text_width(text_of(&values)) > NAME_COLUMNS) { /* Shortening could remove a value. */
+        struct text plain = {0};
+        for (uint32_t i = 0; i < report->axis_count; i++) {
+            text_add(&plain, "%s", i ? " / " : "");
+            parameter_plain_value(report->variants[side].values[i], &plain);
+        }
+        text_clear(&values);
+        text_escape(&values, text_of(&plain));
+        text_close(&plain);
     }
     struct text cut = {0};
     for (size_t width = NAME_COLUMNS; values.count && width >= 3; width--) {

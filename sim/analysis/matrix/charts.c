@@ -22,11 +22,6 @@ struct canvas {
     struct text labels[2]; /* of its axes */
 };
 
-static struct short_text row_name(const struct canvas *canvas, uint32_t row)
-{
-    return side_name(canvas->report, canvas->report->first_row + row);
-}
-
 static bool is_marked(const struct canvas *canvas, uint32_t row)
 {
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
@@ -66,12 +61,13 @@ static void finish(struct canvas *canvas, const char *suffix, const char *captio
     text_close(&file);
 }
 
-/* "failover p99 by network.loss" */
+/* "failover p99 by network loss" */
 static void set_title(struct canvas *canvas, const char *what, const char *statistic)
 {
     text_add(&canvas->diagram.title, "%s%s%s by", what, *statistic ? " " : "", statistic);
     for (uint32_t i = 0; i < canvas->report->axis_count; i++)
-        text_add(&canvas->diagram.title, "%s %s", i ? " and" : "", canvas->report->axes[i].path);
+        text_add(&canvas->diagram.title, "%s %s", i ? " and" : "",
+                 text_of(&canvas->report->axes[i].title));
 }
 
 /* ---- axes ---- */
@@ -128,9 +124,10 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
         text_add(next_note(canvas), "p99 is missing where there are fewer than %d samples",
                  RESULT_P99_SAMPLES);
     text_add(&canvas->labels[1], "%s",
-             course->is_time || course->named ? course->title
-             : row->of_partitions             ? "partition leader changes per run"
-                                              : "terms per run");
+             course->source == COURSE_HARM          ? "runs"
+             : course->is_time || !course->in_table ? course->title
+             : row->of_partitions                   ? "partition leader changes per run"
+                                                    : "terms per run");
     return value_axis(text_of(&canvas->labels[1]), course->is_time, extent);
 }
 
@@ -153,7 +150,7 @@ static struct axis parameter_axis(struct canvas *canvas)
     bool log =
         extent.least > 0 && extent.most >= LOG_FROM * extent.least && 2 * low > parameter->count;
     double margin = span > 0 ? span / 30 : 1;
-    text_shortened(&canvas->labels[0], parameter->path, NAME_COLUMNS - 10);
+    text_shortened(&canvas->labels[0], text_of(&parameter->title), NAME_COLUMNS - 10);
     text_add(&canvas->labels[0], "%s", scale->is_percent ? " (%)" : "");
     return (struct axis){.label = text_of(&canvas->labels[0]),
                          .time = scale->is_time,
@@ -186,8 +183,10 @@ static struct line line_from(const struct canvas *canvas, uint32_t first)
         if (i == canvas->along)
             continue;
         text_add(&line.name, "%s", line.name.count ? ", " : "");
-        text_shortened(&line.name, text_of(&canvas->matrix->table.rows[first].keys[i]),
-                       NAME_COLUMNS);
+        struct text label = {0};
+        parameter_label(&report->axes[i], matrix_variant(canvas->matrix, first)->values[i], &label);
+        text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
+        text_close(&label);
     }
     for (uint32_t row = first; line.count < report->axes[canvas->along].count; row += stride) {
         uint32_t at = line.count++;
@@ -316,10 +315,15 @@ static void add_bars(struct canvas *canvas, const struct course *course, int fig
 
 static void fill_lanes(struct canvas *canvas, const struct course *course)
 {
-    enum { LANE_PIXELS = 46 };
+    enum { LANE_PIXELS = 46, TALL_LANE_PIXELS = 72, MARK_COLUMNS = 22 };
     struct diagram *diagram = &canvas->diagram;
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
-    diagram->height = rows * LANE_PIXELS;
+    bool two_lines = false;
+    for (uint32_t row = 0; row < rows; row++)
+        two_lines |=
+            is_marked(canvas, row) &&
+            text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
+    diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
     diagram->x = course_axis(canvas, course, FIGURE_TYPICAL, FIGURE_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
     text_add(&diagram->y.ticks, "'' 0");
@@ -330,25 +334,43 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
     struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
     for (uint32_t row = 0; row < rows; row++) {
         const struct table_row *own = &canvas->matrix->table.rows[row];
-        struct text name = {0}, mark = {0};
+        struct text name = {0};
+        text_add(&name, "%s", matrix_row_name(canvas->matrix, row).text);
+        if (two_lines) {
+            series_words(names, (double[]){diagram->x.from, rows - row - .14}, text_of(&name));
+            text_clear(&name);
+        }
         if (own->light == LIGHT_AMBER && canvas->matrix->outcomes[row].harmed)
-            text_add(&mark, " (harm in %s)",
+            text_add(&name, " (harm in %s)",
                      short_counted(canvas->matrix->outcomes[row].harmed, "run").text);
         else if (is_marked(canvas, row))
-            text_add(&mark, " (%s)", text_of(&own->verdict));
-        text_shortened(&name, row_name(canvas, row).text, NAME_COLUMNS - 4 - mark.count);
-        text_add(&name, "%s", text_of(&mark));
-        text_close(&mark);
-        series_words(names, (double[]){diagram->x.from, rows - row - .24}, text_of(&name));
+            text_add(&name, " (%s)", text_of(&own->verdict));
+        if (name.count)
+            series_words(names, (double[]){diagram->x.from, rows - row - (two_lines ? .36 : .24)},
+                         text_of(&name));
         text_close(&name);
     }
+}
+
+/* Returns the result whose files have no suffix. Scripts rely on these names, so they do not
+ * follow the order of the page. */
+static const struct course *unsuffixed(const struct matrix *matrix)
+{
+    static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
+                                          QUANTITY_CHURN};
+    for (size_t place = 0; place < countof(order); place++)
+        for (uint32_t i = 0; i < matrix->course_count; i++)
+            if (matrix->courses[i].named || matrix->courses[i].key == quantity_key(order[place]))
+                return &matrix->courses[i];
+    return NULL;
 }
 
 static void draw_course(struct canvas *canvas, const struct course *course)
 {
     static const char *const captions[] = {"A point has no band if there were too few runs.",
                                            "A point has no bar if there were too few runs."};
-    bool is_main = course == canvas->matrix->courses;
+    bool is_main = course == unsuffixed(canvas->matrix);
+    const char *key = course->in_table || course->named ? course->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
     struct text suffix = {0};
@@ -359,9 +381,12 @@ static void draw_course(struct canvas *canvas, const struct course *course)
         else
             fill_lines(canvas, course, figure, apart ? figure : FIGURE_TAIL);
         text_clear(&suffix);
-        text_add(&suffix, "%s%s%s", is_main ? "" : course->key, figure && !is_main ? "-" : "",
+        text_add(&suffix, "%s%s%s", is_main ? "" : key, figure && !is_main ? "-" : "",
                  figure ? course->names[figure] : "");
-        finish(canvas, text_of(&suffix), captions[has_lanes]);
+        finish(canvas, text_of(&suffix),
+               course->source == COURSE_HARM || course->source == COURSE_OUTAGES
+                   ? "This result has no confidence intervals."
+                   : captions[has_lanes]);
     }
     text_close(&suffix);
 }
@@ -383,8 +408,8 @@ static void draw_curves(struct canvas *canvas)
         const double *curve = matrix->curves[row];
         if (!curve || isinf(curve[0]))
             continue;
-        struct series *series =
-            diagram_add(diagram, SERIES_LINE, (enum colour)i, row_name(canvas, row).text);
+        struct series *series = diagram_add(diagram, SERIES_LINE, (enum colour)i,
+                                            matrix_row_name(canvas->matrix, row).text);
         for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
             series_row(series, (double[]){curve[percent], (double)percent}, 2);
             widen(&extent, curve[percent]);
@@ -407,8 +432,10 @@ static size_t set_lanes(struct axis *axis, const struct parameter *parameter, si
     size_t widest = 0;
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
     for (uint32_t i = 0; i < parameter->count; i++) {
-        struct text name = {0};
-        text_shortened(&name, parameter_value(parameter, i), columns);
+        struct text name = {0}, value = {0};
+        parameter_plain_value(parameter_value(parameter, i), &value);
+        text_shortened(&name, text_of(&value), columns);
+        text_close(&value);
         widest = max_u64(widest, text_width(text_of(&name)));
         axis_name_tick(axis, i, text_of(&name));
         text_close(&name);
@@ -499,18 +526,21 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
 {
     struct canvas canvas = {matrix, matrix->report, folder, name,
                             page,   error,          DRAWN,  .along = choose_along(matrix)};
-    if (!compare_draw_objectives(matrix->report, folder, name, page, error))
-        return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
+    if (matrix->lead)
+        draw_course(&canvas, matrix->lead);
+    if (matrix->lead && matrix->report->axis_count == 2)
+        draw_map(&canvas, matrix->lead);
     for (uint32_t i = 0; i < matrix->course_count; i++) {
-        draw_course(&canvas, &matrix->courses[i]);
-        if (i == 0 && matrix->report->axis_count == 2)
-            draw_map(&canvas, matrix->courses);
-        if (i == 0)
-            draw_curves(&canvas);
+        const struct course *course = &matrix->courses[i];
+        if (course != matrix->lead && (course->in_table || course->named))
+            draw_course(&canvas, course);
     }
+    draw_curves(&canvas);
     doc_print(page, "</div>\n");
-    return canvas.drawn;
+    bool drawn = canvas.drawn != DRAWN_FAILED &&
+                 compare_draw_objectives(matrix->report, folder, name, page, error);
+    return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 
 /* Which result gets the chart without a suffix is known only after the runs. */
@@ -532,6 +562,7 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
     compare_declare_files(folder, name);
     web_declare_table(folder);
     draw_file_names(&folder->declared, "%s-map", name);
+    declare_result(&folder->declared, name, "headline", "p99");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
         declare_result(&folder->declared, name, quantity_key(quantity),
                        figure_name(quantity, FIGURE_TAIL));

@@ -24,10 +24,14 @@ static struct row_outcome outcome_of(const struct runs *runs, uint32_t side)
         if (facts->verdict < outcome.verdict) {
             outcome.verdict = (enum verdict)facts->verdict;
             outcome.failure.runs = 0;
-            outcome.missed = facts->account.missed;
+            uint64_t worse = facts->account.missed & ~facts->account.gone;
+            outcome.missed = worse ? worse : facts->account.missed;
         }
         if (facts->verdict == outcome.verdict)
             count_run(&outcome.failure, seed);
+        outcome.beyond_symptoms |=
+            facts->verdict == VERDICT_EXPECTATION &&
+            (!facts->account.missed || facts->account.missed & ~facts->account.gone);
         if (facts->broken)
             count_run(&outcome.broken, seed);
         uint32_t harms = facts->account.harms & ~harms_implied(facts->account.harms);
@@ -179,67 +183,6 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
         matrix->curves[at] = runs->curves->cold_start;
 }
 
-/* ---- courses ---- */
-
-static void keep_if_known(struct matrix *matrix)
-{
-    for (size_t row = 0; row < matrix->table.count; row++)
-        if (matrix->courses[matrix->course_count].figures[row][FIGURE_TYPICAL].known) {
-            matrix->course_count++;
-            return;
-        }
-}
-
-static void add_quantity(struct matrix *matrix, enum quantity quantity)
-{
-    struct course *course = &matrix->courses[matrix->course_count];
-    bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_partitions;
-    *course = (struct course){
-        .key = quantity_key(quantity),
-        .title = of_producers ? "producer wait" : quantity_title(quantity),
-        .names = {figure_name(quantity, FIGURE_TYPICAL), figure_name(quantity, FIGURE_TAIL)},
-        .is_time = quantity != QUANTITY_CHURN,
-        .worse = WORSE_HIGHER};
-    for (size_t row = 0; row < matrix->table.count; row++)
-        memcpy(course->figures[row], matrix->table.rows[row].figures[quantity],
-               sizeof course->figures[row]);
-    keep_if_known(matrix);
-}
-
-static struct table_figure figure_of(const struct drawn_samples *samples, uint64_t percent)
-{
-    uint64_t rank = quantile_rank(samples->all, percent, 100);
-    if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
-        return (struct table_figure){.known = false};
-    const struct sorted_values sorted = {samples->items, samples->count, samples->all};
-    return (struct table_figure){.known = true,
-                                 .value = samples->items[rank - 1],
-                                 .bounds =
-                                     result_quantile_bounds(sorted, samples->independent, percent)};
-}
-
-static void add_named(struct matrix *matrix, uint32_t printed)
-{
-    const struct compare_report *report = matrix->report;
-    const struct asked_metric *metric =
-        &report->runs->metrics[report_comparison(report, 1, printed)->metric];
-    struct course *course = &matrix->courses[matrix->course_count];
-    *course = (struct course){.key = metric->name,
-                              .title = metric->name,
-                              .names = {"p50", "p99"},
-                              .is_time = metric->ref.metric->unit == UNIT_MS,
-                              .named = true,
-                              .worse = metric->ref.metric->worse};
-    for (uint32_t side = report->first_row; side < report->side_count; side++) {
-        struct drawn_samples samples = side_samples(report, side, printed);
-        course->figures[side - report->first_row][FIGURE_TYPICAL] = figure_of(&samples, 50);
-        course->figures[side - report->first_row][FIGURE_TAIL] = figure_of(&samples, 99);
-        free(samples.items);
-    }
-    matrix->has_named = true;
-    keep_if_known(matrix);
-}
-
 /* ---- scales ---- */
 
 static struct scale scale_of(const struct parameter *axis)
@@ -258,33 +201,96 @@ static struct scale scale_of(const struct parameter *axis)
         bool is_share = scale.is_percent && amounts[i].unit == AMOUNT_PLAIN;
         scale.at[i] = !scale.numeric ? i : amounts[i].number * (is_share ? 100 : 1);
     }
+    for (uint32_t i = 0; i < axis->count; i++)
+        for (uint32_t earlier = 0; earlier < i; earlier++)
+            scale.places[scale.at[earlier] > scale.at[i] ? earlier : i]++;
     return scale;
+}
+
+/* ---- the whole study ---- */
+
+/* The criteria come from the first row that loses a leader, as the table's failovers do. */
+void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count)
+{
+    struct runs *runs = report->runs;
+    for (uint32_t i = 0; i < count; i++)
+        criteria_add_named(&report->criteria, runs, metrics[i]);
+    for (uint32_t side = 0; !report->criteria.count; side++) {
+        struct usual_episodes usual = usual_episodes_find(runs->sides[side].plan, runs->first);
+        if (usual.partitions.count || starts_with(text_of(&usual.raft), "failover") ||
+            side + 1 == runs->side_count)
+            criteria_add_table(&report->criteria, runs, &usual);
+        usual_episodes_close(&usual);
+    }
+}
+
+/* The scenario's own timeout may be too short as well. Finding out takes extra runs, so only the
+ * best rows are checked, and only if the timeout varies. True: a row was vetoed. */
+static bool veto_best(struct matrix *matrix, uint64_t *checked)
+{
+    bool vetoed = false;
+    for (uint64_t left = matrix->extremes.best & ~*checked; left; left &= left - 1) {
+        uint32_t row = rows_first(left);
+        const struct scenario *own = &matrix_variant(matrix, row)->scenario;
+        struct text why = {0};
+        bool varies = false;
+        for (uint32_t other = 0; other < matrix->table.count; other++)
+            varies |= matrix->outcomes[other].vetoed ||
+                      shortens_timeouts(&matrix_variant(matrix, other)->scenario, own);
+        if (varies && timeouts_are_too_short(own, matrix->veto.count ? &why : &matrix->veto)) {
+            vetoed = matrix->outcomes[row].vetoed = true;
+            if (!matrix->report->judged)
+                text_add(&matrix->table.rows[row].change, "vetoed");
+        }
+        text_close(&why);
+    }
+    *checked |= matrix->extremes.best;
+    return vetoed;
+}
+
+static void judge_rows(struct matrix *matrix)
+{
+    uint64_t checked = 0;
+    matrix->changes =
+        allocate(matrix->table.count * matrix->table.count, sizeof(struct row_change *));
+    matrix->has_named = !matrix->report->criteria.items[0].row;
+    matrix_add_courses(matrix);
+    for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
+        matrix->trends[axis] = matrix_trend(matrix, axis);
+        const struct row_step *step = matrix->trends[axis].step;
+        if (step && (!matrix->lead || step->course < matrix->lead))
+            matrix->lead = step->course;
+    }
+    for (uint32_t i = 0; !matrix->lead && i < matrix->course_count; i++)
+        if (matrix->courses[i].named || (matrix->courses[i].in_table && matrix->courses[i].is_time))
+            matrix->lead = &matrix->courses[i];
+    if (!matrix->lead && matrix->course_count)
+        matrix->lead = matrix->courses;
+    do
+        matrix->extremes = matrix_extremes(matrix);
+    while (veto_best(matrix, &checked));
 }
 
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
 {
-    static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
-                                          QUANTITY_CHURN};
     struct matrix *matrix = allocate(1, sizeof *matrix);
     struct chosen_cause cause = choose_cause(report->runs);
     must(report->axis_count > 0 && report->judged == !base);
     matrix->report = report;
     matrix->of_cold_starts = !cause.cause;
+    matrix->of_partitions = cause.of_partitions;
     matrix->table.key_count = report->axis_count;
     matrix->table.change_title = base ? "advice" : "against A";
     for (uint32_t i = 0; i < report->axis_count; i++) {
         matrix->table.keys[i] = report->axes[i].path;
-        if (report->axes[i].in_ms)
-            text_add(&matrix->table.titles[i], "%s (ms)", report->axes[i].path);
+        text_add(&matrix->table.titles[i], "%s%s", text_of(&report->axes[i].title),
+                 report->axes[i].in_ms && !ends_with(report->axes[i].path, ".ms") ? " (ms)" : "");
         matrix->scales[i] = scale_of(&report->axes[i]);
     }
     for (uint32_t side = report->first_row; side < report->side_count; side++)
         add_row(matrix, side, cause, base);
-    for (uint32_t i = 0; i < report->metric_count; i++)
-        if (!report->criteria.items[report->printed[i]].row)
-            add_named(matrix, i);
-    for (size_t i = 0; i < countof(order); i++)
-        add_quantity(matrix, order[i]);
+    if (report->runs->done)
+        judge_rows(matrix);
     return matrix;
 }
 
@@ -292,6 +298,9 @@ void matrix_free(struct matrix *matrix)
 {
     if (!matrix)
         return;
+    for (size_t i = 0; matrix->changes && i < matrix->table.count * matrix->table.count; i++)
+        free(matrix->changes[i]);
+    free(matrix->changes);
     table_close(&matrix->table);
     text_close(&matrix->veto);
     free(matrix);

@@ -13,15 +13,22 @@ struct row_outcome {
     struct side_failure broken; /* runs that broke safety, also if that is expected */
     uint32_t harms, outweighed; /* without harms that only follow from others */
     struct side_failure with_harm[HARM_COUNT];
-    uint64_t harmed; /* runs with any harm */
-    bool misses;     /* an objective, or a check of sweep.expect */
-    bool vetoed;     /* its timeout is shorter than the scenario's, and not advised */
+    uint64_t harmed;      /* runs with any harm */
+    bool beyond_symptoms; /* a run failed a check other than by losing its symptom */
+    bool misses;          /* an objective, or a check of sweep.expect */
+    bool vetoed;          /* its timeout is too short to be advised */
 };
+
+/* The part of a change_verdict that says whether a course differs between two rows. */
+enum course_source { COURSE_UNJUDGED, COURSE_CRITERION, COURSE_OUTAGES, COURSE_CHURN, COURSE_HARM };
 
 /* One result, or a metric that the user named, over all rows. */
 struct course {
-    const char *key, *title, *names[TABLE_FIGURES];
-    bool is_time, named;
+    const char *key, *names[TABLE_FIGURES];
+    char title[128];
+    enum course_source source;
+    uint32_t index; /* of the criterion or the harm */
+    bool is_time, named, in_table;
     enum worse worse;
     struct table_figure figures[SIDES_MAX][TABLE_FIGURES];
 };
@@ -30,23 +37,79 @@ struct course {
 struct scale {
     bool numeric, is_time, is_percent;
     double at[SIDES_MAX];
+    uint32_t places[SIDES_MAX]; /* of each value in rising order, from 0 */
 };
 
-enum { COURSES_MAX = QUANTITIES + CRITERIA_MAX };
+enum { COURSES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
+
+/* A significant change in one statistic from one row to another. */
+struct row_step {
+    const struct course *course; /* NULL: there is no such change */
+    const char *statistic;
+    enum worth worth;
+    uint32_t rows[2];
+    struct table_figure figures[2];
+};
+enum { STEP_P90 = TABLE_FIGURES, STEP_MEAN, STEPS };
+
+static inline bool step_rises(const struct row_step *step)
+{
+    return step->figures[1].value > step->figures[0].value;
+}
+
+/* The parts of a change_verdict that a study needs. */
+struct row_change {
+    enum worth worth;
+    bool weaker_acks, fails_checks;
+    struct row_step steps[][STEPS]; /* [course] */
+};
+
+/* The most important result that a parameter changes. */
+struct trend {
+    const struct row_step *step;    /* its largest change; NULL: no result changes */
+    const struct row_step *reverse; /* its largest change in the other direction, or NULL */
+    enum worth worth;               /* the worst verdict between two values */
+};
+
+/* A set of rows has one bit per row. */
+_Static_assert(SIDES_MAX <= 64, "a set of rows is one word");
+static inline uint64_t row_bit(uint32_t row)
+{
+    return UINT64_C(1) << row;
+}
+static inline uint32_t rows_first(uint64_t rows)
+{
+    return (uint32_t)__builtin_ctzll(rows);
+}
+static inline uint32_t rows_count(uint64_t rows)
+{
+    return (uint32_t)__builtin_popcountll(rows);
+}
+
+struct extremes {
+    uint64_t best, worst;
+    uint64_t traded; /* instead of `best`: unbeaten rows that each have a price */
+};
 
 struct matrix {
     const struct compare_report *report;
     struct results_table table;
     struct row_outcome outcomes[SIDES_MAX];
     struct scale scales[AXES_MAX];
-    struct course courses[COURSES_MAX]; /* those that any row has; the main one first */
+    struct course courses[COURSES_MAX]; /* those that any row has; the most important first */
     uint32_t course_count;
+    const struct course *lead;   /* of the headline and the first chart; NULL: nothing ran */
+    struct row_change **changes; /* [from * rows + to]: the cache of matrix_change */
+    struct trend trends[AXES_MAX];
+    struct extremes extremes;
     const double *curves[SIDES_MAX]; /* of each row's failover or cold start; or NULL */
-    bool of_cold_starts;
+    bool of_cold_starts, of_partitions;
     bool has_named;   /* the user named a metric, which may have no values and so no course */
     struct text veto; /* the reason for the first vetoed row */
 };
 
+/* Before the runs of a study without side A: requests the named metrics, or else the criteria. */
+void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
 /* From finished runs. `base` is the scenario without the parameters, if that is not side A. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
@@ -58,15 +121,62 @@ static inline const struct variant *matrix_variant(const struct matrix *matrix, 
 {
     return &matrix->report->variants[matrix->report->first_row + row];
 }
+static inline uint64_t matrix_rows(const struct matrix *matrix)
+{
+    return row_bit((uint32_t)matrix->table.count) - 1;
+}
+static inline struct short_text matrix_row_name(const struct matrix *matrix, uint32_t row)
+{
+    return side_name(matrix->report, matrix->report->first_row + row);
+}
+static inline uint32_t matrix_place(const struct matrix *matrix, uint32_t row, uint32_t axis)
+{
+    return matrix->scales[axis].places[row_index(matrix->report, row, axis)];
+}
 /* The most serious verdict of any run or objective of any row. */
 enum verdict matrix_verdict(const struct matrix *matrix);
 enum light matrix_light(const struct matrix *matrix);
 
+/* ---- courses.c ---- */
+
+void matrix_add_courses(struct matrix *matrix);
+
+/* ---- steps.c ---- */
+
+const struct row_change *matrix_change(const struct matrix *matrix, uint32_t from, uint32_t to);
+/* Returns the most important result that gets better, or worse, between two rows; or NULL. */
+const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                   enum worth worth);
+/* Do the rows have the same values of all other parameters? */
+bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second, uint32_t axis);
+struct trend matrix_trend(const struct matrix *matrix, uint32_t axis);
+
+/* ---- extremes.c ---- */
+
+/* The reason why a row cannot be recommended, whatever its figures. */
+enum row_obstacle {
+    OBSTACLE_NONE,
+    OBSTACLE_VETO,
+    OBSTACLE_LIMIT,
+    OBSTACLE_UNFINISHED,
+    OBSTACLE_UNSAFE,
+    OBSTACLES
+};
+enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row);
+/* Does each of two unbeaten rows have a price? */
+bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other);
+struct extremes matrix_extremes(const struct matrix *matrix);
+
+/* ---- findings.c ---- */
+
+/* Returns one of the best rows, or 0 if there is none. */
+uint32_t matrix_best_row(const struct matrix *matrix);
+/* Adds the values of a row, with the names of their parameters if there are several. */
+void matrix_add_row(const struct matrix *matrix, uint32_t row, struct text *text);
+void matrix_findings(const struct matrix *matrix, struct text *text);
+
 /* ---- headline.c ---- */
 
-/* The rows with the best and the worst outcome. False: they do not differ significantly, or
- * even the best misses a limit. */
-bool matrix_extremes(const struct matrix *matrix, uint32_t *best, uint32_t *worst);
 /* In the order of the values, the first row with a harm that not all rows have, or else the first
  * with any; the number of rows if there is none. */
 uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm);

@@ -11,11 +11,6 @@
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
-static uint32_t side_of(const struct matrix *matrix, uint32_t row)
-{
-    return matrix->report->first_row + row;
-}
-
 /* ---- the parts of all formats ---- */
 
 /* A row's answer for the same limit, if it has the same state; else NULL. */
@@ -42,8 +37,8 @@ static void print_objective(const struct matrix *matrix, uint32_t first,
     for (uint32_t row = first; row < matrix->table.count; row++) {
         const struct objective_answer *own = same_answer(matrix, row, answer);
         if (own && rows++ < ROWS_NAMED)
-            text_add(text, "%s %s (%s)", rows > 1 ? "," : "",
-                     side_name(matrix->report, side_of(matrix, row)).text, own->value_text);
+            text_add(text, "%s %s (%s)", rows > 1 ? "," : "", matrix_row_name(matrix, row).text,
+                     own->value_text);
     }
     if (rows > ROWS_NAMED)
         text_add(text, ", and in %s", short_counted(rows - ROWS_NAMED, "more row").text);
@@ -104,7 +99,7 @@ static void print_gate(const struct compare_report *report, struct doc *doc)
         compare_failures(report, doc);
 }
 
-static void print_named(const struct matrix *matrix, const struct course *course, struct doc *doc)
+static void print_course(const struct matrix *matrix, const struct course *course, struct doc *doc)
 {
     int figures = 1;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -117,7 +112,7 @@ static void print_named(const struct matrix *matrix, const struct course *course
     doc_print(doc, "\n");
     doc_table(doc, columns);
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        doc_row(doc, side_name(matrix->report, side_of(matrix, row)).text);
+        doc_row(doc, matrix_row_name(matrix, row).text);
         for (int figure = 0; figure < figures; figure++)
             figure_cell(course->figures[row][figure], course->is_time, doc);
     }
@@ -140,7 +135,7 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
             else
                 text_add(text, ",");
             text_add(text, " %s at %s", short_count(outcome->with_harm[id].runs).text,
-                     side_name(matrix->report, side_of(matrix, row)).text);
+                     matrix_row_name(matrix, row).text);
             title = "";
         }
         if (rows > ROWS_NAMED)
@@ -162,16 +157,39 @@ static void print_replay(const struct matrix *matrix, struct doc *doc)
     const struct text *command = &matrix->table.rows[worst].command;
     if (!command->count || doc->format == DOC_MARKDOWN)
         return;
-    text_add(doc_paragraph(doc, "", 0), "To see what went wrong at %s:",
-             side_name(matrix->report, side_of(matrix, worst)).text);
+    text_add(doc_paragraph(doc, "", 0),
+             "To see what went wrong at %s:", matrix_row_name(matrix, worst).text);
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
+}
+
+/* The table's own keys stay as they were typed, for JSON and CSV. */
+static void print_rows(const struct matrix *matrix, struct doc *doc)
+{
+    struct results_table table = matrix->table;
+    table.rows = allocate(table.count, sizeof *table.rows);
+    for (uint32_t row = 0; row < table.count; row++) {
+        table.rows[row] = matrix->table.rows[row];
+        for (uint32_t i = 0; i < table.key_count; i++) {
+            table.rows[row].keys[i] = (struct text){0};
+            parameter_plain_value(matrix_variant(matrix, row)->values[i], &table.rows[row].keys[i]);
+        }
+    }
+    table_print(&table, 0, table.count, doc);
+    for (uint32_t row = 0; row < table.count; row++)
+        for (uint32_t i = 0; i < table.key_count; i++)
+            text_close(&table.rows[row].keys[i]);
+    free(table.rows);
 }
 
 static void print_table(const struct matrix *matrix, struct doc *doc)
 {
-    for (uint32_t i = 0; i < matrix->course_count && matrix->courses[i].named; i++)
-        print_named(matrix, &matrix->courses[i], doc);
-    table_print(&matrix->table, 0, matrix->table.count, doc);
+    for (uint32_t i = 0; i < matrix->course_count; i++) {
+        const struct course *course = &matrix->courses[i];
+        if (course->named ||
+            (course == matrix->lead && !course->in_table && course->source != COURSE_HARM))
+            print_course(matrix, course, doc);
+    }
+    print_rows(matrix, doc);
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
     print_replay(matrix, doc);
@@ -186,8 +204,7 @@ static void print_method(const struct matrix *matrix, struct doc *doc)
     text_add(text, "Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
              short_counted(runs->done, "seed").text, runs->first, runs->last);
     if (matrix->veto.count)
-        text_add(text,
-                 " Rows marked \"vetoed\" shorten a timeout, which may depose healthy leaders. %s",
+        text_add(text, " Vetoed rows have a short timeout, which may depose healthy leaders. %s",
                  text_of(&matrix->veto));
     compare_caveat(report, doc_paragraph(doc, "", 0));
     if (report->judged)
@@ -255,17 +272,17 @@ cJSON *matrix_tree(const struct matrix *matrix)
 {
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};
-    uint32_t best = 0;
-    uint32_t worst = 0;
+    uint64_t worst = matrix->extremes.worst;
     enum harm_id harm = HARM_COUNT;
-    bool differ = matrix_extremes(matrix, &best, &worst);
     uint32_t first_harm = matrix_first_harm(matrix, &harm);
     matrix_headline(matrix, &headline);
     tree_add_text(object, "schema", "raftsim-study/1");
     tree_add_text(object, "headline", text_of(&headline));
     tree_add_text(object, "light", light_name(matrix_light(matrix)));
-    tree_add_value(object, "best", (struct value){differ, best});
-    tree_add_value(object, "worst", (struct value){differ, worst});
+    tree_add_text(object, "main_result", matrix->lead ? matrix->lead->key : "");
+    tree_add_value(object, "best",
+                   (struct value){matrix->extremes.best != 0, matrix_best_row(matrix)});
+    tree_add_value(object, "worst", (struct value){worst != 0, worst ? rows_first(worst) : 0});
     tree_add_value(object, "first_harm",
                    (struct value){first_harm < matrix->table.count, first_harm});
     cJSON *rows = cJSON_AddArrayToObject(object, "rows");
@@ -277,6 +294,34 @@ cJSON *matrix_tree(const struct matrix *matrix)
 
 /* ---- the page ---- */
 
+static void add_tile(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
+                     struct doc *doc)
+{
+    struct short_text values[2], rows[2];
+    struct text note = {0};
+    text_add(&note, "%s; the largest change with %s", step->statistic,
+             text_of(&matrix->report->axes[axis].title));
+    struct web_tile tile = {.title = step->course->title, .note = text_of(&note)};
+    for (int end = 0; end < 2; end++) {
+        values[end] = figure_text(step->figures[end], step->course->is_time);
+        rows[end] = matrix_row_name(matrix, step->rows[end]);
+        tile.numbers[end] = (struct web_number){values[end].text, rows[end].text};
+    }
+    web_tile(doc, &tile);
+    text_close(&note);
+}
+
+static void add_tiles(const struct matrix *matrix, struct doc *doc)
+{
+    doc_print(doc, "<div class=\"tiles\">\n");
+    for (uint32_t i = 0; i < matrix->course_count; i++)
+        for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
+            if (matrix->trends[axis].step &&
+                matrix->trends[axis].step->course == &matrix->courses[i])
+                add_tile(matrix, matrix->trends[axis].step, axis, doc);
+    doc_print(doc, "</div>\n");
+}
+
 enum drawn matrix_web(const void *of, const char *folder, const char *name, struct error *error)
 {
     const struct matrix *matrix = of;
@@ -286,6 +331,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     struct text words = {0};
     matrix_headline(matrix, &words);
     web_sentence(&doc, matrix_light(matrix), text_of(&words));
+    add_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
     print_gate(report, &doc);
     print_notes(report, &doc);

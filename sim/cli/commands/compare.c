@@ -13,8 +13,6 @@
 #include "sim/scenario/deployed.h"
 #include "sim/show/json/tree.h"
 
-enum { ASKED_MAX = 6 };
-
 struct compare_flags {
     struct seeds_flag seeds;
     struct settings_flag settings, both, matrix, metrics, with;
@@ -31,22 +29,6 @@ struct compare_flags {
     bool verbose;
     enum colour_mode colour;
 };
-
-/* --metric NAME, as often as wanted. */
-static bool take_metric(void *field, const char *argument, struct error *error)
-{
-    struct settings_flag *flag = field;
-    struct metric_ref ref;
-    struct suggestion nearest;
-    if (!metric_resolve(argument, &ref, &nearest))
-        return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
-    if (strncmp(argument, "messages.", 9) == 0 && strchr(argument + 9, '.'))
-        return refuse(error, "'%.80s' is measured only in single runs", argument);
-    if (flag->settings.count == ASKED_MAX)
-        return refuse(error, "at most %d metrics are allowed", ASKED_MAX);
-    flag->items[flag->settings.count++] = argument;
-    return true;
-}
 
 /* --settings FILE, once or twice. */
 static bool take_deployed(void *field, const char *argument, struct error *error)
@@ -104,7 +86,7 @@ static const struct flag flags[] = {
     {"metric", "NAME",
      "base the verdict on this metric; may be given up to 6 times (default: client wait, failover, "
      "term churn, convergence and catch-up)",
-     take_metric, .offset = AT(metrics), .repeat = REPEAT_ADDS},
+     take_metrics, .offset = AT(metrics), .repeat = REPEAT_ADDS},
     {"tolerance", "SHARE",
      "ignore changes in time up to this percentage (default: 1%, or 5% with --strict or "
      "--settings, as for a baseline)",

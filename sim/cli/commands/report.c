@@ -25,7 +25,7 @@
 
 struct report_flags {
     struct seeds_flag seeds;
-    struct settings_flag settings, matrix;
+    struct settings_flag settings, matrix, metrics;
     struct {
         const char *items[OTHERS_MAX];
         uint32_t count;
@@ -53,6 +53,9 @@ static const struct flag flags[] = {
     FLAG_RUNS(AT(seeds)),
     FLAGS_SCENARIO(AT(settings)),
     FLAG_MATRIX(AT(matrix)),
+    {"metric", "NAME",
+     "with --matrix, rank and plot the rows by this metric; may be given up to 6 times",
+     take_metrics, .offset = AT(metrics), .repeat = REPEAT_ADDS},
     FLAG_UNTIL_FAILOVER(AT(settings)),
     FLAG_STRICT(AT(settings)),
     {"with", "OTHER.db", "also plot the runs in this results file; may be given up to 5 times",
@@ -141,7 +144,8 @@ static int check_folder(struct request *request, const char *scenario_file)
     request->folder.path = text_of(&request->path);
     text_file_name(&request->name, is_matrix ? scenario->given_name : "distribution");
     if (is_matrix)
-        matrix_declare_files(&request->folder, text_of(&request->name), NULL, 0);
+        matrix_declare_files(&request->folder, text_of(&request->name), given->metrics.items,
+                             given->metrics.settings.count);
     else
         report_declare_files(&request->folder, scenario);
     return check_output_folder(&request->folder, &given->folder);
@@ -343,6 +347,11 @@ static int close_request(struct request *request, int status, struct error *erro
 
 static int work(struct request *request, struct error *error)
 {
+    if (request->given->metrics.settings.count) {
+        refuse(error, "raftsim report: --metric needs --matrix; to plot a metric of one scenario, "
+                      "use --objective");
+        return STATUS_USAGE;
+    }
     bool stored = store_file_exists(request->file);
     if (!stored && ends_with(request->file, ".db") && access(request->file, R_OK) == 0) {
         refuse(error, "%.300s is neither a scenario nor a results file", request->file);
@@ -364,7 +373,9 @@ static int write_matrix(struct request *request, struct compare_report *report)
     struct doc doc = doc_terminal();
     interrupt_watch();
     sides_open_runs(report, seeds.first, seeds.last);
+    matrix_add_criteria(report, given->metrics.items, given->metrics.settings.count);
     sides_execute(report, (uint32_t)given->jobs);
+    criteria_settle(&report->criteria, report->runs);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);
@@ -377,6 +388,19 @@ static int write_matrix(struct request *request, struct compare_report *report)
     int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));
     matrix_free(matrix);
     return status_with_files(status, drawn);
+}
+
+static bool check_metrics(const struct settings_flag *names, const struct scenario *scenario,
+                          struct error *error)
+{
+    struct metric_ref ref;
+    for (uint32_t i = 0; i < names->settings.count; i++)
+        if (metric_resolve(names->items[i], &ref, NULL) &&
+            !metric_is_measured(ref.metric, scenario))
+            return refuse(error,
+                          "raftsim report: runs that stop at their failover do not measure %s",
+                          names->items[i]);
+    return true;
 }
 
 static int work_matrix(struct request *request, struct error *error)
@@ -399,7 +423,7 @@ static int work_matrix(struct request *request, struct error *error)
     int status = STATUS_USAGE;
     if (sides_plan(&report, &sides, error) &&
         variant_read(base, request->file, NULL, sides.both, error) &&
-        sides_read(&report, &sides, error) &&
+        sides_read(&report, &sides, error) && check_metrics(&given->metrics, base, error) &&
         runs_can_hold(range_of(&given->seeds, base).first, range_of(&given->seeds, base).last,
                       error))
         status = check_folder(request, base->file);

@@ -10,7 +10,8 @@ import sys
 from pathlib import Path
 
 folder = Path(sys.argv[1])
-rows = json.loads((folder / "results.json").read_text())["rows"]
+study = json.loads((folder / "results.json").read_text())
+rows, main_result = study["rows"], study["main_result"]
 FIGURES = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"), ("failover", "p50"),
            ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
 
@@ -76,4 +77,4 @@ for result in dict(FIGURES):
         check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
 if is_grid:
     cells = next(blocks(folder / f"{stem}-map.dat"))[2]
-    assert rounded(line[2] for line in cells) == rounded(row["failover"]["p50_ms"] for row in rows)
+    assert rounded(line[2] for line in cells) == rounded(row[main_result]["p50_ms"] for row in rows)

@@ -1,0 +1,135 @@
+/* Readable names for the parameters of a study and their values. JSON and CSV keep the paths. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/compare/parameter.h"
+#include "sim/base/paths.h"
+#include "sim/scenario/settings.h"
+
+static void add_key(const char *key, size_t size, struct text *text)
+{
+    static const char *const names[][2] = {
+        {"cluster", ""},       {"raft", ""},        {"pre_vote", "pre-vote"}, {"for", "duration"},
+        {"at", "start"},       {"after", "delay"},  {"every", "interval"},    {"do", "action"},
+        {"clients", "client"}, {"topics", "topic"}, {"rtt", "round trip"}};
+    for (size_t i = 0; i < countof(names); i++)
+        if (strlen(names[i][0]) == size && strncmp(key, names[i][0], size) == 0) {
+            key = names[i][1];
+            size = strlen(key);
+        }
+    text_add(text, "%s", text->count && size ? " " : "");
+    for (size_t i = 0; i < size; i++)
+        text_add(text, "%c", key[i] == '_' ? ' ' : key[i]);
+}
+
+/* Names "timeline[0]" by its action, and returns the rest of the path. */
+static const char *add_item(const char *path, const struct scenario *scenario, struct text *text)
+{
+    bool chaos = starts_with(path, "chaos[");
+    char *end = NULL;
+    if (!chaos && !starts_with(path, "timeline["))
+        return path;
+    uint64_t at = strtoull(strchr(path, '[') + 1, &end, 10);
+    uint32_t alike = 0, number = 0;
+    for (uint32_t i = 0; chaos && i < scenario->item_count; i++)
+        at += !scenario->items[i].chaos;
+    if (at >= scenario->item_count || *end != ']')
+        return path;
+    if (!end[1] || strcmp(end, "].do") == 0) { /* The rows have different actions. */
+        text_add(text, scenario->item_count > 1 ? "fault %u" : "fault", (uint32_t)at + 1);
+        return end + 1;
+    }
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        alike += scenario->items[i].action == scenario->items[at].action;
+        number = i == at ? alike : number;
+    }
+    text_add(text, alike > 1 ? "%s %u" : "%s", scenario->items[at].action->name, number);
+    return end + 1;
+}
+
+static bool counts_nodes(const struct parameter *parameter)
+{
+    const char *value = parameter_value(parameter, 0);
+    return setting_has_key(parameter->path, "cluster.nodes") &&
+           amount_read(value, strlen(value)).unit == AMOUNT_PLAIN;
+}
+
+/* A system's own setting, such as request.timeout.ms, keeps the name that its users know. */
+void parameter_set_title(struct parameter *parameter, const struct scenario *scenario)
+{
+    const char *path = parameter->path;
+    struct text words = {0};
+    if (counts_nodes(parameter)) {
+        text_add(&words, "cluster size");
+    } else if (strchr(path, '[') || starts_with(path, "cluster.") ||
+               starts_with(path, "network.") || starts_with(path, "disk.") ||
+               starts_with(path, "elector.")) {
+        for (path = add_item(path, scenario, &words); *path; path += *path != 0) {
+            size_t size = strcspn(path, ".[]");
+            unsigned long position = strtoul(path, NULL, 10);
+            if (path[size] != ']')
+                add_key(path, size, &words);
+            else if (position)
+                text_add(&words, " %lu", position + 1);
+            path += size;
+        }
+    }
+    text_escape(&parameter->title, words.count ? text_of(&words) : parameter->path);
+    text_close(&words);
+}
+
+bool parameter_is_switch(const char *value)
+{
+    return strcmp(value, "true") == 0 || strcmp(value, "false") == 0;
+}
+
+bool parameter_labels_name_it(const struct parameter *parameter)
+{
+    return parameter->of_files || counts_nodes(parameter) ||
+           parameter_is_switch(parameter_value(parameter, 0));
+}
+
+/* Is this list two rising amounts of one unit? */
+static bool is_interval(const char *list)
+{
+    size_t size = strcspn(++list, ",]");
+    if (list[size] != ',')
+        return false;
+    const char *second = list + size + 1 + strspn(list + size + 1, " ");
+    struct amount low = amount_read(list, size), high = amount_read(second, strcspn(second, "]"));
+    return low.unit != AMOUNT_NONE && low.unit == high.unit && low.number <= high.number;
+}
+
+void parameter_plain_value(const char *value, struct text *text)
+{
+    size_t start = text->count;
+    bool quoted = false, interval = false;
+    for (const char *at = value; strchr("[{\"", *value) && *at; at++) {
+        if (*at == '"')
+            quoted = !quoted;
+        else if (quoted || !strchr("[]{}:, ", *at))
+            text_bytes(text, at, 1);
+        else if (*at == ',')
+            text_add(text, interval ? "-" : at[-1] == ']' || at[-1] == '}' ? "; " : ", ");
+        else if (*at == ':')
+            text_add(text, " ");
+        else if (*at != ' ')
+            interval = *at == '[' && is_interval(at);
+    }
+    if (text->count == start)
+        text_add(text, "%s", !parameter_is_switch(value) ? value : *value == 't' ? "on" : "off");
+}
+
+void parameter_label(const struct parameter *parameter, const char *value, struct text *text)
+{
+    struct text plain = {0};
+    parameter_plain_value(value, &plain);
+    if (parameter_is_switch(value))
+        text_add(text, "%s ", text_of(&parameter->title));
+    text_escape(text, text_of(&plain));
+    if (counts_nodes(parameter))
+        text_add(text, strcmp(value, "1") == 0 ? " node" : " nodes");
+    else if (parameter->in_ms)
+        text_add(text, " ms");
+    text_close(&plain);
+}

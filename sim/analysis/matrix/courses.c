@@ -1,0 +1,187 @@
+/* The results that a study can report, in the order in which they count for a verdict. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/matrix/matrix.h"
+
+/* Returns the next course, which counts only after keep_if_known. */
+static struct course *open_course(struct matrix *matrix, const char *title,
+                                  enum course_source source, uint32_t index)
+{
+    must(matrix->course_count < COURSES_MAX);
+    struct course *course = &matrix->courses[matrix->course_count];
+    *course = (struct course){.source = source, .index = index, .worse = WORSE_HIGHER};
+    snprintf(course->title, sizeof course->title, "%s", title);
+    return course;
+}
+
+static void keep_if_known(struct matrix *matrix)
+{
+    for (size_t row = 0; row < matrix->table.count; row++)
+        if (matrix->courses[matrix->course_count].figures[row][FIGURE_TYPICAL].known) {
+            matrix->course_count++;
+            return;
+        }
+}
+
+/* Adds a column of the table, unless it has a course already. */
+static void add_quantity(struct matrix *matrix, enum quantity quantity, enum course_source source,
+                         uint32_t index)
+{
+    for (uint32_t i = 0; i < matrix->course_count; i++)
+        if (matrix->courses[i].key == quantity_key(quantity))
+            return;
+    bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_partitions;
+    struct course *course = open_course(
+        matrix, of_producers ? "producer wait" : quantity_title(quantity), source, index);
+    course->key = quantity_key(quantity);
+    course->is_time = quantity != QUANTITY_CHURN;
+    course->in_table = true;
+    for (int figure = 0; figure < TABLE_FIGURES; figure++) {
+        course->names[figure] = figure_name(quantity, figure);
+        for (size_t row = 0; row < matrix->table.count; row++)
+            course->figures[row][figure] = matrix->table.rows[row].figures[quantity][figure];
+    }
+    keep_if_known(matrix);
+}
+
+static struct table_figure figure_of(const struct drawn_samples *samples, uint64_t percent)
+{
+    uint64_t rank = quantile_rank(samples->all, percent, 100);
+    if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
+        return (struct table_figure){.known = false};
+    const struct sorted_values sorted = {samples->items, samples->count, samples->all};
+    return (struct table_figure){.known = true,
+                                 .value = samples->items[rank - 1],
+                                 .bounds =
+                                     result_quantile_bounds(sorted, samples->independent, percent)};
+}
+
+static void fill_metric(struct matrix *matrix, struct course *course, uint32_t position)
+{
+    const struct compare_report *report = matrix->report;
+    const struct asked_metric *metric = &report->runs->metrics[position];
+    bool by_mean = course->source == COURSE_OUTAGES;
+    course->key = metric->name;
+    course->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
+    course->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
+    course->is_time = metric->ref.metric->unit == UNIT_MS;
+    course->worse = metric->ref.metric->worse;
+    for (uint32_t side = report->first_row; side < report->side_count; side++) {
+        struct table_figure *figures = course->figures[side - report->first_row];
+        struct comparison own;
+        compare_pairs(&own, report->runs, position, side, side);
+        struct drawn_samples samples = samples_to_draw(own.samples);
+        if (!by_mean) {
+            figures[FIGURE_TYPICAL] = figure_of(&samples, 50);
+            figures[FIGURE_TAIL] = figure_of(&samples, 99);
+        } else if (samples.count) {
+            figures[FIGURE_TYPICAL] =
+                (struct table_figure){true, .value = sample_mean(own.samples)};
+        }
+        free(samples.items);
+        compare_close(&own);
+    }
+    keep_if_known(matrix);
+}
+
+/* Returns the column of the table that a criterion judges, or QUANTITIES. */
+static enum quantity column_of(const struct matrix *matrix, const struct criterion *row)
+{
+    const char *result = row && row->results[0] ? row->results[0] : "";
+    const char *names[QUANTITIES] = {
+        [QUANTITY_WAIT] = "failover.client_wait",
+        [QUANTITY_FAILOVER] = matrix->of_partitions ? "partitions.failover" : "failover",
+        [QUANTITY_CONVERGENCE] = matrix->of_partitions    ? "partitions.convergence"
+                                 : matrix->of_cold_starts ? "convergence.cold_start"
+                                                          : "convergence"};
+    enum quantity quantity = 0;
+    while (quantity < QUANTITIES && !(names[quantity] && strcmp(names[quantity], result) == 0))
+        quantity++;
+    return quantity;
+}
+
+static void add_criterion(struct matrix *matrix, uint32_t index)
+{
+    const struct compare_report *report = matrix->report;
+    const struct chosen_criterion *chosen = &report->criteria.items[index];
+    const char *title = criteria_tolerance(&report->criteria, chosen, report->runs, 0).title;
+    if (column_of(matrix, chosen->row) < QUANTITIES) {
+        add_quantity(matrix, column_of(matrix, chosen->row), COURSE_CRITERION, index);
+        return;
+    }
+    struct course *course =
+        open_course(matrix, title ? title : report->runs->metrics[chosen->metric].name,
+                    COURSE_CRITERION, index);
+    course->named = !chosen->row;
+    fill_metric(matrix, course, chosen->metric);
+}
+
+/* The comparison of Raft's elections also judges the time in outages and term churn. */
+static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
+{
+    const struct runs *runs = matrix->report->runs;
+    for (uint32_t i = 0; i < runs->metric_count; i++)
+        if (strcmp(runs->metrics[i].name, "outage.total_ms") == 0)
+            fill_metric(matrix, open_course(matrix, "time without a leader", COURSE_OUTAGES, index),
+                        i);
+    if (!matrix->table.rows[0].of_partitions)
+        add_quantity(matrix, QUANTITY_CHURN, COURSE_CHURN, index);
+}
+
+/* The length of failovers says little if some rows have none, so then it comes after the outages.
+ */
+static void add_criteria(struct matrix *matrix)
+{
+    const struct criteria *criteria = &matrix->report->criteria;
+    bool all_fail_over = true;
+    for (size_t row = 0; row < matrix->table.count; row++)
+        all_fail_over &= matrix->table.rows[row].cause != NULL;
+    for (int late = 0; late < 2; late++)
+        for (uint32_t i = 0; i < criteria->count; i++) {
+            const struct criterion *row = criteria->items[i].row;
+            enum episode_set episodes = row ? row->episodes : EPISODES_NONE;
+            if (late ==
+                (episodes == EPISODES_OF_START || (episodes != EPISODES_NONE && !all_fail_over)))
+                add_criterion(matrix, i);
+            if (!late && row && row->with_churn)
+                add_outages_and_churn(matrix, i);
+        }
+}
+
+static void add_harms(struct matrix *matrix, bool events)
+{
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        if (events != (harm_at(id)->kind == HARM_EVENT && !harms_have(HARMS_OF_SCENARIO, id)))
+            continue;
+        struct course *course = open_course(matrix, "", COURSE_HARM, id);
+        bool occurs = false;
+        snprintf(course->title, sizeof course->title, "number of runs that %s",
+                 harm_predicate(id, runs_failed_library(matrix->report->runs)));
+        course->key = harm_at(id)->name;
+        course->names[FIGURE_TYPICAL] = "count";
+        for (size_t row = 0; row < matrix->table.count; row++) {
+            uint64_t runs = matrix->outcomes[row].with_harm[id].runs;
+            course->figures[row][FIGURE_TYPICAL] =
+                (struct table_figure){true, .value = (double)runs};
+            occurs |= runs > 0;
+        }
+        matrix->course_count += occurs;
+    }
+}
+
+/* No time shows lost data or broken safety, so these come first. For the other harms, the times
+ * say more than a count of runs. */
+void matrix_add_courses(struct matrix *matrix)
+{
+    static const enum quantity columns[] = {QUANTITY_WAIT, QUANTITY_FAILOVER, QUANTITY_CONVERGENCE,
+                                            QUANTITY_CHURN};
+    if (!matrix->has_named)
+        add_harms(matrix, true);
+    add_criteria(matrix);
+    if (matrix->has_named)
+        add_harms(matrix, true);
+    add_harms(matrix, false);
+    for (size_t i = 0; i < countof(columns); i++)
+        add_quantity(matrix, columns[i], COURSE_UNJUDGED, 0);
+}

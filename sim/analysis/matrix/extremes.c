@@ -1,0 +1,89 @@
+/* Finds the best and the worst rows of a study, from the verdicts of sim/analysis/change. */
+#include "sim/analysis/matrix/matrix.h"
+
+/* If each row is worse than the other in some way, neither wins. */
+static bool beats(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    enum worth there = matrix_change(matrix, other, row)->worth;
+    if (there == WORTH_SAME || there == WORTH_UNSURE || there == WORTH_UNSAFE)
+        return matrix_change(matrix, row, other)->worth == WORTH_WORSE;
+    return there == WORTH_BETTER;
+}
+
+/* A failed check may describe a symptom, so the judge decides what it means. */
+enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row)
+{
+    const struct row_outcome *outcome = &matrix->outcomes[row];
+    if (outcome->broken.runs || outcome->verdict <= VERDICT_SAFETY)
+        return OBSTACLE_UNSAFE;
+    if (outcome->verdict != VERDICT_PASS && outcome->verdict != VERDICT_EXPECTATION)
+        return OBSTACLE_UNFINISHED;
+    return outcome->misses ? OBSTACLE_LIMIT : outcome->vetoed ? OBSTACLE_VETO : OBSTACLE_NONE;
+}
+
+static bool outdoes(const struct matrix *matrix, uint32_t row, uint32_t other, bool as_worst)
+{
+    return as_worst ? beats(matrix, other, row) : beats(matrix, row, other);
+}
+
+/* Returns the rows that no other of them outdoes. Most lose to the winner of a first pass, which
+ * saves comparing all pairs. */
+static uint64_t unbeaten(const struct matrix *matrix, uint64_t rows, bool as_worst)
+{
+    enum { ALL_PAIRS_MAX = 8 };
+    uint32_t winner = rows ? rows_first(rows) : 0;
+    for (uint64_t left = rows; left; left &= left - 1)
+        if (outdoes(matrix, rows_first(left), winner, as_worst))
+            winner = rows_first(left);
+    for (uint64_t left = rows; left; left &= left - 1)
+        if (outdoes(matrix, winner, rows_first(left), as_worst))
+            rows &= ~row_bit(rows_first(left));
+    for (uint64_t left = rows_count(rows) <= ALL_PAIRS_MAX ? rows : 0; left; left &= left - 1)
+        for (uint64_t others = rows; others; others &= others - 1)
+            if (outdoes(matrix, rows_first(others), rows_first(left), as_worst))
+                rows &= ~row_bit(rows_first(left));
+    return rows;
+}
+
+bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
+{
+    enum worth worth = matrix_change(matrix, row, other)->worth;
+    return worth == WORTH_MIXED || worth == WORTH_WORSE;
+}
+
+/* Among rows that the runs cannot tell apart, those without any harm or failure are preferred. */
+static uint64_t cleanest(const struct matrix *matrix, uint64_t rows)
+{
+    uint64_t clean = 0;
+    for (uint64_t left = rows; left; left &= left - 1)
+        if (matrix->table.rows[rows_first(left)].light == LIGHT_GREEN)
+            clean |= row_bit(rows_first(left));
+    return clean ? clean : rows;
+}
+
+/* In `compare`, the best row is not worse than A, and the worst row is not better. */
+static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum worth worth)
+{
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix_variant(matrix, row)->change.worth == worth)
+            rows &= ~row_bit(row);
+    return rows;
+}
+
+struct extremes matrix_extremes(const struct matrix *matrix)
+{
+    uint64_t with[OBSTACLES] = {0}, all = matrix_rows(matrix);
+    struct extremes extremes = {0};
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        with[matrix_obstacle(matrix, row)] |= row_bit(row);
+    uint64_t best = unbeaten(matrix, with[OBSTACLE_NONE], false);
+    uint64_t worst = with[OBSTACLE_UNSAFE] ? with[OBSTACLE_UNSAFE] : unbeaten(matrix, all, true);
+    for (uint64_t left = best; left; left &= left - 1)
+        if (matrix_is_trade_off(matrix, rows_first(best), rows_first(left)))
+            extremes.traded = best;
+    if (!extremes.traded && best != all)
+        extremes.best = without_verdict(matrix, cleanest(matrix, best), WORTH_WORSE);
+    if (best && !(worst & best))
+        extremes.worst = without_verdict(matrix, worst, WORTH_BETTER);
+    return extremes;
+}

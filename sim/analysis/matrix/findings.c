@@ -1,0 +1,418 @@
+/* The sentences about what each parameter changes, its thresholds, and the best rows. */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/analysis/matrix/matrix.h"
+
+enum { NAMED_MAX = 3 };
+
+/* ---- rows in words ---- */
+
+static const char *separator(uint64_t all, uint64_t left)
+{
+    return left == all ? "" : left & (left - 1) ? ", " : " or ";
+}
+
+static void add_value(const struct matrix *matrix, uint32_t axis, uint32_t place, struct text *text)
+{
+    uint32_t index = 0;
+    while (matrix->scales[axis].places[index] != place)
+        index++;
+    const struct parameter *parameter = &matrix->report->axes[axis];
+    parameter_label(parameter, parameter_value(parameter, index), text);
+}
+
+/* A value needs its parameter's name if there are several parameters. */
+static void add_owner(const struct matrix *matrix, uint32_t axis, struct text *text)
+{
+    const struct parameter *parameter = &matrix->report->axes[axis];
+    if (matrix->report->axis_count > 1 && !parameter_labels_name_it(parameter))
+        text_add(text, "%s ", text_of(&parameter->title));
+}
+
+/* Adds "3 or 5", "up to 800ms" or "1s to 4s". `at` precedes values that need a preposition. */
+static void add_values(const struct matrix *matrix, uint32_t axis, uint64_t places, const char *at,
+                       struct text *text)
+{
+    uint32_t first = rows_first(places), count = rows_count(places), last = first + count - 1;
+    bool is_range = matrix->scales[axis].numeric && places >> last == 1 && count > (*at ? 1 : 2);
+    bool is_bare = is_range && first == 0 && matrix->report->axis_count == 1;
+    text_add(text, "%s", is_bare ? "" : at);
+    add_owner(matrix, axis, text);
+    if (!is_range) {
+        for (uint64_t left = places; left; left &= left - 1) {
+            text_add(text, "%s", separator(places, left));
+            add_value(matrix, axis, rows_first(left), text);
+        }
+        return;
+    }
+    if (first == 0 && *at)
+        text_add(text, "up");
+    else
+        add_value(matrix, axis, first, text);
+    text_add(text, " to ");
+    add_value(matrix, axis, last, text);
+}
+
+/* Adds "OPENING ROWS", without the parameters that make no difference. False: the rows are none,
+ * all, or too scattered to name. */
+static bool add_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
+                     const char *at, struct text *text)
+{
+    const struct compare_report *report = matrix->report;
+    uint64_t places[AXES_MAX] = {0};
+    uint32_t combinations = 1;
+    for (uint32_t axis = 0; axis < report->axis_count; axis++) {
+        for (uint64_t left = rows; left; left &= left - 1)
+            places[axis] |= row_bit(matrix_place(matrix, rows_first(left), axis));
+        combinations *= rows_count(places[axis]);
+    }
+    bool is_grid = combinations == rows_count(rows);
+    if (!rows || rows == matrix_rows(matrix) || (!is_grid && rows_count(rows) > NAMED_MAX))
+        return false;
+    text_add(text, "%s%s", opening, is_grid ? "" : at);
+    for (uint64_t left = rows; !is_grid && left; left &= left - 1)
+        text_add(text, "%s%s", separator(rows, left),
+                 matrix_row_name(matrix, rows_first(left)).text);
+    for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
+        if (rows_count(places[axis]) < report->axes[axis].count) {
+            add_values(matrix, axis, places[axis], at, text);
+            at = " and ";
+        }
+    return true;
+}
+
+void matrix_add_row(const struct matrix *matrix, uint32_t row, struct text *text)
+{
+    if (!add_rows(matrix, row_bit(row), "", "", text))
+        text_add(text, "%s", matrix_row_name(matrix, row).text);
+}
+
+/* ---- what each parameter changes ---- */
+
+static void add_subject(const struct course *course, struct text *text)
+{
+    const char *title = course->title;
+    text_add(text, "%c%s", course->named ? *title : toupper((unsigned char)*title), title + 1);
+}
+
+static struct short_text end_text(const struct row_step *step, int end)
+{
+    return figure_text(step->figures[end], step->course->is_time);
+}
+
+/* "client wait p50 rises from 17 s to 32 s" */
+static void add_step(const struct row_step *step, struct text *text)
+{
+    const struct course *course = step->course;
+    if (course->source == COURSE_HARM)
+        text_add(text, "the %s", course->title);
+    else if (strcmp(step->statistic, "mean") == 0)
+        text_add(text, "mean %s", course->title);
+    else
+        text_add(text, "%s %s", course->title, step->statistic);
+    text_add(text, " %s from %s to %s", step_rises(step) ? "rises" : "falls",
+             end_text(step, 0).text, end_text(step, 1).text);
+}
+
+/* " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)", beginning with the end `first`. */
+static void add_span(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
+                     int first, struct text *text)
+{
+    uint64_t alike = 0;
+    for (int end = first; end < 2; end++) {
+        const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
+        text_add(text, " %s %s ", end ? "to" : "from", end_text(step, end).text);
+        if (parameter_is_switch(value)) {
+            text_add(text, "when ");
+            parameter_plain_value(value, text);
+        } else {
+            text_add(text, matrix->scales[axis].numeric ? "at " : "with ");
+            parameter_label(&matrix->report->axes[axis], value, text);
+        }
+    }
+    for (uint32_t row = 0; !first && row < matrix->table.count; row++)
+        alike |= matrix_in_line(matrix, row, step->rows[0], axis) ? row_bit(row) : 0;
+    if (add_rows(matrix, alike, " (with ", "", text))
+        text_add(text, ")");
+}
+
+/* Returns what changes the other way between the same rows, or NULL. */
+static const struct row_step *price_of(const struct matrix *matrix, const struct row_step *step)
+{
+    if (!step || step->worth == WORTH_DIFFERS)
+        return NULL;
+    return matrix_step(matrix, step->rows[0], step->rows[1],
+                       step->worth == WORTH_BETTER ? WORTH_WORSE : WORTH_BETTER);
+}
+
+static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+{
+    const struct trend *trend = &matrix->trends[axis];
+    const struct row_step *first = trend->step, *second = trend->reverse;
+    bool numeric = matrix->scales[axis].numeric;
+    bool in_line = second && matrix_in_line(matrix, first->rows[0], second->rows[0], axis);
+    if (!numeric && matrix->report->axes[axis].count > 2)
+        second = NULL;
+    if (second &&
+        matrix_place(matrix, second->rows[1], axis) < matrix_place(matrix, first->rows[1], axis)) {
+        first = trend->reverse;
+        second = trend->step;
+    }
+    add_subject(first->course, text);
+    text_add(text, " %s %s: %s%s goes",
+             !numeric || (second && !in_line) ? "depends on"
+             : step_rises(first)              ? (second ? "rises and falls with" : "rises with")
+                                              : (second ? "falls and rises with" : "falls with"),
+             text_of(&matrix->report->axes[axis].title), *first->statistic == 'p' ? "" : "the ",
+             first->statistic);
+    add_span(matrix, first, axis, 0, text);
+    if (second) {
+        text_add(text, in_line ? ", then" : ", but");
+        add_span(matrix, second, axis, second->rows[0] == first->rows[1], text);
+    } else if (price_of(matrix, first)) {
+        text_add(text, ", but ");
+        add_step(price_of(matrix, first), text);
+    }
+    text_add(text, ".");
+}
+
+static bool changes_no_run(const struct matrix *matrix, uint32_t axis)
+{
+    const struct compare_report *report = matrix->report;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        for (uint32_t other = 0; other < row; other++)
+            if (matrix_in_line(matrix, row, other, axis) &&
+                !runs_are_identical(report->runs, report->first_row + row,
+                                    report->first_row + other))
+                return false;
+    return true;
+}
+
+static void add_no_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+{
+    const char *title = text_of(&matrix->report->axes[axis].title);
+    enum worth worth = matrix->trends[axis].worth;
+    if ((worth == WORTH_SAME || worth == WORTH_UNSURE) && changes_no_run(matrix, axis))
+        text_add(text, "Every value of %s gives the same runs, so they may not test it.", title);
+    else if (worth == WORTH_UNSAFE)
+        text_add(text, "The effect of %s is not judged, because runs failed.", title);
+    else if (worth == WORTH_UNSURE)
+        text_add(text, "There are too few samples to show a trend with %s.", title);
+    else if (matrix->has_named)
+        text_add(text, "%s shows no clear change with %s.", matrix->lead->title, title);
+    else if (worth == WORTH_SAME)
+        text_add(text, "No result changes clearly with %s.", title);
+    else
+        text_add(text, "No time changes clearly with %s, but the verdict does.", title);
+}
+
+/* "Failover p50 is between 1.2 s and 1.3 s." */
+static void add_range(const struct matrix *matrix, struct text *text)
+{
+    const struct course *course = matrix->lead;
+    struct row_step range = {.course = course};
+    bool has_gaps = false;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        struct table_figure figure = course->figures[row][FIGURE_TYPICAL];
+        has_gaps |= !figure.known;
+        for (int most = 0; most < 2 && figure.known; most++)
+            if (!range.figures[most].known || (figure.value > range.figures[most].value) == most)
+                range.figures[most] = figure;
+    }
+    add_subject(course, text);
+    text_add(text, ": %s is ", course->names[FIGURE_TYPICAL]);
+    if (strcmp(end_text(&range, 0).text, end_text(&range, 1).text) != 0)
+        text_add(text, "between %s and ", end_text(&range, 0).text);
+    text_add(text, "%s%s.", end_text(&range, 1).text, has_gaps ? " where it was measured" : "");
+}
+
+/* The table cannot show weaker acknowledgements, but they count in the ranking. */
+static void add_acknowledgements(const struct matrix *matrix, struct text *text)
+{
+    uint64_t weaker = 0;
+    for (uint32_t row = 0; matrix->extremes.best && row < matrix->table.count; row++)
+        if (matrix->table.rows[row].of_partitions &&
+            matrix_change(matrix, matrix_best_row(matrix), row)->weaker_acks)
+            weaker |= row_bit(row);
+    if (add_rows(matrix, weaker, " Acknowledgements are weaker ", "with ", text))
+        text_add(text, ".");
+    else if (weaker)
+        text_add(text, " Acknowledgements are weaker in %u rows.", rows_count(weaker));
+}
+
+static void add_trends(const struct matrix *matrix, struct text *text)
+{
+    size_t start = text->count;
+    for (uint32_t i = 0; i < matrix->course_count; i++)
+        for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
+            if (matrix->trends[axis].step &&
+                matrix->trends[axis].step->course == &matrix->courses[i]) {
+                text_add(text, "%s", text->count > start ? " " : "");
+                add_trend(matrix, axis, text);
+            }
+    if (text->count == start)
+        add_range(matrix, text);
+    for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
+        if (!matrix->trends[axis].step && matrix->report->axes[axis].count > 1 &&
+            matrix->has_named == matrix->lead->named) {
+            text_add(text, " ");
+            add_no_trend(matrix, axis, text);
+        }
+}
+
+/* ---- thresholds ---- */
+
+/* A leader that pauses and resumes without an election has survived. */
+static bool loses_leader(const struct matrix *matrix, uint32_t row)
+{
+    const struct runs *runs = matrix->report->runs;
+    const struct side *side = &runs->sides[matrix->report->first_row + row];
+    for (uint64_t job = 0; job <= runs->last - runs->first; job++)
+        if (side->facts[job].leaderless)
+            return true;
+    return side->results.partitions.cause_count ||
+           (side->results.raft.cause_count && side->results.raft.elections.most > 1);
+}
+
+static void add_thresholds(const struct matrix *matrix, struct text *text)
+{
+    const struct compare_report *report = matrix->report;
+    const char *at = report->axis_count == 1 && matrix->scales[0].numeric ? "at " : "with ";
+    uint64_t survives = 0, meets = 0;
+    uint64_t lost = 0, missed = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        const struct results *results = &report->runs->sides[report->first_row + row].results;
+        const struct objective_answers *answers = &matrix_variant(matrix, row)->objectives;
+        bool loses = loses_leader(matrix, row);
+        lost |= loses ? row_bit(row) : 0;
+        missed |= objectives_find(answers, OBJECTIVE_MISSED) ? row_bit(row) : 0;
+        if (matrix_obstacle(matrix, row) >= OBSTACLE_UNFINISHED ||
+            matrix->outcomes[row].harms & HARMS_OF_SCENARIO)
+            continue;
+        if (!loses && results->raft.elections.least > 0)
+            survives |= row_bit(row);
+        if (answers->count && !objectives_find(answers, OBJECTIVE_MISSED) &&
+            !objectives_find(answers, OBJECTIVE_UNDECIDED))
+            meets |= row_bit(row);
+    }
+    const char *opening =
+        matrix->table.rows[0].of_partitions ? " All leaders survive " : " The leader survives ";
+    if (survives && lost &&
+        (add_rows(matrix, survives, opening, at, text) ||
+         add_rows(matrix, lost, " A leader is lost ", at, text)))
+        text_add(text, ".");
+    if (missed && (add_rows(matrix, meets, " The objectives are met ", at, text) ||
+                   add_rows(matrix, missed, " An objective is missed ", at, text)))
+        text_add(text, ".");
+}
+
+/* ---- the best and the worst ---- */
+
+/* Names both sides of the change between two rows, unless the sentence of a parameter has. */
+static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, struct text *text)
+{
+    static const char *const obstacles[OBSTACLES] = {
+        [OBSTACLE_VETO] = "the shorter timeout is vetoed, because it may depose healthy leaders",
+        [OBSTACLE_LIMIT] = "a limit is missed",
+        [OBSTACLE_UNFINISHED] = "runs end undecided or without a leader",
+        [OBSTACLE_UNSAFE] = "runs fail"};
+    const struct row_change *change = matrix_change(matrix, from, to);
+    const struct row_step *gain = matrix_step(matrix, from, to, WORTH_BETTER);
+    const struct row_step *loss = matrix_step(matrix, from, to, WORTH_WORSE);
+    const char *reason = obstacles[matrix_obstacle(matrix, to)];
+    for (uint32_t axis = 0; !reason && axis < matrix->report->axis_count; axis++) {
+        const struct row_step *told = matrix->trends[axis].step;
+        if (price_of(matrix, told) && !matrix->trends[axis].reverse &&
+            (row_bit(told->rows[0]) | row_bit(told->rows[1])) == (row_bit(from) | row_bit(to)))
+            return;
+    }
+    if (!reason && !loss)
+        reason = change->weaker_acks          ? "acknowledgements are weaker"
+                 : change->fails_checks       ? "checks fail"
+                 : matrix->outcomes[to].harms ? "there is more harm"
+                                              : NULL;
+    if (!gain || (!reason && !loss))
+        return;
+    text_add(text, " From %s to %s, ", matrix_row_name(matrix, from).text,
+             matrix_row_name(matrix, to).text);
+    add_step(gain, text);
+    text_add(text, ", but %s", reason ? reason : "");
+    if (!reason)
+        add_step(loss, text);
+    text_add(text, ".");
+}
+
+/* Returns the row that looks best, or worst, in the first chart. */
+static uint32_t outermost(const struct matrix *matrix, uint64_t rows, bool worst)
+{
+    const struct course *lead = matrix->lead;
+    uint32_t found = rows_first(rows);
+    for (; rows; rows &= rows - 1) {
+        struct table_figure one = lead->figures[rows_first(rows)][FIGURE_TYPICAL];
+        double gap = one.value - lead->figures[found][FIGURE_TYPICAL].value;
+        if (one.known && (worst || !one.at_least) &&
+            ((lead->worse == WORSE_LOWER) != worst ? gap > 0 : gap < 0))
+            found = rows_first(rows);
+    }
+    return found;
+}
+
+uint32_t matrix_best_row(const struct matrix *matrix)
+{
+    return matrix->extremes.best ? outermost(matrix, matrix->extremes.best, false) : 0;
+}
+
+static void add_best(const struct matrix *matrix, struct text *text)
+{
+    uint64_t rows = matrix->extremes.best, vetoed = 0;
+    uint32_t best = matrix_best_row(matrix);
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        vetoed |= matrix->outcomes[row].vetoed ? row_bit(row) : 0;
+    if (add_rows(matrix, rows, vetoed ? " Best without a veto: " : " Best: ", "", text)) {
+        text_add(text, "%s.",
+                 matrix->outcomes[best].harms ? ", although harm occurs there too" : "");
+        uint32_t rival = outermost(matrix, matrix_rows(matrix), false);
+        if (!(row_bit(rival) & (rows | vetoed)))
+            add_trade(matrix, best, rival, text);
+    }
+    if (vetoed && !add_rows(matrix, vetoed, " The veto on shorter timeouts rules out ", "", text))
+        text_add(text, " The veto on shorter timeouts rules out %s",
+                 short_counted(rows_count(vetoed), "row").text);
+    text_add(text, "%s", vetoed ? "." : "");
+}
+
+static void add_trade_off(const struct matrix *matrix, struct text *text)
+{
+    uint64_t rows = matrix->extremes.traded;
+    uint32_t to = outermost(matrix, rows, false), from = to;
+    for (uint64_t left = rows; left && from == to; left &= left - 1)
+        if (matrix_is_trade_off(matrix, rows_first(left), to))
+            from = rows_first(left);
+    text_add(text, " The choice");
+    add_rows(matrix, rows, " of ", "", text);
+    text_add(text, " is a trade-off.");
+    add_trade(matrix, from, to, text);
+}
+
+static void add_worst(const struct matrix *matrix, struct text *text)
+{
+    uint64_t rows = matrix->extremes.worst;
+    if (!add_rows(matrix, rows, " Worst: ", "", text))
+        return;
+    uint32_t slowest = outermost(matrix, matrix_rows(matrix), true);
+    bool by_harm = !(rows & row_bit(slowest)) &&
+                   matrix->outcomes[rows_first(rows)].harms & ~matrix->outcomes[slowest].harms;
+    text_add(text, "%s.", by_harm ? ", because of the harm there" : "");
+}
+
+void matrix_findings(const struct matrix *matrix, struct text *text)
+{
+    add_trends(matrix, text);
+    add_acknowledgements(matrix, text);
+    add_thresholds(matrix, text);
+    if (matrix->extremes.traded)
+        add_trade_off(matrix, text);
+    add_best(matrix, text);
+    add_worst(matrix, text);
+}

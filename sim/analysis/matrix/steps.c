@@ -1,0 +1,173 @@
+/* Asks sim/analysis/change how two rows differ, and finds the result that each parameter changes.
+ */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/matrix/matrix.h"
+
+/* ---- two rows ---- */
+
+/* A change counts only if the reader can see it in these figures. */
+static void keep_step(struct row_step *steps, struct row_step step)
+{
+    const struct course *course = step.course;
+    const struct table_figure *ends = step.figures;
+    bool rises = step_rises(&step);
+    enum worth seen = course->worse == WORSE_NEITHER             ? WORTH_DIFFERS
+                      : rises == (course->worse == WORSE_HIGHER) ? WORTH_WORSE
+                                                                 : WORTH_BETTER;
+    if (ends[0].known && ends[1].known && step.worth == seen &&
+        strcmp(figure_text(ends[0], course->is_time).text,
+               figure_text(ends[1], course->is_time).text) != 0)
+        *steps = step;
+}
+
+static void keep_figure(struct row_step *steps, struct row_step step, int figure, enum worth worth)
+{
+    step.worth = worth;
+    step.statistic = step.course->names[figure];
+    for (int end = 0; end < 2; end++)
+        step.figures[end] = step.course->figures[step.rows[end]][figure];
+    keep_step(&steps[figure], step);
+}
+
+static void keep_change(struct row_step *kept, struct row_step step, const struct change *change)
+{
+    step.worth = change->judged;
+    step.statistic = change->name;
+    step.figures[0] = (struct table_figure){change->a.known, .value = change->a.number};
+    step.figures[1] = (struct table_figure){change->b.known, .value = change->b.number};
+    keep_step(kept, step);
+}
+
+static void keep_criterion(struct row_step *steps, struct row_step step, const struct comparison *c)
+{
+    const struct change *changes = c->changes;
+    enum worth typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
+    bool is_open = step.course->figures[step.rows[0]][FIGURE_TYPICAL].at_least !=
+                   step.course->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
+    if (c->verdict == WORTH_UNSAFE || (c->by_outages && !is_open))
+        return;
+    keep_figure(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
+    keep_figure(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
+    keep_change(&steps[STEP_P90], step, &changes[CHANGE_P90]);
+    keep_change(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
+}
+
+static void keep_steps(struct row_step *steps, struct row_step step,
+                       const struct change_verdict *verdict)
+{
+    uint32_t at = step.course->index;
+    switch (step.course->source) {
+    case COURSE_CRITERION:
+        keep_criterion(steps, step, &verdict->comparisons[at]);
+        break;
+    case COURSE_OUTAGES:
+        keep_figure(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].outage.judged);
+        break;
+    case COURSE_CHURN:
+        for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
+            keep_figure(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].rates[rate].judged);
+        break;
+    case COURSE_HARM:
+        keep_figure(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].worth);
+        break;
+    case COURSE_UNJUDGED:
+        break;
+    }
+}
+
+const struct row_change *matrix_change(const struct matrix *matrix, uint32_t from, uint32_t to)
+{
+    const struct compare_report *report = matrix->report;
+    struct row_change **kept = &matrix->changes[from * matrix->table.count + to];
+    if (*kept)
+        return *kept;
+    struct row_change *change = *kept =
+        allocate(1, sizeof *change + matrix->course_count * sizeof *change->steps);
+    if (from == to)
+        return change;
+    struct change_verdict verdict = change_between(
+        report->runs, &report->criteria, report->first_row + from, report->first_row + to,
+        report->judged ? report->variants[1].change.decider->tolerance.share : 0);
+    change_weigh_objectives(&verdict, &matrix_variant(matrix, from)->objectives,
+                            &matrix_variant(matrix, to)->objectives);
+    change->worth = verdict.worth;
+    change->weaker_acks = verdict.harms.acks.worth == WORTH_WORSE;
+    change->fails_checks = verdict.harms.rows[ROW_MISSED].worth == WORTH_WORSE;
+    for (uint32_t i = 0; i < matrix->course_count; i++)
+        keep_steps(change->steps[i], (struct row_step){&matrix->courses[i], .rows = {from, to}},
+                   &verdict);
+    change_close(&verdict);
+    return change;
+}
+
+const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
+                                   enum worth worth)
+{
+    const struct row_change *change = matrix_change(matrix, from, to);
+    for (uint32_t i = 0; i < matrix->course_count; i++)
+        for (const struct row_step *step = change->steps[i]; step < change->steps[i] + STEPS;
+             step++)
+            if (step->worth == worth)
+                return step;
+    return NULL;
+}
+
+/* ---- one parameter ---- */
+
+bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second, uint32_t axis)
+{
+    const struct compare_report *report = matrix->report;
+    for (uint32_t other = 0; other < report->axis_count; other++)
+        if (other != axis && row_index(report, first, other) != row_index(report, second, other))
+            return false;
+    return true;
+}
+
+/* Comparing all pairs of numbers would take long, and would find more changes by chance. So each
+ * value is compared with its neighbours and with both ends. */
+static bool is_compared(const struct matrix *matrix, uint32_t from, uint32_t to, uint32_t axis)
+{
+    uint32_t low = matrix_place(matrix, from, axis), high = matrix_place(matrix, to, axis);
+    return low < high && matrix_in_line(matrix, from, to, axis) &&
+           (low == 0 || high == low + 1 || high + 1 == matrix->report->axes[axis].count ||
+            !matrix->scales[axis].numeric);
+}
+
+static double size_of(const struct row_step *step)
+{
+    return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
+}
+
+static struct trend trend_in(const struct matrix *matrix, uint32_t axis, uint32_t course,
+                             int statistic)
+{
+    const struct row_step *largest[2] = {NULL, NULL}; /* fall, rise */
+    struct trend trend = {.worth = WORTH_SAME};
+    for (uint32_t from = 0; from < matrix->table.count; from++)
+        for (uint32_t to = 0; to < matrix->table.count; to++) {
+            if (!is_compared(matrix, from, to, axis))
+                continue;
+            const struct row_change *change = matrix_change(matrix, from, to);
+            const struct row_step *step = &change->steps[course][statistic];
+            trend.worth = worth_worst(trend.worth, change->worth);
+            if (step->course && size_of(step) > size_of(largest[step_rises(step)]))
+                largest[step_rises(step)] = step;
+        }
+    bool rises = size_of(largest[1]) >= size_of(largest[0]);
+    trend.step = largest[rises];
+    trend.reverse = largest[!rises];
+    return trend;
+}
+
+struct trend matrix_trend(const struct matrix *matrix, uint32_t axis)
+{
+    struct trend trend = {.worth = WORTH_SAME};
+    for (uint32_t i = 0; i < matrix->course_count && matrix->courses[i].named == matrix->has_named;
+         i++)
+        for (int statistic = 0; !trend.step && statistic < STEPS; statistic++)
+            trend = trend_in(matrix, axis, i, statistic);
+    return trend;
+}

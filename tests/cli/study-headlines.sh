@@ -1,0 +1,33 @@
+# A study's headline names the result that decides, its thresholds and its price.
+. tests/cli/lib/claims.sh
+
+study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; } # Without gnuplot it is quicker.
+has() { holds "$1" jq -e "$2" "$folder/page/results.json"; }
+etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
+    "clients": [{"propose": {"every": "200ms"}}]'
+
+plan disk "{$etcd"', "timeline": [{"at": "4s", "do": "disk-slow", "node": "leader", "fsync": "1s", "for": "10s"}]}'
+study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=3200ms,50ms,400ms,1600ms'
+tells "a slower disk makes clients wait longer" "Client wait rises with disk-slow fsync" "The leader survives up to 400ms."
+has "the fastest disk is best, and JSON keeps the path" \
+    '.main_result == "client_wait" and .rows[.best].keys == {"timeline[0].fsync": "50ms"}'
+holds "the chart has a readable title" grep -q "client wait by disk-slow fsync" "$folder/page/disk-client_wait.gp"
+study "$folder/disk.json" --runs 20 --matrix 'timeline[0].fsync=50ms,1600ms,3200ms' --metric terms.begun
+has "report ranks by a named metric" '.main_result == "terms.begun" and .best == 0'
+refused "a metric needs a study" "--metric needs --matrix" report "$folder/disk.json" --metric terms.begun
+
+plan cut "{$etcd"', "timeline": [{"at": "4s", "do": "cut", "from": "others", "to": "follower", "for": "10s"}]}'
+study "$folder/cut.json" --runs 20 --matrix cluster.raft.pre_vote=true,false --matrix cluster.raft.check_quorum=true,false
+tells "removing every failover is a change" "Client wait depends on pre-vote" "The leader survives with pre-vote on." "Best: pre-vote on."
+holds "switches have readable labels" lacks -E "(true|false) / "
+
+study scenarios/unclean-election.json --runs 12 --matrix unclean.leader.election.enable=true,false
+tells "a trade-off names both sides" "lost acknowledged data" "from 12 when on to 0 when off, but longest partition outage p50 rises"
+has "the row that loses data is not the best" '.best != 0 and .worst != 1'
+
+study scenarios/split-vote.json --runs 20 --matrix 'cluster.raft.election_timeout=["150ms","155ms"],["150ms","300ms"]'
+tells "a range has a readable label" "Worst: 150ms-155ms."
+
+plan crash "{$etcd"', "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
+study "$folder/crash.json" --runs 20 --set network.latency=60ms --set heartbeat-interval=10 --matrix election-timeout=100,1000,3000
+tells "a trend may turn" "falls and rises with election-timeout" "at 1000 ms, then to"
