@@ -29,6 +29,8 @@ expect "a far longer timeout than needed does not pass" 6 "${gate[@]}" --both du
 expect "a timeout that reaches ten round trips passes" 0 "${gate[@]}" --both disk.fsync=2ms --both network.latency=70ms \
     --both cluster.raft.preset=kubeadm --set election-timeout=1500
 tells "  and that rule is etcd's" "etcd recommends at least 10 round trips"
+expect "so do more heartbeats, with which a leader survives a usual pause" 0 "${gate[@]}" --both disk.fsync=2ms \
+    --both cluster.raft.preset=paper --both clients=null --set cluster.raft.heartbeat=20ms --runs 100
 
 fault() # the rest of a timeline item, which follows the crash
 {

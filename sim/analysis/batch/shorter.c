@@ -192,13 +192,35 @@ static uint64_t voter_timeout_ns(const struct scenario *scenario)
     return timers->election_base * timer_unit_ns(timers);
 }
 
-bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
+uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
+{
+    uint64_t unit_ns = timer_unit_ns(timers);
+    uint64_t least_ns = timer_least_ns(timers, timers->election_min);
+    return least_ns - min_u64(least_ns, timers->heartbeat * unit_ns + slow_message_ns(scenario));
+}
+
+bool tightens_timers(const struct scenario *was, const struct scenario *is)
+{
+    return shortens_timeouts(was, is) ||
+           patience_ns(is, voter_timers(is)) < patience_ns(is, voter_timers(was));
+}
+
+bool timeouts_are_too_short(const struct scenario *scenario, const struct scenario *relaxed,
+                            struct text *why)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
     const struct needless found = estimate(scenario, false, 0);
-    return needless_verdict(&found, needless_limit(scenario)) == NEEDLESS_TOO_MANY &&
-           blame_timeout(voter_timeout_ns(scenario), &found, why);
+    enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
+    if (verdict == NEEDLESS_TOO_MANY ||
+        (verdict == NEEDLESS_CANNOT_TELL && timeouts_suffice(relaxed)))
+        return blame_timeout(voter_timeout_ns(scenario), &found, why);
+    uint64_t relaxed_ns = patience_ns(relaxed, voter_timers(relaxed));
+    if (patience_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
+        relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
+        return false;
+    text_add(why, "A pause of %s can depose the leader.", short_duration(USUAL_PAUSE_NS).text);
+    return true;
 }
 
 static bool has_longer_tail(const struct distribution *was, const struct distribution *is,
@@ -219,9 +241,7 @@ static bool needless_may_rise(const struct scenario *was, const struct scenario 
         if (has_longer_tail(&was->classes[i < was->class_count ? i : 0].latency,
                             &is->classes[i].latency, timeout_ns))
             return true;
-    return shortens_timeouts(was, is) || (refuses_pre_votes(from) && !refuses_pre_votes(to)) ||
-           (timeout_ns == voter_timeout_ns(was) &&
-            to->heartbeat * timer_unit_ns(to) > from->heartbeat * timer_unit_ns(from)) ||
+    return tightens_timers(was, is) || (refuses_pre_votes(from) && !refuses_pre_votes(to)) ||
            has_longer_tail(&was->fsync, &is->fsync, timeout_ns) ||
            has_longer_tail(&was->step_time, &is->step_time, timeout_ns);
 }

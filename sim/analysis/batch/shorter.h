@@ -24,9 +24,17 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
 /* The same without the estimate of needless elections. */
 bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
 
-/* Are the scenario's election timeouts known to be too short for its own delays? `why` gets a
- * sentence. */
-bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
+/* Any host may pause for this long, for example for a garbage collection. */
+#define USUAL_PAUSE_NS (100 * NS_PER_MS)
+/* The longest time for which a leader may pause, so that a slow message after it still comes before
+ * any follower gives up; 0: none. */
+uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers);
+/* Does a leader have less time under the new timers, by a shorter timeout or fewer heartbeats? */
+bool tightens_timers(const struct scenario *was, const struct scenario *is);
+/* Are the scenario's timeouts too short by the default rules of `tune`? A usual pause and an
+ * unknown rate count only if the `relaxed` timers solve that. `why` gets a sentence. */
+bool timeouts_are_too_short(const struct scenario *scenario, const struct scenario *relaxed,
+                            struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
 /* Does the change raise their rate significantly, to above that limit? If so, `rates` gets both

@@ -13,8 +13,8 @@ void veto_weigh(struct change_verdict *verdict, const struct scenario *const pla
         verdict->harms.verdict == verdict->worth || !verdict->decider->tolerance.title ||
         isinf(faster ? verdict->decider->gain : verdict->decider->loss))
         return;
-    if (shortens_timeouts(plans[!faster], plans[faster]) &&
-        timeouts_are_too_short(plans[faster], &verdict->too_short))
+    if (tightens_timers(plans[!faster], plans[faster]) &&
+        timeouts_are_too_short(plans[faster], plans[!faster], &verdict->too_short))
         verdict->worth = WORTH_MIXED;
 }
 
@@ -43,7 +43,7 @@ static bool has_other_cost(const struct change_verdict *verdict, const struct sc
     const struct comparison *decider = verdict->decider;
     return verdict->reason || verdict->harms.verdict != WORTH_SAME || !decider->tolerance.title ||
            isinf(decider->loss) || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
-           (verdict->worth != WORTH_SAME && !shortens_timeouts(after, before)) ||
+           (verdict->worth != WORTH_SAME && !tightens_timers(after, before)) ||
            timeouts_are_excessive(before, after);
 }
 
@@ -60,7 +60,7 @@ static void weigh_needless(struct change_verdict *verdict, const struct scenario
         decide_by_rates(verdict, WORTH_BETTER, &rates[1], &rates[0], needless_limit(after));
     } else if (verdict->too_short.count && timeouts_suffice(after)) {
         verdict->reason = REASON_NEEDLESS;
-        text_add(&verdict->reason_words, "the longer timeout is needed. %.*s",
+        text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
                  (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
     }
 }

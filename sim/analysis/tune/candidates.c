@@ -24,13 +24,6 @@ enum { DOUBLINGS_MAX = 3 };
 /* Of times that a person is to copy. */
 enum { DIGITS = 4, TICK_DIGITS = 2 };
 
-uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
-{
-    uint64_t unit_ns = timer_unit_ns(timers);
-    uint64_t least_ns = timer_least_ns(timers, timers->election_min);
-    return least_ns - min_u64(least_ns, timers->heartbeat * unit_ns + slow_message_ns(scenario));
-}
-
 /* ---- timers ---- */
 
 static uint64_t scale(uint64_t number, uint64_t by, uint64_t of)

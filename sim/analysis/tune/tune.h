@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_TUNE_TUNE_H
 #define SIM_ANALYSIS_TUNE_TUNE_H
 
-#include "sim/analysis/batch/needless.h"
+#include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/change.h"
 #include "sim/analysis/compare/sweep_checks.h"
 #include "sim/analysis/sweep/sweep.h"
@@ -92,9 +92,6 @@ uint32_t tune_choose(struct candidate *candidates, uint32_t count, const struct 
 
 /* ---- what is tried (candidates.c) ---- */
 
-/* The longest time for which a leader may pause, so that a slow message after it still comes before
- * any follower gives up; 0: none. */
-uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers);
 /* Fills in timers from the answer's time to beyond the present ones, ascending; returns how many.
  * Heartbeats are made frequent enough for the demands, where lost ones are in the way. */
 uint32_t candidates_list(const struct scenario *scenario, const struct demands *demands,

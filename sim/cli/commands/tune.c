@@ -29,7 +29,7 @@ struct tune_flags {
 static const struct tune_flags defaults = {.seeds = {.first = 1},
                                            .budget_ns = 2 * NS_PER_S,
 
-                                           .stall_ns = 100 * NS_PER_MS};
+                                           .stall_ns = USUAL_PAUSE_NS};
 
 #define AT(member) offsetof(struct tune_flags, member)
 
