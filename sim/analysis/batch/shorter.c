@@ -150,7 +150,7 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
 /* A silence that the current timeouts cannot outlast is a failure, which needs an election. */
 static bool faults_forbid(const struct scenario *was, const struct cut *cut, struct text *why)
 {
-    const struct silence found = silence_find(
+    const struct fault_silence found = silence_find(
         was, (struct silence_query){cut->of_elector, cut->was_heartbeat_ns, cut_silence_ns(cut),
                                     cut->was_longest_ns + cut->was_heartbeat_ns});
     if (found.item && why)
@@ -205,15 +205,15 @@ bool tightens_timers(const struct scenario *was, const struct scenario *is)
            patience_ns(is, voter_timers(is)) < patience_ns(is, voter_timers(was));
 }
 
-bool timeouts_are_too_short(const struct scenario *scenario, const struct scenario *relaxed,
-                            struct text *why)
+bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
+                          struct text *why)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
     const struct needless found = estimate(scenario, false, 0);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
-        (verdict == NEEDLESS_CANNOT_TELL && timeouts_suffice(relaxed)))
+        (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
         return blame_timeout(voter_timeout_ns(scenario), &found, why);
     uint64_t relaxed_ns = patience_ns(relaxed, voter_timers(relaxed));
     if (patience_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
@@ -221,6 +221,11 @@ bool timeouts_are_too_short(const struct scenario *scenario, const struct scenar
         return false;
     text_add(why, "A pause of %s can depose the leader.", short_duration(USUAL_PAUSE_NS).text);
     return true;
+}
+
+bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
+{
+    return timers_are_too_tight(scenario, scenario, why);
 }
 
 static bool has_longer_tail(const struct distribution *was, const struct distribution *is,

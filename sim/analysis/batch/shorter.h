@@ -33,8 +33,10 @@ uint64_t patience_ns(const struct scenario *scenario, const struct raft_options 
 bool tightens_timers(const struct scenario *was, const struct scenario *is);
 /* Are the scenario's timeouts too short by the default rules of `tune`? A usual pause and an
  * unknown rate count only if the `relaxed` timers solve that. `why` gets a sentence. */
-bool timeouts_are_too_short(const struct scenario *scenario, const struct scenario *relaxed,
-                            struct text *why);
+bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
+                          struct text *why);
+/* The same without other timers to compare with. */
+bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
 /* Does the change raise their rate significantly, to above that limit? If so, `rates` gets both

@@ -44,7 +44,8 @@ static bool resets_timer(const struct search *search, const struct cluster_state
 {
     if (search->query.of_brokers)
         return record->message == RAFT_MSG_BROKER_HEARTBEAT;
-    return (RAFT_MSGS_OF_LEADER | RAFT_MSGS_OF_FOLLOWER) >> record->message & 1 &&
+    uint64_t heartbeats = RAFT_MSGS_OF_LEADER, replies = RAFT_MSGS_OF_FOLLOWER;
+    return (heartbeats | replies) >> record->message & 1 &&
            raft_set_has(&cluster->members.voters, record->node) &&
            raft_set_has(&cluster->members.voters, record->peer);
 }
@@ -81,9 +82,9 @@ static void subscribe(void *context, const struct cluster_state *cluster)
                       (struct subscription){.observe = observe, .state = search});
 }
 
-static struct silence search_runs(const struct scenario *scenario, struct search *search)
+static struct fault_silence search_runs(const struct scenario *scenario, struct search *search)
 {
-    struct silence found = {0};
+    struct fault_silence found = {0};
     struct run *run = run_new();
     uint64_t events = 0;
     for (uint64_t seed = 1; !found.item && seed <= SEARCH_SEEDS && events < SEARCH_EVENTS; seed++) {
@@ -94,13 +95,13 @@ static struct silence search_runs(const struct scenario *scenario, struct search
                                           .context = search});
         events += run_cost(run);
         if (search->longest_ns > search->usual_ns + search->query.above_ns)
-            found = (struct silence){search->item, search->longest_ns - search->usual_ns};
+            found = (struct fault_silence){search->item, search->longest_ns - search->usual_ns};
     }
     run_free(run);
     return found;
 }
 
-struct silence silence_find(const struct scenario *scenario, struct silence_query query)
+struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query)
 {
     struct search search = {query, allocate(scenario->item_count + 1, sizeof(bool)),
                             .usual_ns = query.heartbeat_ns};
@@ -112,7 +113,8 @@ struct silence silence_find(const struct scenario *scenario, struct silence_quer
                             !item_is_everyday(scenario, item);
         any |= search.watched[i];
     }
-    const struct silence found = any ? search_runs(scenario, &search) : (struct silence){0};
+    const struct fault_silence found =
+        any ? search_runs(scenario, &search) : (struct fault_silence){0};
     free(search.watched);
     free(search.last);
     return found;

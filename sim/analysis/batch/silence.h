@@ -10,13 +10,13 @@ struct silence_query {
     uint64_t above_ns, up_to_ns; /* the delays to look for */
 };
 
-struct silence {
+struct fault_silence {
     const struct item *item; /* the fault in effect; NULL: no such silence was found */
     uint64_t delay_ns;       /* beyond the usual gap between two messages */
 };
 
 /* Searches the runs of fixed seeds. Faults that the estimate of needless elections covers are
  * ignored. */
-struct silence silence_find(const struct scenario *scenario, struct silence_query query);
+struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query);
 
 #endif

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "sim/analysis/change/ranking.h"
-#include "sim/analysis/change/veto.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/light.h"
 

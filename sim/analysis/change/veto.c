@@ -1,8 +1,8 @@
-#include "sim/analysis/change/veto.h"
-
+/* What needless elections mean for the verdict on a change. */
 #include <math.h>
 
 #include "sim/analysis/batch/shorter.h"
+#include "sim/analysis/change/change.h"
 
 /* A timeout that is too short for the scenario's own delays makes failovers faster, and costs
  * elections that are too rare for these runs. */
@@ -14,7 +14,7 @@ void veto_weigh(struct change_verdict *verdict, const struct scenario *const pla
         isinf(faster ? verdict->decider->gain : verdict->decider->loss))
         return;
     if (tightens_timers(plans[!faster], plans[faster]) &&
-        timeouts_are_too_short(plans[faster], plans[!faster], &verdict->too_short))
+        timers_are_too_tight(plans[faster], plans[!faster], &verdict->too_short))
         verdict->worth = WORTH_MIXED;
 }
 

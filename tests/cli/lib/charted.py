@@ -34,8 +34,8 @@ def failover(page, series):
 
     tried = [c for c in page["candidates"] if not c["present"]]
     now = [c for c in page["candidates"] if c["present"]]
-    assert_rows(series.pop("p50"), rows(tried, "p50"))
-    assert_rows(series.pop("p99"), rows(tried, "p99"))
+    assert_rows(series.pop("p50"), rows(page["candidates"], "p50"))
+    assert_rows(series.pop("p99"), rows(page["candidates"], "p99"))
     assert_rows(series.pop("p99 now"), rows(now, "p99"))
     chosen = [c for c in tried if c["recommended"]]
     assert_rows(series.pop("p99 recommended", []), rows(chosen, "p99"))
