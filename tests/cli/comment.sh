@@ -60,6 +60,9 @@ holds "weaker acknowledgements come before the shorter wait" first "$tile" "Weak
 comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
 holds "a deciding harm is the first tile" first "$tile" "(runs)"
 holds "  and the first chart" first "$chart" compared-verdict
+comment compare etcd --both 'disk.fsync={"mixture": [[200000, "2ms"], [4, "600ms"]]}' --both network.latency=1ms \
+    --both 'clients=[{"propose": {"every": "500ms"}}]' --set election-timeout=300 --set heartbeat-interval=30 --runs 20
+tells "needless elections are the first row if they decide" "---| | needless elections per month"
 
 "$program" baseline save "$folder/etcd.json" "$folder/other.json" --settings "$folder/old.yaml" --runs 20 >"$folder/out"
 sed -i 's/"nodes": 5/"nodes": 7/' "$folder/other.json"

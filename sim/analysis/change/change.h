@@ -2,6 +2,7 @@
 #ifndef SIM_ANALYSIS_CHANGE_CHANGE_H
 #define SIM_ANALYSIS_CHANGE_CHANGE_H
 
+#include "sim/analysis/batch/needless.h"
 #include "sim/analysis/change/criteria.h"
 #include "sim/analysis/change/exercise.h"
 #include "sim/analysis/change/harms.h"
@@ -20,6 +21,7 @@ struct change_verdict {
     enum change_reason reason;
     struct text reason_words; /* "the objective ... is now met (3 s instead of 9 s)" */
     struct harm_comparison harms;
+    struct needless needless[2];    /* of A and B, for REASON_NEEDLESS without `too_short` */
     enum worth of_criteria;         /* the answer without harms */
     struct comparison *comparisons; /* one for each criterion */
     uint32_t count;

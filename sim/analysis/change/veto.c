@@ -25,6 +25,8 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
     struct text *words = &verdict->reason_words;
     verdict->worth = worth;
     verdict->reason = REASON_NEEDLESS;
+    verdict->needless[0] = *before;
+    verdict->needless[1] = *after;
     text_clear(&verdict->too_short);
     text_clear(words);
     text_add(words, "needless elections per month %s from ",

@@ -32,6 +32,25 @@ static struct pair_figure figure_of_acks(const struct harm_comparison *harms)
     return figure;
 }
 
+/* A rate that is only bounded gets no bar. The headline has the intervals. */
+static struct pair_figure figure_of_needless(const struct change_verdict *change)
+{
+    struct pair_figure figure = {FIGURE_OF_AMOUNT, "needless elections per month", "elections",
+                                 .result = worth_name(change->worth)};
+    for (int side = 0; side < 2; side++) {
+        const struct needless *needless = &change->needless[side];
+        struct text words = {0};
+        needless_figure(needless, &words);
+        const char *interval = strstr(text_of(&words), " [");
+        figure.values[side] =
+            (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
+        snprintf(figure.texts[side].text, sizeof figure.texts[side].text, "%.*s",
+                 interval ? (int)(interval - words.data) : (int)words.count, text_of(&words));
+        text_close(&words);
+    }
+    return figure;
+}
+
 static struct pair_figure figure_of_rate(const struct rate *rate)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
@@ -137,6 +156,8 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
         return figure_of_harm(&change->harms, harms_gravest(change->avoided));
     if (change->reason == REASON_COPIES)
         return figure_of_acks(&change->harms);
+    if (change->reason == REASON_NEEDLESS && !change->too_short.count)
+        return figure_of_needless(change);
     struct compare_findings findings = findings_in_order(report);
     struct compare_finding first = findings.items[0];
     uint32_t row = harms_leading_row(&change->harms);
