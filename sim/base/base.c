@@ -7,28 +7,21 @@
 
 #include "sim/base/escape.h"
 
-/* Shortens a text to fit `room`, and marks the cut. A very long word is cut between characters. */
-static void cut_at_word(char *text, size_t room)
-{
-    static const char mark[] = " ...";
-    size_t end = room - sizeof mark, space = end;
-    while (space > room / 2 && text[space] != ' ')
-        space--;
-    while (end > 0 && ((unsigned char)text[end] & 0xc0) == 0x80)
-        end--;
-    memcpy(text + (text[space] == ' ' ? space : end), mark, sizeof mark);
-}
-
 bool refuse(struct error *error, const char *format, ...)
 {
+    static const char mark[] = " ...";
     char sentence[2 * sizeof error->text], shown[sizeof sentence];
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
     escape_into(shown, sizeof shown, sentence);
-    if (strlen(shown) >= sizeof error->text)
-        cut_at_word(shown, sizeof error->text);
+    if (strlen(shown) >= sizeof error->text) {
+        /* A long sentence ends at a word. A very long word ends between two characters. */
+        escape_into(shown, sizeof error->text - strlen(mark), sentence);
+        char *space = strrchr(shown + sizeof error->text / 2, ' ');
+        memcpy(space ? space : shown + strlen(shown), mark, sizeof mark);
+    }
     memcpy(error->text, shown, strlen(shown) + 1);
     return false;
 }

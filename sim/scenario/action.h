@@ -9,6 +9,7 @@
 struct world;
 struct deed;
 struct reader;
+struct scenario;
 struct cJSON;
 
 enum target_kind {
@@ -152,6 +153,8 @@ struct action {
     /* Do its parameters make sense together? Otherwise refuses the item; see sim/scenario/bind.h.
      */
     bool (*check)(const struct reader *reader, const struct cJSON *item, const void *params);
+    /* Returns true if the parameters change nothing, such as a delay of 0. May be NULL. */
+    bool (*has_zero_size)(const struct scenario *scenario, const struct deed *deed);
     /* Takes effect; false: its targets fit nobody. Parameters: deed->params. */
     bool (*begin)(struct world *world, struct deed *deed);
     void (*end)(struct world *world, struct deed *deed);

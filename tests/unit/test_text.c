@@ -53,7 +53,7 @@ START_TEST(an_error_is_one_line_whatever_it_quotes)
     refuse(&error, "%s: no such file", "a\033[2J\n.json");
     ck_assert_str_eq(error.text, "a\\u001b[2J\\u000a.json: no such file");
     refuse(&error, "%s", path);
-    ck_assert_uint_eq(strlen(error.text), (sizeof error.text - 1) / 6 * 6);
+    ck_assert_str_eq(error.text + (sizeof error.text - sizeof " ...") / 6 * 6 - 6, "\\u000a ...");
 }
 END_TEST
 

@@ -45,6 +45,15 @@ static void end(struct world *world, struct deed *deed)
     deed_each(world, deed, set_drift);
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct drift *drift = deed->params;
+    for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
+        if (drift->ppm != scenario->nodes[id].drift_ppm)
+            return false;
+    return true;
+}
+
 const struct action action_clock_drift = {
     .name = "clock-drift",
     .help = "the node's clock runs fast or slow",
@@ -55,6 +64,7 @@ const struct action action_clock_drift = {
     .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct drift),
+    .has_zero_size = has_zero_size,
     .begin = begin,
     .end = end,
 };

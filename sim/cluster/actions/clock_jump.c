@@ -26,6 +26,13 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct clock_leap *clock_leap = deed->params;
+    (void)scenario;
+    return clock_leap->by_ns == 0;
+}
+
 const struct action action_clock_jump = {
     .name = "clock-jump",
     .help = "the node's clock jumps forward or backward",
@@ -35,5 +42,6 @@ const struct action action_clock_jump = {
     .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct clock_leap),
+    .has_zero_size = has_zero_size,
     .begin = begin,
 };

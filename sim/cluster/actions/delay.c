@@ -41,6 +41,13 @@ static struct link_effect link_effect(const void *params)
                                                                             : NULL};
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct delay *delay = deed->params;
+    (void)scenario;
+    return !distribution_high(&delay->add);
+}
+
 const struct action action_delay = {
     .name = "delay",
     .help = "delays messages on the given links",
@@ -52,6 +59,7 @@ const struct action action_delay = {
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct delay),
+    .has_zero_size = has_zero_size,
     .begin = begin,
     .on_send = on_send,
     .link_effect = link_effect,

@@ -64,6 +64,13 @@ static void wake(struct world *world, struct deed *deed)
     wake_later(world, deed);
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct flap *flap = deed->params;
+    (void)scenario;
+    return !distribution_high(&flap->down);
+}
+
 const struct action action_flap = {
     .name = "flap",
     .help = "the links go down and come back repeatedly",
@@ -75,6 +82,7 @@ const struct action action_flap = {
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct flap),
+    .has_zero_size = has_zero_size,
     .begin = begin,
     .end = deed_mend,
     .wake = wake,

@@ -37,6 +37,13 @@ static void on_send(const struct deed *deed, const struct raft_message *message,
     fate->unordered = true;
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct reorder *reorder = deed->params;
+    (void)scenario;
+    return reorder->add_given && !distribution_high(&reorder->add);
+}
+
 const struct action action_reorder = {
     .name = "reorder",
     .help = "delays messages on the links with the given probability, so that later messages "
@@ -49,6 +56,7 @@ const struct action action_reorder = {
     .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct reorder),
+    .has_zero_size = has_zero_size,
     .begin = begin,
     .on_send = on_send,
 };

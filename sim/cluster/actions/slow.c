@@ -52,6 +52,13 @@ static uint64_t on_step(const struct deed *deed, uint32_t node, uint64_t number,
     return step_ns < NS_MAX ? step_ns : NS_MAX;
 }
 
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct slow *slow = deed->params;
+    (void)scenario;
+    return !distribution_high(&slow->add) && (!slow->factor || slow->factor == UINT64_C(1) << 32);
+}
+
 const struct action action_slow = {
     .name = "slow",
     .help = "slows down the node's processing, so that incoming messages queue up",
@@ -62,6 +69,7 @@ const struct action action_slow = {
     .traits = ACTION_BACKGROUND,
     .fields = fields,
     .params_size = sizeof(struct slow),
+    .has_zero_size = has_zero_size,
     .begin = begin,
     .end = end,
     .on_step = on_step,

@@ -172,23 +172,6 @@ static bool changes_replicas(const struct cluster_state *cluster, const struct d
     return !partitions;
 }
 
-/* Do the parameters leave all times and clocks as they are? */
-static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
-{
-    const struct item *item = &scenario->items[deed->item];
-    const struct distribution *add = item_param(item, "add", FIELD_DISTRIBUTION);
-    const struct distribution *down = item_param(item, "down", FIELD_DISTRIBUTION);
-    const uint64_t *factor = item_param(item, "factor", FIELD_FACTOR);
-    const int64_t *jump_ns = item_param(item, "by", FIELD_SIGNED_DURATION);
-    const int64_t *ppm = item_param(item, "ppm", FIELD_INTEGER);
-    if (add && action_does(item->action, EFFECT(DELAYS) | EFFECT(SLOWS_STEPS)))
-        return !distribution_high(add) && (!factor || !*factor || *factor == UINT64_C(1) << 32);
-    for (uint32_t id = 0; ppm && (id = raft_set_next(&deed->hit, id));)
-        if (*ppm != scenario->nodes[id].drift_ppm)
-            return false;
-    return ppm || (jump_ns && !*jump_ns) || (down && !distribution_high(down));
-}
-
 static bool asks_for_change(const struct item_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *deed)
 {
@@ -198,7 +181,7 @@ static bool asks_for_change(const struct item_outcomes *all, const struct cluste
         return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, deed);
     if (deed->action->effects == EFFECT(BLOCKS_DIALS)) /* see_disconnect decides after startup. */
         return all->led_ns == NS_MAX || !cluster_knows(cluster, KNOWS_ALL);
-    return !has_zero_size(cluster->scenario, deed);
+    return !deed->action->has_zero_size || !deed->action->has_zero_size(cluster->scenario, deed);
 }
 
 static void see_disconnect(struct item_outcomes *all, const struct scenario *scenario)
