@@ -195,7 +195,7 @@ holds "  in the summary's headline too" grep -q '^\*\*NOT ADVISED: .*round trips
 holds "  and in that of the HTML page" grep -q 'verdict warned.*NOT ADVISED:.*round trips' "$folder/far/index.html"
 holds "  the summary tells of more split votes" grep -q '^Worse under B: an election takes more than one term' "$folder/far.md"
 expect "a matrix" 0 "$program" compare "$folder/far.json" --runs 30 --matrix election-timeout=500,2000
-holds "  calls no vetoed setting better" says_like ' 500 ok .* vetoed .* 2000 '
+holds "  calls no vetoed setting better" says_like ' 500 ok .* not advised .* 2000 '
 "$program" baseline save "$folder/far.json" --runs 30 >/dev/null
 expect "a baseline holds with the shorter timeout" 0 "$program" baseline check "$folder/far.json" --set election-timeout=500
 tells "  but the check objects" "ok, with a warning" "A shorter timeout is not advised. The delays"

@@ -162,7 +162,7 @@ gate "a harm of both sides passes" 0 power --both "${lose[1]}"
 holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: [a-z0-9 ]* runs* lost acknowledged data"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
     --matrix 'topics[0].flush_each_record=true,false'
-tells "  before its tables" "flush each record off, where" "lost acknowledged data"
+tells "  before its tables" "flush each record off: " "lost acknowledged data"
 "$program" baseline save "$folder/power.json" --set "${lose[1]}" >"$folder/out"
 expect "strict and expected_harms change nothing for a baseline" 0 "$program" baseline check "$folder/power.json" \
     "${lose[@]}" --set strict=true --set expected_harms=long-outage

@@ -22,7 +22,7 @@ tells "removing every failover is a change" "Client wait depends on pre-vote" "T
 holds "switches have readable labels" lacks -E "(true|false) / "
 
 study scenarios/unclean-election.json --runs 12 --matrix unclean.leader.election.enable=true,false
-tells "a trade-off names both sides" "lost acknowledged data" "from 12 when on to 0 when off, but longest partition outage p50 rises"
+tells "a trade-off names both sides" "lost acknowledged data" "from on to off" "falls from 12 to 0, but longest partition outage p50 rises"
 has "the row that loses data is not the best" '.best != 0 and .worst != 1'
 
 study scenarios/split-vote.json --runs 20 --matrix 'cluster.raft.election_timeout=["150ms","155ms"],["150ms","300ms"]'
@@ -31,3 +31,20 @@ tells "a range has a readable label" "Worst: 150ms-155ms."
 plan crash "{$etcd"', "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
 study "$folder/crash.json" --runs 20 --set network.latency=60ms --set heartbeat-interval=10 --matrix election-timeout=100,1000,3000
 tells "a trend may turn" "falls and rises with election-timeout" "at 1000 ms, then to"
+
+"$program" new --preset etcd-3.6 --zones 3 --fault zone |
+    jq '.objectives = {"client.wait_ms": "<= 500s", "failover_ms": "<= 10s"}' >"$folder/zone.json"
+study "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5
+has "harm comes before any trend" '.headline | startswith("OBJECTIVE MISSED: in 1 of 3 rows. Harm with 4 nodes: ")'
+tells "an objective that all rows meet has no list" "<= 500s is met in every row."
+holds "strict is not named as a check" lacks "check is strict"
+"$program" report "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5 --out "$folder/drawn" >"$folder/out" 2>&1
+holds "a missed objective has the first chart" grep -q objective-2 <(grep -o '[a-z0-9_-]*\.pdf' "$folder/drawn/index.html" | head -n 1)
+
+"$program" new --preset etcd-3.6 --fault slow-disk >"$folder/slow.json"
+study "$folder/slow.json" --runs 12 --matrix 'timeline[0].fsync=50ms,500ms,3s'
+has "a harmed row is not said to survive" '.headline | contains("A leader is lost at 3s.") and (contains("leader survives") | not)'
+
+"$program" new --preset vault --fault rolling-restart >"$folder/roll.json"
+study "$folder/roll.json" --runs 12 --matrix performance_multiplier=1,5
+has "no row is best if nothing changes" '.best == null and (.headline | test("[Bb]est|veto") | not)'

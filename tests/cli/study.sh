@@ -46,24 +46,24 @@ tells "  and few runs show no trend" "too few samples to show a trend"
 holds "  nor a best value" lacks "Best"
 holds "  and the legend leaves out the absent p99" lacks "p99"
 expect "a harm" 0 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
-tells "  is named with its first value" "Harm first appears at all"
+tells "  is named with its value" "Harm with crash node all: all 30 runs"
 holds "  and marked in the chart" grep -q "all (harm in 30 runs)" "$folder/any/crash.svg"
 expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
     --set 'until={"recovered": "20s"}' --strict
 expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
-tells "  is not the best" "Best without a veto: 1000 ms." "rules out 500 ms" "vetoed"
+tells "  is not the best" "Measured best: 500 ms." "with 500 ms is untested" "Best of the rest: 1000 ms." "not advised"
 
 expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
 tells "  is a change, in the order of the values" "Client wait falls with cluster size: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."
 holds "  and its cold start is not shown as convergence" says_like " 2 harm - "
 tells "  and the legend explains its mark" '">=" marks a lower bound'
 expect "values in falling order" 6 report --runs 30 --matrix disk.fsync=900ms,700ms,1ms --set 'until={"recovered": "20s"}'
-tells "  have their first harm at the lowest" "Harm first appears at 700ms"
+tells "  have their harms in rising order" "Harm with disk fsync 700ms to 900ms"
 
 # ---- the headline claims only what is significant, and large enough to matter ----
 
 expect "harm in a few runs" 0 report --runs 4 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' --set 'until={"recovered": "20s"}'
-tells "  is named" "Harm occurred at all"
+tells "  is named" "Harm with crash node all: all 4 runs"
 holds "  but ranks no row" lacks "Worst"
 expect "a change that vanishes in rounding" 0 report --runs 10 --matrix 'clients[0].timeout=8s,8001ms' --set 'timeline[0].power=true' \
     --set 'until={"recovered": "20s"}'

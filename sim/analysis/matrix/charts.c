@@ -526,6 +526,12 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
 {
     struct canvas canvas = {matrix, matrix->report, folder, name,
                             page,   error,          DRAWN,  .along = choose_along(matrix)};
+    bool missed = false;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        missed |=
+            objectives_find(&matrix_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
+    if (missed && !compare_draw_objectives(matrix->report, folder, name, page, error))
+        return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
     if (matrix->lead)
         draw_course(&canvas, matrix->lead);
@@ -539,7 +545,7 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     draw_curves(&canvas);
     doc_print(page, "</div>\n");
     bool drawn = canvas.drawn != DRAWN_FAILED &&
-                 compare_draw_objectives(matrix->report, folder, name, page, error);
+                 (missed || compare_draw_objectives(matrix->report, folder, name, page, error));
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 

@@ -81,7 +81,10 @@ struct extremes matrix_extremes(const struct matrix *matrix)
     for (uint64_t left = best; left; left &= left - 1)
         if (matrix_is_trade_off(matrix, rows_first(best), rows_first(left)))
             extremes.traded = best;
-    if (!extremes.traded && best != all)
+    uint64_t measured = unbeaten(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_VETO], false);
+    if (!(measured & best) && measured != all)
+        extremes.measured = measured;
+    if (!extremes.traded && measured != all)
         extremes.best = without_verdict(matrix, cleanest(matrix, best), WORTH_WORSE);
     if (best && !(worst & best))
         extremes.worst = without_verdict(matrix, worst, WORTH_BETTER);

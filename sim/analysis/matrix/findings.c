@@ -22,12 +22,12 @@ static void add_value(const struct matrix *matrix, uint32_t axis, uint32_t place
     parameter_label(parameter, parameter_value(parameter, index), text);
 }
 
-/* A value needs its parameter's name if there are several parameters. */
-static void add_owner(const struct matrix *matrix, uint32_t axis, struct text *text)
+/* A value needs its parameter's name, unless the text has already named the only parameter. */
+static bool needs_title(const struct matrix *matrix, uint32_t axis, const struct text *text)
 {
     const struct parameter *parameter = &matrix->report->axes[axis];
-    if (matrix->report->axis_count > 1 && !parameter_labels_name_it(parameter))
-        text_add(text, "%s ", text_of(&parameter->title));
+    return !parameter_labels_name_it(parameter) &&
+           (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
 }
 
 /* Adds "3 or 5", "up to 800ms" or "1s to 4s". `at` precedes values that need a preposition. */
@@ -36,9 +36,10 @@ static void add_values(const struct matrix *matrix, uint32_t axis, uint64_t plac
 {
     uint32_t first = rows_first(places), count = rows_count(places), last = first + count - 1;
     bool is_range = matrix->scales[axis].numeric && places >> last == 1 && count > (*at ? 1 : 2);
-    bool is_bare = is_range && first == 0 && matrix->report->axis_count == 1;
-    text_add(text, "%s", is_bare ? "" : at);
-    add_owner(matrix, axis, text);
+    if (needs_title(matrix, axis, text))
+        text_add(text, "%s%s ", at, text_of(&matrix->report->axes[axis].title));
+    else if (!is_range || first > 0 || matrix->report->axis_count > 1)
+        text_add(text, "%s", at);
     if (!is_range) {
         for (uint64_t left = places; left; left &= left - 1) {
             text_add(text, "%s", separator(places, left));
@@ -77,15 +78,17 @@ static bool add_rows(const struct matrix *matrix, uint64_t rows, const char *ope
     for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
         if (rows_count(places[axis]) < report->axes[axis].count) {
             add_values(matrix, axis, places[axis], at, text);
-            at = " and ";
+            at = rows_count(places[axis]) > 1 ? ", each with " : " and ";
         }
     return true;
 }
 
-void matrix_add_row(const struct matrix *matrix, uint32_t row, struct text *text)
+void matrix_add_where(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
-    if (!add_rows(matrix, row_bit(row), "", "", text))
-        text_add(text, "%s", matrix_row_name(matrix, row).text);
+    if (rows == matrix_rows(matrix))
+        text_add(text, "in every row");
+    else if (!add_rows(matrix, rows, "", "with ", text))
+        text_add(text, "in %u of %zu rows", rows_count(rows), matrix->table.count);
 }
 
 /* ---- what each parameter changes ---- */
@@ -115,26 +118,40 @@ static void add_step(const struct row_step *step, struct text *text)
              end_text(step, 0).text, end_text(step, 1).text);
 }
 
+/* Adds a value in a sentence that has named its parameter. */
+static void add_label(const struct matrix *matrix, uint32_t axis, const char *value,
+                      struct text *text)
+{
+    if (parameter_is_switch(value))
+        parameter_plain_value(value, text);
+    else
+        parameter_label(&matrix->report->axes[axis], value, text);
+}
+
+/* Adds the values of the other parameters: " (with pre-vote on)". */
+static void add_fixed(const struct matrix *matrix, uint32_t own, uint32_t axis, struct text *text)
+{
+    uint64_t alike = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        alike |= matrix_in_line(matrix, row, own, axis) ? row_bit(row) : 0;
+    if (add_rows(matrix, alike, " (with ", "", text))
+        text_add(text, ")");
+}
+
 /* " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)", beginning with the end `first`. */
 static void add_span(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
                      int first, struct text *text)
 {
-    uint64_t alike = 0;
     for (int end = first; end < 2; end++) {
         const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
         text_add(text, " %s %s ", end ? "to" : "from", end_text(step, end).text);
-        if (parameter_is_switch(value)) {
-            text_add(text, "when ");
-            parameter_plain_value(value, text);
-        } else {
-            text_add(text, matrix->scales[axis].numeric ? "at " : "with ");
-            parameter_label(&matrix->report->axes[axis], value, text);
-        }
+        text_add(text, parameter_is_switch(value)     ? "when "
+                       : matrix->scales[axis].numeric ? "at "
+                                                      : "with ");
+        add_label(matrix, axis, value, text);
     }
-    for (uint32_t row = 0; !first && row < matrix->table.count; row++)
-        alike |= matrix_in_line(matrix, row, step->rows[0], axis) ? row_bit(row) : 0;
-    if (add_rows(matrix, alike, " (with ", "", text))
-        text_add(text, ")");
+    if (!first)
+        add_fixed(matrix, step->rows[0], axis, text);
 }
 
 /* Returns what changes the other way between the same rows, or NULL. */
@@ -144,6 +161,39 @@ static const struct row_step *price_of(const struct matrix *matrix, const struct
         return NULL;
     return matrix_step(matrix, step->rows[0], step->rows[1],
                        step->worth == WORTH_BETTER ? WORTH_WORSE : WORTH_BETTER);
+}
+
+/* The better figure of a step must not suggest that its row is fine. */
+static void add_price(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
+                      struct text *text)
+{
+    uint32_t better = step->rows[step->worth == WORTH_BETTER];
+    if (price_of(matrix, step)) {
+        text_add(text, ", but ");
+        add_step(price_of(matrix, step), text);
+    } else if (matrix->outcomes[step->rows[0]].harms && matrix->outcomes[step->rows[1]].harms) {
+        text_add(text, ", with harm in both rows");
+    } else if (matrix->outcomes[better].harms) {
+        text_add(text, ", but there is harm at ");
+        add_value(matrix, axis, matrix_place(matrix, better, axis), text);
+    }
+}
+
+/* Counts of runs are easily mistaken for the parameter's values, so the two are kept apart. */
+static void add_harm_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
+{
+    const struct row_step *step = matrix->trends[axis].step;
+    text_add(text, "When %s changes", text_of(&matrix->report->axes[axis].title));
+    for (int end = 0; end < 2; end++) {
+        const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
+        text_add(text, end ? " to " : " from ");
+        add_label(matrix, axis, value, text);
+    }
+    add_fixed(matrix, step->rows[0], axis, text);
+    text_add(text, ", ");
+    add_step(step, text);
+    add_price(matrix, step, axis, text);
+    text_add(text, ".");
 }
 
 static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
@@ -170,9 +220,8 @@ static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *t
     if (second) {
         text_add(text, in_line ? ", then" : ", but");
         add_span(matrix, second, axis, second->rows[0] == first->rows[1], text);
-    } else if (price_of(matrix, first)) {
-        text_add(text, ", but ");
-        add_step(price_of(matrix, first), text);
+    } else {
+        add_price(matrix, first, axis, text);
     }
     text_add(text, ".");
 }
@@ -227,7 +276,8 @@ static void add_range(const struct matrix *matrix, struct text *text)
     text_add(text, "%s%s.", end_text(&range, 1).text, has_gaps ? " where it was measured" : "");
 }
 
-/* The table cannot show weaker acknowledgements, but they count in the ranking. */
+/* The table cannot show weaker acknowledgements, but they count in the ranking even without harm.
+ */
 static void add_acknowledgements(const struct matrix *matrix, struct text *text)
 {
     uint64_t weaker = 0;
@@ -235,10 +285,11 @@ static void add_acknowledgements(const struct matrix *matrix, struct text *text)
         if (matrix->table.rows[row].of_partitions &&
             matrix_change(matrix, matrix_best_row(matrix), row)->weaker_acks)
             weaker |= row_bit(row);
-    if (add_rows(matrix, weaker, " Acknowledgements are weaker ", "with ", text))
-        text_add(text, ".");
-    else if (weaker)
-        text_add(text, " Acknowledgements are weaker in %u rows.", rows_count(weaker));
+    if (!(weaker & ~matrix->harmed))
+        return;
+    text_add(text, " Acknowledgements are weaker ");
+    matrix_add_where(matrix, weaker, text);
+    text_add(text, ".");
 }
 
 static void add_trends(const struct matrix *matrix, struct text *text)
@@ -249,7 +300,10 @@ static void add_trends(const struct matrix *matrix, struct text *text)
             if (matrix->trends[axis].step &&
                 matrix->trends[axis].step->course == &matrix->courses[i]) {
                 text_add(text, "%s", text->count > start ? " " : "");
-                add_trend(matrix, axis, text);
+                if (matrix->courses[i].source == COURSE_HARM)
+                    add_harm_trend(matrix, axis, text);
+                else
+                    add_trend(matrix, axis, text);
             }
     if (text->count == start)
         add_range(matrix, text);
@@ -275,6 +329,7 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->results.raft.cause_count && side->results.raft.elections.most > 1);
 }
 
+/* Good news is given only about rows without harm. */
 static void add_thresholds(const struct matrix *matrix, struct text *text)
 {
     const struct compare_report *report = matrix->report;
@@ -299,11 +354,11 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
     const char *opening =
         matrix->table.rows[0].of_partitions ? " All leaders survive " : " The leader survives ";
     if (survives && lost &&
-        (add_rows(matrix, survives, opening, at, text) ||
+        ((!(survives & matrix->harmed) && add_rows(matrix, survives, opening, at, text)) ||
          add_rows(matrix, lost, " A leader is lost ", at, text)))
         text_add(text, ".");
-    if (missed && (add_rows(matrix, meets, " The objectives are met ", at, text) ||
-                   add_rows(matrix, missed, " An objective is missed ", at, text)))
+    if (missed && !(meets & matrix->harmed) && meets != matrix->extremes.best &&
+        add_rows(matrix, meets, " The objectives are met ", at, text))
         text_add(text, ".");
 }
 
@@ -312,11 +367,10 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
 /* Names both sides of the change between two rows, unless the sentence of a parameter has. */
 static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, struct text *text)
 {
-    static const char *const obstacles[OBSTACLES] = {
-        [OBSTACLE_VETO] = "the shorter timeout is vetoed, because it may depose healthy leaders",
-        [OBSTACLE_LIMIT] = "a limit is missed",
-        [OBSTACLE_UNFINISHED] = "runs end undecided or without a leader",
-        [OBSTACLE_UNSAFE] = "runs fail"};
+    static const char *const obstacles[OBSTACLES] = {[OBSTACLE_LIMIT] = "a limit is missed",
+                                                     [OBSTACLE_UNFINISHED] =
+                                                         "runs end undecided or without a leader",
+                                                     [OBSTACLE_UNSAFE] = "runs fail"};
     const struct row_change *change = matrix_change(matrix, from, to);
     const struct row_step *gain = matrix_step(matrix, from, to, WORTH_BETTER);
     const struct row_step *loss = matrix_step(matrix, from, to, WORTH_WORSE);
@@ -363,23 +417,37 @@ uint32_t matrix_best_row(const struct matrix *matrix)
     return matrix->extremes.best ? outermost(matrix, matrix->extremes.best, false) : 0;
 }
 
+static void add_ranked(const struct matrix *matrix, uint64_t rows, const char *opening,
+                       struct text *text)
+{
+    if (add_rows(matrix, rows, opening, "", text))
+        text_add(text, "%s.", rows & matrix->harmed ? ", although harm occurs there too" : "");
+}
+
+static void add_short_timeouts(const struct matrix *matrix, uint64_t rows, struct text *text)
+{
+    text_add(text, " The short timeout ");
+    matrix_add_where(matrix, rows, text);
+    text_add(text, matrix->has_placeholders
+                       ? " is untested, because placeholder delays cannot show whether it deposes "
+                         "healthy leaders."
+                       : " is not advised, because it may depose healthy leaders.");
+}
+
 static void add_best(const struct matrix *matrix, struct text *text)
 {
-    uint64_t rows = matrix->extremes.best, vetoed = 0;
-    uint32_t best = matrix_best_row(matrix);
+    uint64_t rows = matrix->extremes.best, measured = matrix->extremes.measured, vetoed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         vetoed |= matrix->outcomes[row].vetoed ? row_bit(row) : 0;
-    if (add_rows(matrix, rows, vetoed ? " Best without a veto: " : " Best: ", "", text)) {
-        text_add(text, "%s.",
-                 matrix->outcomes[best].harms ? ", although harm occurs there too" : "");
-        uint32_t rival = outermost(matrix, matrix_rows(matrix), false);
-        if (!(row_bit(rival) & (rows | vetoed)))
-            add_trade(matrix, best, rival, text);
-    }
-    if (vetoed && !add_rows(matrix, vetoed, " The veto on shorter timeouts rules out ", "", text))
-        text_add(text, " The veto on shorter timeouts rules out %s",
-                 short_counted(rows_count(vetoed), "row").text);
-    text_add(text, "%s", vetoed ? "." : "");
+    add_ranked(matrix, measured, " Measured best: ", text);
+    if (vetoed)
+        add_short_timeouts(matrix, vetoed, text);
+    if (!rows || (measured && (rows | vetoed) == matrix_rows(matrix)))
+        return;
+    add_ranked(matrix, rows, measured ? " Best of the rest: " : " Best: ", text);
+    uint32_t rival = outermost(matrix, matrix_rows(matrix), false);
+    if (!(row_bit(rival) & (rows | vetoed)))
+        add_trade(matrix, matrix_best_row(matrix), rival, text);
 }
 
 static void add_trade_off(const struct matrix *matrix, struct text *text)
@@ -395,17 +463,6 @@ static void add_trade_off(const struct matrix *matrix, struct text *text)
     add_trade(matrix, from, to, text);
 }
 
-static void add_worst(const struct matrix *matrix, struct text *text)
-{
-    uint64_t rows = matrix->extremes.worst;
-    if (!add_rows(matrix, rows, " Worst: ", "", text))
-        return;
-    uint32_t slowest = outermost(matrix, matrix_rows(matrix), true);
-    bool by_harm = !(rows & row_bit(slowest)) &&
-                   matrix->outcomes[rows_first(rows)].harms & ~matrix->outcomes[slowest].harms;
-    text_add(text, "%s.", by_harm ? ", because of the harm there" : "");
-}
-
 void matrix_findings(const struct matrix *matrix, struct text *text)
 {
     add_trends(matrix, text);
@@ -414,5 +471,6 @@ void matrix_findings(const struct matrix *matrix, struct text *text)
     if (matrix->extremes.traded)
         add_trade_off(matrix, text);
     add_best(matrix, text);
-    add_worst(matrix, text);
+    if (add_rows(matrix, matrix->extremes.worst, " Worst: ", "", text))
+        text_add(text, ".");
 }

@@ -1,4 +1,4 @@
-/* The headline of a study: its failures, its findings (findings.c) and its harms. */
+/* The headline of a study: its failures, its harms and its findings (findings.c). */
 #include <inttypes.h>
 
 #include "sim/analysis/matrix/matrix.h"
@@ -102,70 +102,78 @@ static void add_misses(const struct matrix *matrix, bool of_objectives, struct t
                  missed->value);
 }
 
-/* "First" implies that harm depends on the parameter, which a few runs cannot show. */
-static const char *harm_opening(const struct matrix *matrix)
+/* Returns the largest number of runs with this harm in any row. */
+static uint64_t most_runs(const struct matrix *matrix, enum harm_id harm)
 {
-    uint32_t count = (uint32_t)matrix->table.count, harmed = 0;
-    const struct compare_report *report = matrix->report;
-    bool depends = false;
-    for (uint32_t row = 0; row < count; row++) {
-        if (!matrix->outcomes[row].harms)
-            continue;
-        harmed++;
-        for (uint32_t other = 0; other < count && !depends; other++)
-            depends =
-                !matrix->outcomes[other].harms &&
-                harms_compare(report->runs, report->first_row + other, report->first_row + row, 0)
-                        .verdict == WORTH_WORSE;
-    }
-    if (harmed == count)
-        return "Every row has harm, for example at";
-    return depends ? "Harm first appears at" : "Harm occurred at";
-}
-
-/* Without a harmless row, no harm appears first, so the most serious one is the example. */
-static uint32_t example_of_harm(const struct matrix *matrix, enum harm_id *harm)
-{
-    uint32_t example = matrix_first_harm(matrix, harm);
+    uint64_t most = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (!matrix->outcomes[row].harms)
-            return example;
-    for (uint32_t row = 0; row < matrix->table.count; row++) {
-        enum harm_id gravest = harms_gravest(matrix->outcomes[row].harms);
-        if (gravest < harms_gravest(matrix->outcomes[example].harms)) {
-            example = row;
-            *harm = gravest;
-        }
-    }
-    return example;
+        most = max_u64(most, matrix->outcomes[row].with_harm[harm].runs);
+    return most;
 }
 
-static void add_harm(const struct matrix *matrix, struct text *text)
+static void add_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
 {
-    enum harm_id harm = HARM_COUNT;
-    uint32_t first = example_of_harm(matrix, &harm);
-    if (first == matrix->table.count && matrix_verdict(matrix) == VERDICT_PASS)
-        text_add(text, " No harm was found.");
-    if (first == matrix->table.count)
+    const struct runs *runs = matrix->report->runs;
+    uint64_t most = most_runs(matrix, harm), rows = 0;
+    bool varies = false;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        uint64_t own = matrix->outcomes[row].with_harm[harm].runs;
+        rows |= own ? row_bit(row) : 0;
+        varies |= own && own < most;
+    }
+    if (varies)
+        text_add(text, "up to %s of %s", short_count(most).text,
+                 short_counted(runs->done, "run").text);
+    else
+        text_add(text, "%s", runs_subject(most, runs->done).text);
+    text_add(text, " %s", harm_predicate(harm, runs_failed_library(runs)));
+    if (rows != matrix->harmed) {
+        text_add(text, " (");
+        matrix_add_where(matrix, rows, text);
+        text_add(text, ")");
+    }
+}
+
+/* Names all harmed rows, the most serious harm and the most frequent one. */
+static void add_harms(const struct matrix *matrix, struct text *text)
+{
+    uint32_t harms = 0, outweighed = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        harms |= matrix->outcomes[row].harms;
+        outweighed |= matrix->outcomes[row].outweighed;
+    }
+    if (!harms)
         return;
-    text_add(text, " %s ", harm_opening(matrix));
-    matrix_add_row(matrix, first, text);
-    text_add(
-        text, ", where %s %s.",
-        runs_subject(matrix->outcomes[first].with_harm[harm].runs, matrix->report->runs->done).text,
-        harm_predicate(harm, runs_failed_library(matrix->report->runs)));
+    enum harm_id serious = harms_take(&harms, outweighed), frequent = serious;
+    while (harms) {
+        enum harm_id next = harms_take(&harms, outweighed);
+        frequent = most_runs(matrix, next) > most_runs(matrix, frequent) ? next : frequent;
+    }
+    text_add(text, "Harm ");
+    matrix_add_where(matrix, matrix->harmed, text);
+    text_add(text, ": ");
+    add_harm(matrix, serious, text);
+    if (frequent != serious) {
+        text_add(text, ", and ");
+        add_harm(matrix, frequent, text);
+    }
+    text_add(text, ". ");
 }
 
 static void add_failed_checks(const struct matrix *matrix, struct text *text)
 {
+    const struct row_outcome *outcomes = matrix->outcomes;
     uint32_t first = 0, rows = count_rows(matrix, VERDICT_EXPECTATION, &first);
     if (!rows)
         return;
-    for (uint32_t row = first;
-         row < matrix->table.count && !matrix->outcomes[first].beyond_symptoms; row++)
-        if (matrix->outcomes[row].verdict == VERDICT_EXPECTATION &&
-            matrix->outcomes[row].beyond_symptoms)
+    for (uint32_t row = first; row < matrix->table.count; row++)
+        if (outcomes[row].verdict == VERDICT_EXPECTATION && outcomes[row].beyond_symptoms &&
+            !(outcomes[first].beyond_symptoms && outcomes[first].missed))
             first = row;
+    if (!outcomes[first].missed) {
+        text_add(text, " Harm counts as a failed check here.");
+        return;
+    }
     text_add(text, " The scenario's checks fail in %u of %zu rows%s; one failing check is ", rows,
              matrix->table.count,
              matrix->outcomes[first].beyond_symptoms ? ""
@@ -191,8 +199,10 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
     add_undecided(matrix, text);
     if (matrix->has_named && !matrix->courses[0].named)
         text_add(text, "These runs have no value for --metric, so nothing was judged. ");
+    add_harms(matrix, text);
     matrix_findings(matrix, text);
-    add_harm(matrix, text);
+    if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
+        text_add(text, " No harm was found.");
     add_failed_checks(matrix, text);
     add_misses(matrix, false, text);
 }

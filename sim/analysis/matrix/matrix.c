@@ -162,6 +162,7 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
     for (uint32_t i = 0; i < report->axis_count; i++)
         text_add(&row->keys[i], "%s", variant->values[i]);
     *outcome = outcome_of(report->runs, side);
+    matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
     outcome->misses = *variant->missed.name != 0;
     describe(row, outcome, report, side);
     describe_limits(row, outcome, report, side);
@@ -277,6 +278,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
     struct chosen_cause cause = choose_cause(report->runs);
     must(report->axis_count > 0 && report->judged == !base);
     matrix->report = report;
+    matrix->has_placeholders = delays_are_placeholders(base ? base : &report->variants[0].scenario);
     matrix->of_cold_starts = !cause.cause;
     matrix->of_partitions = cause.of_partitions;
     matrix->table.key_count = report->axis_count;

@@ -88,7 +88,8 @@ static inline uint32_t rows_count(uint64_t rows)
 
 struct extremes {
     uint64_t best, worst;
-    uint64_t traded; /* instead of `best`: unbeaten rows that each have a price */
+    uint64_t measured; /* rows that beat `best`, but whose timeout is too short */
+    uint64_t traded;   /* instead of `best`: unbeaten rows that each have a price */
 };
 
 struct matrix {
@@ -102,10 +103,12 @@ struct matrix {
     struct row_change **changes; /* [from * rows + to]: the cache of matrix_change */
     struct trend trends[AXES_MAX];
     struct extremes extremes;
+    uint64_t harmed;                 /* the rows with any harm */
     const double *curves[SIDES_MAX]; /* of each row's failover or cold start; or NULL */
     bool of_cold_starts, of_partitions;
-    bool has_named;   /* the user named a metric, which may have no values and so no course */
-    struct text veto; /* the reason for the first vetoed row */
+    bool has_named;        /* the user named a metric, which may have no values and so no course */
+    bool has_placeholders; /* the original scenario's delays were not measured */
+    struct text veto;      /* the reason for the first vetoed row */
 };
 
 /* Before the runs of a study without side A: requests the named metrics, or else the criteria. */
@@ -171,8 +174,8 @@ struct extremes matrix_extremes(const struct matrix *matrix);
 
 /* Returns one of the best rows, or 0 if there is none. */
 uint32_t matrix_best_row(const struct matrix *matrix);
-/* Adds the values of a row, with the names of their parameters if there are several. */
-void matrix_add_row(const struct matrix *matrix, uint32_t row, struct text *text);
+/* Adds "with 3 nodes or 5 nodes", "in every row" or "in 4 of 9 rows". */
+void matrix_add_where(const struct matrix *matrix, uint64_t rows, struct text *text);
 void matrix_findings(const struct matrix *matrix, struct text *text);
 
 /* ---- headline.c ---- */
@@ -180,7 +183,7 @@ void matrix_findings(const struct matrix *matrix, struct text *text);
 /* In the order of the values, the first row with a harm that not all rows have, or else the first
  * with any; the number of rows if there is none. */
 uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm);
-/* Failures, the trend, the best and worst value, and the first harm. */
+/* Failures, harms, the trend, and the best and worst value. */
 void matrix_headline(const struct matrix *matrix, struct text *text);
 
 /* ---- charts.c ---- */

@@ -33,8 +33,12 @@ static void print_objective(const struct matrix *matrix, uint32_t first,
     struct text *text = doc_paragraph(doc, "", 2);
     uint32_t rows = 0;
     objective_name_text(answer, text);
-    text_add(text, " is %s at", objective_state_name(answer->state));
-    for (uint32_t row = first; row < matrix->table.count; row++) {
+    bool always_met = answer->state == OBJECTIVE_MET;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        always_met &= same_answer(matrix, row, answer) != NULL;
+    text_add(text, " is %s %s", objective_state_name(answer->state),
+             always_met ? "in every row" : "at");
+    for (uint32_t row = first; !always_met && row < matrix->table.count; row++) {
         const struct objective_answer *own = same_answer(matrix, row, answer);
         if (own && rows++ < ROWS_NAMED)
             text_add(text, "%s %s (%s)", rows > 1 ? "," : "", matrix_row_name(matrix, row).text,
@@ -162,13 +166,17 @@ static void print_replay(const struct matrix *matrix, struct doc *doc)
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
 }
 
-/* The table's own keys stay as they were typed, for JSON and CSV. */
+/* The table's own keys and the word "vetoed" stay as they are, for JSON and CSV. */
 static void print_rows(const struct matrix *matrix, struct doc *doc)
 {
     struct results_table table = matrix->table;
+    struct text advice = {0};
+    text_add(&advice, "not advised");
     table.rows = allocate(table.count, sizeof *table.rows);
     for (uint32_t row = 0; row < table.count; row++) {
         table.rows[row] = matrix->table.rows[row];
+        if (strcmp(text_of(&table.rows[row].change), "vetoed") == 0)
+            table.rows[row].change = advice;
         for (uint32_t i = 0; i < table.key_count; i++) {
             table.rows[row].keys[i] = (struct text){0};
             parameter_plain_value(matrix_variant(matrix, row)->values[i], &table.rows[row].keys[i]);
@@ -179,6 +187,7 @@ static void print_rows(const struct matrix *matrix, struct doc *doc)
         for (uint32_t i = 0; i < table.key_count; i++)
             text_close(&table.rows[row].keys[i]);
     free(table.rows);
+    text_close(&advice);
 }
 
 static void print_table(const struct matrix *matrix, struct doc *doc)
@@ -204,7 +213,8 @@ static void print_method(const struct matrix *matrix, struct doc *doc)
     text_add(text, "Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
              short_counted(runs->done, "seed").text, runs->first, runs->last);
     if (matrix->veto.count)
-        text_add(text, " Vetoed rows have a short timeout, which may depose healthy leaders. %s",
+        text_add(text,
+                 " \"Not advised\" marks a short timeout, which may depose healthy leaders. %s",
                  text_of(&matrix->veto));
     compare_caveat(report, doc_paragraph(doc, "", 0));
     if (report->judged)
