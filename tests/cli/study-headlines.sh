@@ -48,3 +48,7 @@ has "a harmed row is not said to survive" '.headline | contains("A leader is los
 "$program" new --preset vault --fault rolling-restart >"$folder/roll.json"
 study "$folder/roll.json" --runs 12 --matrix performance_multiplier=1,5
 has "no row is best if nothing changes" '.best == null and (.headline | test("[Bb]est|veto") | not)'
+
+"$program" new --preset etcd-3.6 --fault loss >"$folder/loss.json"
+study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
+has "no loss does not rank below some loss" '.best == null and .worst == null'

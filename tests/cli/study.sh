@@ -51,7 +51,7 @@ holds "  and marked in the chart" grep -q "all (harm in 30 runs)" "$folder/any/c
 expect "it fails a strict study" 1 report --runs 30 --matrix 'timeline[0].node=leader,all' --set 'timeline[0].for=10s' \
     --set 'until={"recovered": "20s"}' --strict
 expect "a shorter timeout on invented delays" 0 report --runs 100 --matrix election-timeout=500,1000,2000 --set invented_delays=true
-tells "  is not the best" "Measured best: 500 ms." "with 500 ms is untested" "Best of the rest: 1000 ms." "not advised"
+tells "  is not the best" "Measured best: 500 ms." "As a precaution, avoid 500 ms" "Best of the rest: 1000 ms." "not advised"
 
 expect "a failover that never ends" 0 report --runs 30 --matrix cluster.nodes=3,2
 tells "  is a change, in the order of the values" "Client wait falls with cluster size: p50 goes from >=" "Best: 3 nodes. Worst: 2 nodes."

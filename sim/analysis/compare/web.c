@@ -97,6 +97,10 @@ bool compare_draw_objectives(const struct compare_report *report, const char *fo
     for (uint32_t side = 0; side < report->side_count; side++) {
         settings.names[side] = side_name(report, side);
         settings.answers[side] = &report->variants[side].objectives;
+        const struct objective_answer *missed =
+            objectives_find(settings.answers[side], OBJECTIVE_MISSED);
+        if (report->axis_count && missed)
+            settings.first = (uint32_t)(missed - settings.answers[side]->items);
     }
     return limit_charts_draw(&settings, folder, name, page, error);
 }

@@ -70,12 +70,23 @@ static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum
     return rows;
 }
 
+/* A row whose fault never fired, such as a loss of 0 %, is neither the best nor the worst. */
+static uint64_t tested_rows(const struct matrix *matrix)
+{
+    uint64_t rows = 0;
+    for (uint32_t row = 0; row < matrix->table.count; row++)
+        if (matrix->outcomes[row].harms & ~HARMS_OF_SCENARIO ||
+            matrix->outcomes[row].harmed < matrix->report->runs->done)
+            rows |= row_bit(row);
+    return rows;
+}
+
 struct extremes matrix_extremes(const struct matrix *matrix)
 {
-    uint64_t with[OBSTACLES] = {0}, all = matrix_rows(matrix);
+    uint64_t with[OBSTACLES] = {0}, all = tested_rows(matrix);
     struct extremes extremes = {0};
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        with[matrix_obstacle(matrix, row)] |= row_bit(row);
+        with[matrix_obstacle(matrix, row)] |= row_bit(row) & all;
     uint64_t best = unbeaten(matrix, with[OBSTACLE_NONE], false);
     uint64_t worst = with[OBSTACLE_UNSAFE] ? with[OBSTACLE_UNSAFE] : unbeaten(matrix, all, true);
     for (uint64_t left = best; left; left &= left - 1)

@@ -426,12 +426,13 @@ static void add_ranked(const struct matrix *matrix, uint64_t rows, const char *o
 
 static void add_short_timeouts(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
-    text_add(text, " The short timeout ");
-    matrix_add_where(matrix, rows, text);
-    text_add(text, matrix->has_placeholders
-                       ? " is untested, because placeholder delays cannot show whether it deposes "
-                         "healthy leaders."
-                       : " is not advised, because it may depose healthy leaders.");
+    text_add(text, matrix->has_placeholders ? " As a precaution, avoid " : " Avoid ");
+    if (!add_rows(matrix, rows, "", "", text))
+        text_add(text, "%s", short_counted(rows_count(rows), "row").text);
+    text_add(text, ": %s healthy leaders.",
+             matrix->has_placeholders
+                 ? "placeholder delays cannot test whether a shorter timeout deposes"
+                 : "such a short timeout may depose");
 }
 
 static void add_best(const struct matrix *matrix, struct text *text)

@@ -176,8 +176,9 @@ static void add_failed_checks(const struct matrix *matrix, struct text *text)
     }
     text_add(text, " The scenario's checks fail in %u of %zu rows%s; one failing check is ", rows,
              matrix->table.count,
-             matrix->outcomes[first].beyond_symptoms ? ""
-                                                     : ", but only because the symptom is gone");
+             matrix->outcomes[first].beyond_symptoms
+                 ? ""
+                 : ", but only in runs where the symptom is gone");
     text_escape(text, matrix_first_check(
                           &matrix->outcomes[first],
                           &matrix->report->variants[matrix->report->first_row + first].scenario));

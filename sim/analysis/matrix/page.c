@@ -33,11 +33,16 @@ static void print_objective(const struct matrix *matrix, uint32_t first,
     struct text *text = doc_paragraph(doc, "", 2);
     uint32_t rows = 0;
     objective_name_text(answer, text);
-    bool always_met = answer->state == OBJECTIVE_MET;
-    for (uint32_t row = 0; row < matrix->table.count; row++)
-        always_met &= same_answer(matrix, row, answer) != NULL;
+    bool always_met = answer->state == OBJECTIVE_MET, has_value = false;
+    for (uint32_t row = 0; row < matrix->table.count; row++) {
+        const struct objective_answer *own = same_answer(matrix, row, answer);
+        always_met &= own != NULL;
+        has_value |= own && own->value.known;
+    }
     text_add(text, " is %s %s", objective_state_name(answer->state),
              always_met ? "in every row" : "at");
+    if (always_met && !has_value)
+        text_add(text, " (%s)", answer->value_text);
     for (uint32_t row = first; !always_met && row < matrix->table.count; row++) {
         const struct objective_answer *own = same_answer(matrix, row, answer);
         if (own && rows++ < ROWS_NAMED)
@@ -307,17 +312,22 @@ cJSON *matrix_tree(const struct matrix *matrix)
 static void add_tile(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
                      struct doc *doc)
 {
-    struct short_text values[2], rows[2];
-    struct text note = {0};
+    struct short_text values[2];
+    struct text note = {0}, rows[2] = {{0}};
     text_add(&note, "%s; the largest change with %s", step->statistic,
              text_of(&matrix->report->axes[axis].title));
     struct web_tile tile = {.title = step->course->title, .note = text_of(&note)};
     for (int end = 0; end < 2; end++) {
         values[end] = figure_text(step->figures[end], step->course->is_time);
-        rows[end] = matrix_row_name(matrix, step->rows[end]);
-        tile.numbers[end] = (struct web_number){values[end].text, rows[end].text};
+        uint64_t harmed = matrix->outcomes[step->rows[end]].harmed;
+        text_add(&rows[end], "%s", matrix_row_name(matrix, step->rows[end]).text);
+        if (harmed)
+            text_add(&rows[end], " (harm in %s)", short_counted(harmed, "run").text);
+        tile.numbers[end] = (struct web_number){values[end].text, text_of(&rows[end])};
     }
     web_tile(doc, &tile);
+    text_close(&rows[0]);
+    text_close(&rows[1]);
     text_close(&note);
 }
 
