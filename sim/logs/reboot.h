@@ -15,6 +15,7 @@
 struct reboots {
     struct map lines; /* (host, newest first): the line of the latest reboot in that order */
     uint64_t host;    /* of the previous line */
+    uint64_t pending; /* the line of a mark that the next line may cancel; 0: none */
     bool is_outside;  /* the previous line was outside --since and --until */
 };
 

@@ -56,6 +56,8 @@ comment compare kafka --set request.timeout.ms=5000 --objective 'client.wait_ms<
 holds "an objective that only B meets is the first chart" first "$chart" objective-1
 comment compare kafka --set acks=0 --runs 20 --out "$folder/page"
 holds "weaker acknowledgements come before the shorter wait" first "$tile" "Weaker ack"
+holds "  and an outage that the producer no longer notices is not better" lacks better
+tells "  nor is it the same" "20 of 20 | 0 of 20 | not counted"
 
 comment compare etcd --set cluster.nodes=2 --both duration=90s --runs 20 --out "$folder/page"
 holds "a deciding harm is the first tile" first "$tile" "(runs)"
@@ -63,6 +65,16 @@ holds "  and the first chart" first "$chart" compared-verdict
 comment compare etcd --both 'disk.fsync={"mixture": [[200000, "2ms"], [4, "600ms"]]}' --both network.latency=1ms \
     --both 'clients=[{"propose": {"every": "500ms"}}]' --set election-timeout=300 --set heartbeat-interval=30 --runs 20
 tells "needless elections are the first row if they decide" "---| | needless elections per month"
+holds "  and the headline states their rate once" lacks -E "causes [0-9]+ needless"
+tells "  with their cause" "mostly due to slow syncs"
+comment compare etcd --set election-timeout=2000 --both 'sweep.expect={"failover.total_ms.p50": "<= 2s"}' --runs 20
+tells "a failed check is shown beside a worse time" "B IS WORSE" "B fails the check failover.total_ms.p50"
+printf 'election-timeout: 1000\nelection-timout: 2000\n' >"$folder/<b>typo.yaml"
+for command in compare test; do
+    comment $command etcd --settings "$folder/<b>typo.yaml" --runs 2
+    tells "$command does not fold a setting that it did not use" "not used: election-timout"
+    holds "  and escapes the name of its file" test "$(grep -c '<b>' "$folder/comment.md")" -eq 0
+done
 
 "$program" baseline save "$folder/etcd.json" "$folder/other.json" --settings "$folder/old.yaml" --runs 20 >"$folder/out"
 sed -i 's/"nodes": 5/"nodes": 7/' "$folder/other.json"
@@ -70,6 +82,8 @@ comment test etcd "$folder/other.json" --settings "$folder/new.yaml" --objective
 holds "a test lists each change from the baselines once" lists "election-timeout: 1000 ms → 2000 ms" \
     "objectives.failover_ms: not set → &#60;= 9s" "cluster.nodes: 5 → 7 (in other)"
 holds "  with one table" one_table
+comment test etcd --quick --set election-timeout=2000
+tells "a skipped baseline is not folded" "raftsim skipped 1 baseline"
 
 plan flap '{"duration": "4m", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
   "network": {"transport": "tcp", "rtt": "2ms"},

@@ -75,6 +75,9 @@ expect "  and in a long journal" 6 diagnose
 expect "a reboot after --until does not count" 0 diagnose --until 08:05:00
 { journal 07:00:00 compacted && echo "-- Reboot --" && elected; } >"$folder/j.log"
 expect "nor does one before the election" 0 diagnose
+{ elected && echo "-- Boot 5f0c2d --" && echo "2026-05-06T08:00:02+0000 m2 cron[3]: tick"; } >"$folder/j.log"
+diagnose --format text >"$folder/out"
+holds "a mark between the lines of two hosts is no reboot" lacks rebooted
 
 cat >"$folder/j.log" <<'END'
 2026-05-06T08:00:00.000Z [INFO]  agent.server.raft: entering leader state: leader="Node at 10.1.1.1:8300 [Leader]"

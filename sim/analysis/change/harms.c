@@ -4,6 +4,7 @@
 
 #include "sim/analysis/batch/checks.h"
 #include "sim/analysis/change/criteria.h"
+#include "sim/observe/measure/service.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
@@ -27,6 +28,7 @@ struct pair {
     bool stopped_early[2]; /* undecided, and before its duration */
     double tolerance;
     bool same_timeouts;
+    bool stops_waiting; /* only B sends without acknowledgements, so its waits are no gain */
     /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
     uint64_t partners[MISSED_BITS];
 };
@@ -131,6 +133,9 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         enum harm_id id = harms_take(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
+        if (worse == 0 && pair->stops_waiting &&
+            (id == HARM_client_outage || id == HARM_clients_unserved))
+            worse = NEITHER;
         /* A producer that gives up waits less, which is no excuse for its dropped records. */
         if (excused[worse] &&
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
@@ -218,6 +223,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     must(second->plan != NULL);
     if (first->plan) {
         pair.same_timeouts = longest_timeout_ns(first->plan) == longest_timeout_ns(second->plan);
+        pair.stops_waiting =
+            any_sends_without_acks(second->plan) && !any_sends_without_acks(first->plan);
         find_partners(&pair);
     }
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {

@@ -35,6 +35,8 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
     text_add(words, " to ");
     needless_figure(after, words);
     text_add(words, " (limit: %s)", per_month(limit).text);
+    if (worth == WORTH_WORSE && *after->cause)
+        text_add(words, ", mostly due to %s", after->cause);
 }
 
 /* Fewer needless elections pay for the slower failover of a longer timeout, and for nothing else.

@@ -17,13 +17,16 @@ struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t 
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
                                  .result = worth_name(harms->rows[row].worth)};
+    const struct harm_change *change = &harms->rows[row];
+    if (change->worth == WORTH_SAME && change->runs[0] != change->runs[1])
+        figure.result = change->against[0] + change->against[1] ? "not significant" : "not counted";
     snprintf(figure.title, sizeof figure.title, "%s (runs)", harm_row_title(row));
     for (int side = 0; side < 2; side++)
-        set_count(&figure, side, harms->rows[row].runs[side], harms->seeds);
+        set_count(&figure, side, change->runs[side], harms->seeds);
     return figure;
 }
 
-static struct pair_figure figure_of_acks(const struct harm_comparison *harms)
+struct pair_figure figure_of_acks(const struct harm_comparison *harms)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
                                  .result = worth_name(harms->acks.worth)};

@@ -16,6 +16,7 @@ struct pair_figure {
 };
 
 struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t row);
+struct pair_figure figure_of_acks(const struct harm_comparison *harms);
 /* The statistic or rate that the sentence about this comparison names first. */
 struct pair_figure figure_of_comparison(const struct comparison *c);
 /* The objective, harm or criterion that the headline begins with. */

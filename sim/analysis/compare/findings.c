@@ -194,7 +194,7 @@ static void add_harms(const struct variant *variant, struct text *text)
     const struct harm_comparison *harms = &variant->change.harms;
     uint32_t row = harms_leading_row(harms);
     if (row == HARM_ROWS) {
-        text_add(text, "Harm occurred only under A, but the difference is not significant.");
+        text_add(text, "Harm occurred only under A, but that does not show that B is better.");
         return;
     }
     /* Beside a certain verdict, a doubt is no second verdict. */

@@ -121,6 +121,8 @@ static void add_table(const struct compare_report *report, struct doc *doc)
     doc_table(doc, columns);
     if (lead.kind != FIGURE_OF_OBJECTIVE)
         add_row(lead, &titles, doc);
+    if (change->harms.acks.worth != WORTH_SAME)
+        add_row(figure_of_acks(&change->harms), &titles, doc);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(&change->harms, place);
         if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
@@ -131,6 +133,22 @@ static void add_table(const struct compare_report *report, struct doc *doc)
         if (report_comparison(report, 1, i)->verdict != WORTH_SAME)
             add_row(figure_of_comparison(report_comparison(report, 1, i)), &titles, doc);
     text_close(&titles);
+}
+
+/* Failed checks, and settings that were not judged or not used, must stay outside the fold. */
+static void add_warnings(const struct compare_report *report, const char *headline, struct doc *doc)
+{
+    const struct variant *b = &report->variants[1];
+    struct compare_findings findings = findings_in_order(report);
+    if (!strstr(headline, b->missed.name) && !objectives_find(&b->objectives, OBJECTIVE_MISSED))
+        text_add(doc_paragraph(doc, "", 0), "B fails %s (%s).", b->missed.name, b->missed.value);
+    for (uint32_t i = 1; i < findings.count; i++)
+        if (findings.items[i].kind == FOUND_UNEXERCISED)
+            finding_sentence(report, &findings.items[i], doc_paragraph(doc, "", 0));
+    if (b->scenario.deployed)
+        text_add(doc_paragraph(doc, "", 0), "B uses settings from %s.", b->scenario.deployed);
+    compare_warnings(report, doc_paragraph(doc, "", 0));
+    free(findings.items);
 }
 
 void compare_markdown(const struct compare_report *report, FILE *out)
@@ -146,11 +164,11 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     compare_failures(report, &doc);
     compare_headline(report, &headline);
     add_bold(text_of(&headline), &doc);
-    text_close(&headline);
     compare_notes(report, &doc);
     add_lists(report, &doc);
     add_table(report, &doc);
-    compare_unstarted(report, doc_paragraph(&doc, "", 0));
+    add_warnings(report, text_of(&headline), &doc);
+    text_close(&headline);
     comment_fold(&doc, "Details");
     compare_results(report, &doc);
     doc_print(&doc, "\n");

@@ -42,7 +42,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
 }
 
 /* A matrix may have many such sides: print the rule for the first, and name the others. */
-void compare_unstarted(const struct compare_report *report, struct text *text)
+static void add_unstarted(const struct compare_report *report, struct text *text)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
@@ -80,8 +80,8 @@ static void add_once(struct text *sentence, struct text *text)
     text_clear(sentence);
 }
 
-/* What the libraries and the presets of all sides leave out. */
-static void add_left_out(const struct compare_report *report, struct text *text)
+/* What the libraries of all sides leave out, and on request what their presets leave out. */
+static void add_left_out(const struct compare_report *report, bool with_presets, struct text *text)
 {
     struct text sentence = {0};
     bool is_pair = report->runs->side_count == 2 && !report->axis_count;
@@ -94,17 +94,24 @@ static void add_left_out(const struct compare_report *report, struct text *text)
         if (!is_pair && report->variants[i].scenario.deployed) /* a pair lists its settings */
             text_add(&sentence, "Using settings from %s.", report->variants[i].scenario.deployed);
         add_once(&sentence, text);
-        model_caveat(&report->variants[i].scenario, &sentence);
+        if (with_presets)
+            model_caveat(&report->variants[i].scenario, &sentence);
         add_once(&sentence, text);
     }
     text_close(&sentence);
 }
 
+void compare_warnings(const struct compare_report *report, struct text *text)
+{
+    add_unstarted(report, text);
+    add_left_out(report, false, text);
+}
+
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
-    compare_unstarted(report, text);
-    add_left_out(report, text);
+    add_unstarted(report, text);
+    add_left_out(report, true, text);
     until_caveat(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
@@ -533,7 +540,9 @@ void compare_headline(const struct compare_report *report, struct text *text)
     for (char *at = text->data + start + 1; follows && (isupper((unsigned char)*at) || *at == ' ');
          at++)
         *at = (char)tolower((unsigned char)*at);
-    if (report->variants[1].change.veto.count) {
+    const struct change_verdict *change = &report->variants[1].change;
+    bool states_rate = change->reason == REASON_NEEDLESS && change->worth == WORTH_WORSE;
+    if (change->veto.count && !states_rate) {
         text_add(text, " ");
         veto_sentence(report, 1, text);
     }

@@ -81,8 +81,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first transport_caveat of a side,
  * unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);
-/* Only the first part of that. */
-void compare_unstarted(const struct compare_report *report, struct text *text);
+/* The part that a comment never folds: sides that would not start, and ignored options. */
+void compare_warnings(const struct compare_report *report, struct text *text);
 /* The notes of each side. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Does it only name the file whose settings are shown in full (scenario.deployed)? */

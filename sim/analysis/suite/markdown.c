@@ -164,12 +164,12 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     add_edits(suite, false, &doc);
     add_objectives(overview, &doc);
     add_table(overview, &doc);
-    comment_fold(&doc, "What was and was not tested");
+    struct text *scope = doc_paragraph(&doc, "", 0);
+    text_add(scope, "%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
+             short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
+    overview_limits(suite, scope);
+    comment_fold(&doc, "Legend and limits");
     table_legend(&overview->table, &doc);
-    doc_print(&doc, "\n%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
-              short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
-    overview_limits(suite, doc_text(&doc));
-    doc_print(&doc, "\n");
     suite_default_limits(suite, &doc);
     comment_fold_end(&doc);
     add_all_details(overview, doc_text(&doc));
