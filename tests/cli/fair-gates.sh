@@ -66,3 +66,34 @@ expect "stronger acknowledgements pass" 0 "$program" compare "$folder/broker.jso
 fact "  and are better" '.verdict == "better"'
 expect "another load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
     --set 'clients[0].produce.every=1s'
+
+variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; } # name, original, filter
+variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
+    .clients += [.clients[0] | .produce.acks = 0]'
+first='clients[0].produce' second='clients[1].produce'
+gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
+gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
+variant calm broker '.duration = "10s" | del(.timeline)'
+variant calm-pair pair '.duration = "10s" | del(.timeline)'
+gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1
+gates "  nor does a swap" 1 calm-pair --set "$first.acks=0" --set "$second.acks=all"
+variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
+gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
+gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all
+expect "spreading the records over many partitions passes" 0 "$program" compare "$folder/broker.json" \
+    --strict --runs 24 --set 'topics[0].partitions=30' --format json
+fact "  but is no gain" '.verdict == "same"'
+
+gates "a short give_up does not pass without a failover" 6 calm --set "$first.give_up=1s"
+tells "  and the output names it" "exercised $first.give_up"
+gates "  but passes if it outlasts the scenario's failover" 0 broker --set "$first.give_up=15s"
+gates "a generous give_up and another timeout need no failover" 0 calm --set "$first.give_up=60s" \
+    --set request.timeout.ms=10000
+
+variant failing chatty '.expect = {"terms.begun": ">= 9"}'
+variant failing-sweep chatty '.sweep.expect = {"terms.begun.p50": ">= 9"}'
+for name in failing failing-sweep; do
+    holds "$name has a baseline" test -s "$folder/$name.baseline"
+    expect "  and a change does not excuse the check that it already failed" 1 "$program" test \
+        "$folder/$name.json" --runs 24 --set disk.fsync=2.1ms
+done

@@ -113,13 +113,19 @@ void baseline_check_judge(struct baseline_check *check, double tolerance);
 void baseline_check_settle(struct baseline_check *check);
 /* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
-/* If the scenario was changed, passes each failed check whose symptom is gone and that the saved
- * scenario has too. `check` may be NULL. Returns whether there was such a check. */
-bool baseline_excuse_gone(const struct baseline_check *check, struct expectation_result *findings,
-                          uint32_t count);
 /* Adds the sentences of the veto, if there is one. It changes no exit status. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);
+
+/* ---- gone.c ---- */
+
+struct seed_range;
+
+/* If the scenario was changed, these pass each failed check whose symptom is gone and that the
+ * saved scenario passes on the same seeds. `check` may be NULL. */
+void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed);
+void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
+                           struct expectation_result *findings, uint32_t count);
 
 /* ---- findings.c ---- */
 

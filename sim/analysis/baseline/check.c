@@ -4,7 +4,6 @@
 #include <sys/stat.h>
 
 #include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/batch/checks.h"
 #include "sim/base/json.h"
 
 bool baseline_exists(const char *scenario)
@@ -371,28 +370,6 @@ void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
         check->objectives = answers_of(check->runs, NOW, check->given);
-}
-
-static bool has_check(const struct expectations *checks, const struct expectation *check)
-{
-    for (uint32_t i = 0; i < checks->count; i++)
-        if (same_expectation(&checks->items[i], check))
-            return true;
-    return false;
-}
-
-bool baseline_excuse_gone(const struct baseline_check *check, struct expectation_result *findings,
-                          uint32_t count)
-{
-    bool any = false;
-    for (uint32_t i = 0; check && i < count; i++) {
-        struct expectation_result *one = &findings[i];
-        if (!one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER &&
-            (has_check(&check->saved.expect, one->expectation) ||
-             has_check(&check->saved.sweep_expect, one->expectation)))
-            one->held = any = true;
-    }
-    return any;
 }
 
 void baseline_veto_text(const struct baseline_check *check, struct text *text)

@@ -130,7 +130,7 @@ static void measure_harms(const struct runs *runs, const struct side *side, cons
     for (uint32_t i = 0; i < run->scenario->client_count; i++) {
         uint32_t risk = measures_service(run->measures)->clients[i][FLOW_COMMANDS].risk;
         account->ack_risk = risk > account->ack_risk ? risk : account->ack_risk;
-        account->ack_risks += risk;
+        account->ack_risks[i % RISK_SLOTS] += (uint8_t)risk;
     }
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct metric_ref *own = &runs->harm_metrics[id];

@@ -52,15 +52,17 @@ static inline uint32_t missed_bit(uint32_t expectation)
     return expectation < MISSED_BITS ? expectation : MISSED_BITS - 1;
 }
 
+enum { RISK_SLOTS = 32 };
+
 /* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
 struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;                        /* account_open_states */
     uint64_t missed;                      /* expectations by their position, without "strict" */
-    uint64_t gone;    /* the missed checks whose values are too good: see checks.h */
-    uint64_t too_bad; /* the checks whose values are too bad, or never ended */
-    /* The highest enum ack_risk of any producer, and the sum over all producers. */
-    uint32_t ack_risk, ack_risks;
+    uint64_t gone;                 /* the missed checks whose values are too good: see checks.h */
+    uint64_t too_bad;              /* the checks whose values are too bad, or never ended */
+    uint32_t ack_risk;             /* the highest enum ack_risk of any producer */
+    uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
 };
 

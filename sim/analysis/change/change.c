@@ -108,6 +108,7 @@ static void weigh_acks(struct change_verdict *verdict)
     static const char *const words[] = {
         [ACK_BY_LAST_REPLICA] = "acknowledged with only one replica in sync",
         [ACK_BY_LEADER] = "acknowledged without waiting for a follower",
+        [ACK_UNREPLICATED] = "stored on only one broker",
         [ACK_NEVER] = "sent without any acknowledgement"};
     const struct harm_comparison *harms = &verdict->harms;
     bool weaker = harms->acks.worth != WORTH_BETTER;

@@ -97,13 +97,34 @@ bool sums_are_comparable(const char *metric, const struct scenario *one,
            !is_sum_over_partitions(metric);
 }
 
+/* A client that waits for replies on both sides must be judged, whatever the others do. */
+static bool waits_are_comparable(const struct scenario *one, const struct scenario *other)
+{
+    for (uint32_t i = 0; i < one->client_count && i < other->client_count; i++)
+        if (!sends_without_acks(&one->clients[i]) && !sends_without_acks(&other->clients[i]))
+            return true;
+    return any_sends_without_acks(one) == any_sends_without_acks(other);
+}
+
+static bool producers_have_same_partitions(const struct scenario *one, const struct scenario *other)
+{
+    for (uint32_t i = 0; i < one->client_count && i < other->client_count; i++) {
+        const struct client_plan *first = &one->clients[i], *second = &other->clients[i];
+        if (first->kind == CLIENT_PRODUCES && second->kind == CLIENT_PRODUCES &&
+            one->topics[first->topic].count != other->topics[second->topic].count)
+            return false;
+    }
+    return true;
+}
+
 static bool is_comparable(const struct criterion *row, const struct runs *runs)
 {
     const struct side *last = &runs->sides[runs->side_count - 1];
     for (const struct side *side = runs->sides; side < last; side++)
         if (side->plan && (!sums_are_comparable(row->metric, side->plan, last->plan) ||
-                           (row->needs_acks && any_sends_without_acks(side->plan) !=
-                                                   any_sends_without_acks(last->plan))))
+                           (row->needs_acks && !waits_are_comparable(side->plan, last->plan)) ||
+                           (row->needs_same_partitions &&
+                            !producers_have_same_partitions(side->plan, last->plan))))
             return false;
     return true;
 }

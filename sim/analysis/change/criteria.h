@@ -17,9 +17,10 @@ struct criterion {
     const char *results[2]; /* the printed results that it judges, by their paths in JSON */
     double least_ms;        /* smaller changes do not matter */
     bool of_topics;
-    bool needs_acks;           /* a producer with acks=0 does not wait, so it cannot be compared */
-    enum episode_set episodes; /* the metric is narrowed to their usual cause */
-    bool with_churn;           /* its comparison also judges term churn */
+    bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
+    bool needs_same_partitions; /* the metric depends on how often each partition gets a record */
+    enum episode_set episodes;  /* the metric is narrowed to their usual cause */
+    bool with_churn;            /* its comparison also judges term churn */
     /* Its place among the tables of `compare`, from 1, if any run has more than usual_ms.
      * 0: it is printed only if it affects the verdict. */
     uint32_t listed;

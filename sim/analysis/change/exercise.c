@@ -5,6 +5,7 @@
 
 #include "sim/base/interrupt.h"
 #include "sim/base/json.h"
+#include "sim/base/quantity.h"
 #include "sim/observe/measure/metric.h"
 
 /* ---- the runs with one setting undone ---- */
@@ -137,15 +138,14 @@ static bool is_covered(const struct key_effect *effects, size_t count, const str
     return key->only_respelled || key->exercised;
 }
 
-struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
+static struct differences find_in_cluster(const struct runs *runs, uint32_t before, uint32_t after,
+                                          struct paths *exercised)
 {
     const struct scenario *first = runs->sides[before].plan;
     const struct scenario *second = runs->sides[after].plan;
-    bool complete = runs->done > runs->last - runs->first;
-    if (!complete || scenarios_have_same_settings(first, second))
+    if (scenarios_have_same_settings(first, second))
         return (struct differences){0};
     struct differences all = differences_find(first, second);
-    struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
     struct key_effect *effects = allocate(all.count + 1, sizeof *effects);
     for (size_t i = 0; i < all.count; i++)
         effects[i] = try_key(runs, before, after, &all.items[i], exercised);
@@ -158,9 +158,64 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
         else
             all.items[kept++] = all.items[i];
     free(effects);
-    paths_close(&own);
     all.count = kept;
     return all;
+}
+
+/* ---- producers that give up sooner ---- */
+
+/* A producer that outlasts a broker's failover drops no records, so its give_up needs no test.
+ * Twice the time to detect the failure leaves room for the election and a retry. */
+static bool gives_up_too_soon(const struct scenario *first, const struct scenario *second,
+                              uint32_t client)
+{
+    const struct client_plan *plan = &second->clients[client];
+    return plan->kind == CLIENT_PRODUCES && plan->acks != ACKS_NONE &&
+           plan->give_up_ns < first->clients[client].give_up_ns &&
+           plan->give_up_ns / 2 < second->elector_options.timeout_ns;
+}
+
+/* A wait exercises give_up if it reaches that limit, or is about as long as a failover. */
+static void add_producers(const struct runs *runs, uint32_t before, uint32_t after,
+                          struct paths *exercised, struct differences *found)
+{
+    static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};
+    static const struct field give_up = {.name = "give_up", .exercise = &broker_loss};
+    const struct scenario *first = runs->sides[before].plan;
+    const struct scenario *second = runs->sides[after].plan;
+    for (uint32_t i = 0; i < first->client_count && i < second->client_count; i++) {
+        if (!gives_up_too_soon(first, second, i))
+            continue;
+        uint64_t limit_ns = second->clients[i].give_up_ns;
+        uint64_t needed_ns = min_u64(limit_ns, second->elector_options.timeout_ns / 2);
+        struct text path = {0};
+        text_add(&path, "clients[%u].produce.give_up", i);
+        struct key_difference difference = {.path = path.data,
+                                            .field = &give_up,
+                                            .value = copy_text(duration_write(limit_ns).text)};
+        char *identity = identity_of(second, &difference);
+        if (runs_largest(runs, "client.wait_ms") >= value_ms(needed_ns).number)
+            paths_add(exercised, identity);
+        if (paths_have(exercised, identity)) {
+            difference_close(&difference);
+        } else {
+            found->items =
+                make_room(found->items, &found->room, found->count + 1, sizeof difference);
+            found->items[found->count++] = difference;
+        }
+        free(identity);
+    }
+}
+
+struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
+{
+    if (runs->done <= runs->last - runs->first)
+        return (struct differences){0};
+    struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
+    struct differences found = find_in_cluster(runs, before, after, exercised);
+    add_producers(runs, before, after, exercised, &found);
+    paths_close(&own);
+    return found;
 }
 
 /* ---- in words ---- */

@@ -102,19 +102,32 @@ static void count_row(struct harm_change *row, const bool has[2], int worse, uin
         row->against[worse]++;
 }
 
+/* Clients are paired by position, unless B has removed some. */
+static bool has_weaker_producer(const struct pair *pair, int side)
+{
+    const struct run_account *own = pair->accounts[side], *other = pair->accounts[!side];
+    uint32_t count = pair->scenarios[0]->client_count;
+    uint32_t paired = pair->scenarios[1]->client_count < count ? 0 : count;
+    for (uint32_t i = 0; i < paired && i < RISK_SLOTS; i++)
+        if (own->ack_risks[i] > other->ack_risks[i])
+            return true;
+    return own->ack_risk > other->ack_risk;
+}
+
+/* Stronger acknowledgements for one producer do not protect the records of another. */
 static void count_acks(struct harm_comparison *comparison, const struct pair *pair, uint64_t seed)
 {
-    bool same_clients = pair->scenarios[0]->client_count == pair->scenarios[1]->client_count;
-    bool by_sum = same_clients && pair->accounts[0]->ack_risk == pair->accounts[1]->ack_risk;
-    uint32_t risks[2];
+    bool has[2];
+    int worse = NEITHER;
     for (int side = 0; side < 2; side++) {
-        const struct run_account *account = pair->accounts[side];
-        risks[side] = by_sum ? account->ack_risks : account->ack_risk;
-        if (account->ack_risk > comparison->ack_risk[side])
-            comparison->ack_risk[side] = account->ack_risk;
+        uint32_t risk = pair->accounts[side]->ack_risk;
+        has[side] = risk > 0;
+        if (risk > comparison->ack_risk[side])
+            comparison->ack_risk[side] = risk;
+        if (has_weaker_producer(pair, side))
+            worse = side;
     }
-    count_row(&comparison->acks, (const bool[2]){risks[0] > 0, risks[1] > 0},
-              risks[0] == risks[1] ? NEITHER : risks[1] > risks[0], seed);
+    count_row(&comparison->acks, has, worse, seed);
 }
 
 /* A run with a graver harm may lack a lesser one for that very reason: a cluster that broke safety

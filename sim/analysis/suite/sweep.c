@@ -323,7 +323,7 @@ static bool judge(const struct suite *suite, struct suite_case *one)
     bool read = store_save(one->store) && sweep_read(&sweep, &one->columns, one->store, &range);
     if (read) {
         uint32_t count = sweep_findings(&sweep, findings);
-        baseline_excuse_gone(one->baseline, findings, count);
+        baseline_excuse_sweep(one->baseline, &range, findings, count);
         if (sweep.results.runs)
             one->results = sweep.results;
         one->objectives = sweep.objectives;

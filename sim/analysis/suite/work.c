@@ -8,7 +8,6 @@
 #include "sim/analysis/suite/swarm.h"
 #include "sim/base/stopwatch.h"
 #include "sim/observe/judge/evidence.h"
-#include "sim/observe/run/verdict.h"
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
@@ -93,13 +92,6 @@ static void watch(void *context, const struct cluster_state *cluster)
     evidence_open(state->evidence, cluster);
 }
 
-static void excuse_gone(const struct suite_case *one, struct run *run)
-{
-    if (run->verdict == VERDICT_EXPECTATION &&
-        baseline_excuse_gone(one->baseline, run->findings, run->finding_count))
-        verdict_find(run);
-}
-
 /* The own seed runs twice, side by side, and is compared with the accepted run. */
 static enum suite_kind try_own(struct worker_state *state, const struct suite_case *one,
                                const struct scenario *scenario, const struct report *report)
@@ -107,7 +99,7 @@ static enum suite_kind try_own(struct worker_state *state, const struct suite_ca
     struct run_options options = {.subscribe = watch, .context = state};
     uint64_t accepted;
     run_verify(state->run, scenario, scenario->seed, &options);
-    excuse_gone(one, state->run);
+    baseline_excuse_run(one->baseline, state->run, scenario->seed);
     enum suite_kind kind = kind_of(state->run);
     bool changed =
         kind == SUITE_PASSED && !one->swarm && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
@@ -189,7 +181,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
         head.unexpected = head.harms & account_unexpected(&run->account);
     } else {
         run_execute(run, scenario, now.seed, NULL);
-        excuse_gone(one, run);
+        baseline_excuse_run(one->baseline, run, now.seed);
         head.kind = run->only_unjudged ? SUITE_PASSED : kind_of(run);
     }
     now.kind = head.kind;
@@ -201,7 +193,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.kind != SUITE_PASSED && (head.own || is_news(state, &now))) {
         if (!head.own)
             run_execute(run, scenario, now.seed, &options);
-        excuse_gone(one, run);
+        baseline_excuse_run(one->baseline, run, now.seed);
         detail = words_for(suite, one, &report, head.kind);
     }
     size_t head_at = result->size;

@@ -17,10 +17,15 @@ static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 static void observe_stored(void *state, const struct cluster_state *cluster,
                            const struct record *record);
 
+bool sends_without_acks(const struct client_plan *plan)
+{
+    return plan->kind == CLIENT_PRODUCES && plan->acks == ACKS_NONE;
+}
+
 bool any_sends_without_acks(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks == ACKS_NONE)
+        if (sends_without_acks(&scenario->clients[i]))
             return true;
     return false;
 }
@@ -258,10 +263,13 @@ static void on_acked(struct service *service, const struct produced *produced, u
 {
     const struct metadata *metadata = &service->cluster->brokers->items[leader].metadata;
     unsigned isr = metadata->partitions[produced->partition].isr;
-    if (isr && !(isr & (isr - 1)))
-        note_risk(service, produced, ACK_BY_LAST_REPLICA);
+    const struct scenario *scenario = service->cluster->scenario;
+    if (scenario->topics[scenario->clients[produced->client - 1].topic].replication_factor == 1)
+        note_risk(service, produced, ACK_UNREPLICATED);
     else if (produced->acks == ACKS_LEADER)
         note_risk(service, produced, ACK_BY_LEADER);
+    else if (isr && !(isr & (isr - 1)))
+        note_risk(service, produced, ACK_BY_LAST_REPLICA);
 }
 
 static void on_produced(struct service *service, const struct produced *produced)

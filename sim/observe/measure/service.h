@@ -60,7 +60,7 @@ struct partition_flow {
 };
 
 /* What protected a record when its producer took it for written, the safest first. */
-enum ack_risk { ACK_REPLICATED, ACK_BY_LAST_REPLICA, ACK_BY_LEADER, ACK_NEVER };
+enum ack_risk { ACK_REPLICATED, ACK_BY_LAST_REPLICA, ACK_BY_LEADER, ACK_UNREPLICATED, ACK_NEVER };
 
 struct client_flow {
     enum ack_risk risk; /* the highest of a producer's records */
@@ -113,6 +113,7 @@ void service_observe(void *service, const struct cluster_state *cluster,
 void service_finish(void *service, const struct cluster_state *cluster);
 void service_close(void *service);
 
+bool sends_without_acks(const struct client_plan *plan);
 bool any_sends_without_acks(const struct scenario *scenario);
 const struct service *measures_service(const struct measures *measures);
 

@@ -1,0 +1,85 @@
+/* Excuses the checks that describe a symptom which a change has removed. A baseline does not store
+ * the result of each check, so the saved scenario runs again. */
+#include <stdlib.h>
+
+#include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/batch/checks.h"
+#include "sim/analysis/sweep/sweep.h"
+#include "sim/observe/run/verdict.h"
+
+static bool is_too_good(const struct expectation_result *one)
+{
+    return !one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER;
+}
+
+static bool any_is_too_good(const struct expectation_result *findings, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (is_too_good(&findings[i]))
+            return true;
+    return false;
+}
+
+static bool has_passed(const struct expectation *check, const struct expectation_result *findings,
+                       uint32_t count)
+{
+    bool found = false;
+    for (uint32_t i = 0; i < count; i++) {
+        if (!same_expectation(findings[i].expectation, check))
+            continue;
+        if (!findings[i].held)
+            return false;
+        found = true;
+    }
+    return found;
+}
+
+static void excuse(struct expectation_result *findings, uint32_t count,
+                   const struct expectation_result *saved, uint32_t saved_count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (is_too_good(&findings[i]))
+            findings[i].held = has_passed(findings[i].expectation, saved, saved_count);
+}
+
+void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
+{
+    if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
+        !any_is_too_good(run->findings, run->finding_count))
+        return;
+    struct run *saved = run_new();
+    run_execute(saved, &check->saved, seed, NULL);
+    excuse(run->findings, run->finding_count, saved->findings, saved->finding_count);
+    run_free(saved);
+    verdict_find(run);
+}
+
+static void add_run(void *totals, const struct bytes *packed)
+{
+    totals_add(totals, packed);
+}
+
+void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
+                           struct expectation_result *findings, uint32_t count)
+{
+    if (!check || !check->saved.sweep_expect.count || !any_is_too_good(findings, count))
+        return;
+    struct runs *runs = allocate(1, sizeof *runs);
+    runs_open(runs, range->first, range->last);
+    runs_add_side(runs, &check->saved);
+    struct totals *totals = totals_new(&runs->sides[0].columns, range);
+    runs->sides[0].listener = (struct run_listener){add_run, totals};
+    runs->with_results = true;
+    runs_execute(runs, check->runs->jobs, "seeds of the saved scenario");
+
+    struct sweep sweep;
+    totals_finish(totals, &sweep);
+    const struct expectations *checks = &check->saved.sweep_expect;
+    struct expectation_result *saved =
+        allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
+    excuse(findings, count, saved, sweep_findings(&sweep, saved));
+    free(saved);
+    sweep_close(&sweep);
+    runs_close(runs);
+    free(runs);
+}
