@@ -75,6 +75,10 @@ for command in compare test; do
     tells "$command does not fold a setting that it did not use" "not used: election-timout"
     holds "  and escapes the name of its file" test "$(grep -c '<b>' "$folder/comment.md")" -eq 0
 done
+comment compare etcd --matrix election-timeout=1000,2000 --strict --runs 20
+tells "a study shows why its gate fails" "The gate fails at 2000 ms"
+holds "  with one table" one_table
+holds "  and folds its legend and method" lacks -E "Times are medians|Each row ran"
 
 "$program" baseline save "$folder/etcd.json" "$folder/other.json" --settings "$folder/old.yaml" --runs 20 >"$folder/out"
 sed -i 's/"nodes": 5/"nodes": 7/' "$folder/other.json"

@@ -6,6 +6,7 @@
 #include "sim/analysis/compare/limit_charts.h"
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/base/markdown.h"
+#include "sim/show/comment.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
@@ -207,7 +208,6 @@ static void print_table(const struct matrix *matrix, struct doc *doc)
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
     print_replay(matrix, doc);
-    table_legend(&matrix->table, doc);
 }
 
 static void print_method(const struct matrix *matrix, struct doc *doc)
@@ -246,7 +246,15 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     print_gate(matrix->report, doc);
     print_notes(matrix->report, doc);
     print_table(matrix, doc);
+    bool folds = doc->format == DOC_MARKDOWN;
+    if (folds) {
+        compare_warnings(matrix->report, doc_paragraph(doc, "", 0));
+        comment_fold(doc, "Details");
+    }
+    table_legend(&matrix->table, doc);
     print_method(matrix, doc);
+    if (folds)
+        comment_fold_end(doc);
 }
 
 void matrix_markdown(const struct matrix *matrix, FILE *out)
@@ -358,6 +366,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     web_section(&doc, "results", "Results");
     print_table(matrix, &doc);
+    table_legend(&matrix->table, &doc);
     web_table_links(&doc);
     web_section(&doc, "sides", "What was simulated");
     struct text *cluster = doc_paragraph(&doc, "", 0);
