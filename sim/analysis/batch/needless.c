@@ -91,6 +91,20 @@ static void count_plain(const struct needless_request *request, struct tilt *til
         add_plain(request, tilt, done, runs, needless);
 }
 
+/* Sampling cannot find chains of lost packets, so they are counted if the budget can show one. */
+static void count_longer(const struct needless_request *request, struct tilt *tilt,
+                         struct needless *needless)
+{
+    double days = needless->days * (double)request->events / (double)(needless->events + 1);
+    if (needless->loss_bound <= request->limit || needless->loss_bound * days < 1)
+        return;
+    for (uint64_t first = SEED_STRIDE / 2;
+         needless->seen.hits < HITS_LEAST && needless->events < request->events &&
+         !needless->lost && !interrupt_signal();
+         first += PLAIN_RUNS)
+        add_plain(request, tilt, first, first + PLAIN_RUNS, needless);
+}
+
 static struct confidence plain_bounds(const struct needless *needless)
 {
     struct confidence count = hits_by_run(&needless->seen);
@@ -228,6 +242,30 @@ static void conclude(struct needless *needless, const struct sampled_rate *found
                                      : why_unknown(found);
 }
 
+static bool has_rare_cause(struct scenario *quiet, double limit)
+{
+    struct tilt *tilt = tilt_new(quiet, false);
+    const struct delays *delays = tilt_delays(tilt);
+    bool found = delays->source_count || delays->obstacle || delays->unseen;
+    tilt_free(tilt);
+    return found || loss_bound_of_voters(quiet) > limit;
+}
+
+bool needless_may_differ(const struct scenario *was, const struct scenario *is)
+{
+    const struct quiet_plan plan = {.duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true};
+    struct scenario before, after;
+    if (strcmp(was->text, is->text) == 0)
+        return false;
+    bool read = quiet_read(was, &plan, &before);
+    read = quiet_read(is, &plan, &after) && read;
+    bool differs =
+        read && strcmp(before.text, after.text) != 0 && has_rare_cause(&after, needless_limit(is));
+    scenario_close(&before);
+    scenario_close(&after);
+    return differs;
+}
+
 struct needless needless_estimate(const struct needless_request *request)
 {
     const struct quiet_plan plan = {
@@ -245,6 +283,8 @@ struct needless needless_estimate(const struct needless_request *request)
     needless.left_out = left_out ? left_out->action->name : NULL;
     struct tilt *tilt = tilt_new(&quiet, request->of_elector);
     count_plain(request, tilt, &needless);
+    if (request->counts_longer)
+        count_longer(request, tilt, &needless);
     struct sampled_rate found = {.bounds.high = INFINITY};
     if (needless.days == 0)
         found.obstacle = "no leader is ever elected";

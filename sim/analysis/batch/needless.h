@@ -57,9 +57,13 @@ struct needless_request {
     uint64_t seed;
     uint32_t jobs;                        /* 0: one for each processor; changes no result */
     const struct needless_replay *replay; /* or NULL */
+    bool counts_longer; /* more ordinary runs look for the elections that packet loss causes */
 };
 
 struct needless needless_estimate(const struct needless_request *request);
+/* Does anything that an estimate uses differ, and does `is` have a delay or a loss that can outlast
+ * its timeouts? This check is much cheaper than an estimate. */
+bool needless_may_differ(const struct scenario *was, const struct scenario *is);
 
 static inline bool needless_is_measured(const struct needless *needless)
 {

@@ -165,11 +165,10 @@ static bool faults_forbid(const struct scenario *was, const struct cut *cut, str
 /* ---- needless elections ---- */
 
 /* The seed is fixed, so that all commands get the same answer. */
-static struct needless estimate(const struct scenario *scenario, bool of_elector, uint32_t hits)
+static struct needless estimate(const struct scenario *scenario, bool of_elector)
 {
-    return needless_estimate(&(struct needless_request){scenario, of_elector,
-                                                        needless_limit(scenario), hits,
-                                                        .events = NEEDLESS_EVENTS, .seed = 1});
+    return needless_estimate(&(struct needless_request){
+        scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
 static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, struct text *why)
@@ -210,7 +209,7 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate(scenario, false, 0);
+    const struct needless found = estimate(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
@@ -228,53 +227,65 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
     return timers_are_too_tight(scenario, scenario, why);
 }
 
-static bool has_longer_tail(const struct distribution *was, const struct distribution *is,
-                            uint64_t timeout_ns)
-{
-    for (uint64_t ns = timeout_ns / 2 + 1; ns < 4 * timeout_ns; ns *= 2)
-        if (distribution_share_above(is, ns) > distribution_share_above(was, ns))
-            return true;
-    return false;
-}
-
-/* An estimate can take seconds, so only these changes get one. */
-static bool needless_may_rise(const struct scenario *was, const struct scenario *is)
-{
-    const struct raft_options *from = voter_timers(was), *to = voter_timers(is);
-    uint64_t timeout_ns = voter_timeout_ns(is);
-    for (uint32_t i = 0; i < is->class_count; i++)
-        if (has_longer_tail(&was->classes[i < was->class_count ? i : 0].latency,
-                            &is->classes[i].latency, timeout_ns))
-            return true;
-    return tightens_timers(was, is) || (refuses_pre_votes(from) && !refuses_pre_votes(to)) ||
-           has_longer_tail(&was->fsync, &is->fsync, timeout_ns) ||
-           has_longer_tail(&was->step_time, &is->step_time, timeout_ns);
-}
-
-bool needless_rise(const struct scenario *was, const struct scenario *is, struct needless rates[2])
+/* Sampling and counting go on for longer than in a first estimate. */
+static struct needless estimate_precisely(const struct scenario *scenario, bool of_elector)
 {
     enum { PRECISE_HITS = 200 };
-    if (!needless_may_rise(was, is) || delays_are_placeholders(is))
+    return needless_estimate(
+        &(struct needless_request){scenario, of_elector, needless_limit(scenario), PRECISE_HITS,
+                                   .events = NEEDLESS_EVENTS, .seed = 1, .counts_longer = true});
+}
+
+static bool is_higher(const struct needless *less, const struct needless *more, double limit)
+{
+    return more->bounds.low > limit && more->bounds.low > less->bounds.high;
+}
+
+/* Is `more` the higher rate, perhaps, although the two intervals overlap? */
+static bool needs_precision(const struct needless *less, const struct needless *more, double limit)
+{
+    if (is_higher(less, more, limit))
         return false;
-    bool of_elector = shortens_elector(was, is);
-    struct needless after = estimate(is, of_elector, 0);
-    if (after.bounds.low <= needless_limit(is))
-        return false;
-    struct needless before = estimate(was, of_elector, 0);
-    if (after.bounds.low <= before.bounds.high && before.method == NEEDLESS_SAMPLED) {
-        before = estimate(was, of_elector, PRECISE_HITS);
-        after = estimate(is, of_elector, PRECISE_HITS);
-    }
-    rates[0] = before;
-    rates[1] = after;
-    return after.bounds.low > before.bounds.high;
+    if (more->loss_bound > limit && more->loss_bound > 2 * less->loss_bound)
+        return true;
+    return more->bounds.low > limit && less->method == NEEDLESS_SAMPLED &&
+           more->bounds.high > 1.25 * less->bounds.high;
+}
+
+static bool may_rise(const struct scenario *was, const struct scenario *is)
+{
+    return !delays_are_placeholders(is) &&
+           (tightens_timers(was, is) || needless_may_differ(was, is));
+}
+
+enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
+                                     bool seeks_fall, struct needless rates[2])
+{
+    bool rise = may_rise(was, is), fall = seeks_fall && may_rise(is, was);
+    if (!rise && !fall)
+        return NEEDLESS_STEADY;
+    bool of_elector = shortens_elector(was, is) || (fall && shortens_elector(is, was));
+    const struct scenario *const plans[2] = {was, is};
+    const double limits[2] = {needless_limit(was), needless_limit(is)};
+    rates[rise] = estimate(plans[rise], of_elector);
+    if (rise != fall && rates[rise].bounds.high <= limits[rise])
+        return NEEDLESS_STEADY;
+    rates[!rise] = estimate(plans[!rise], of_elector);
+    if ((rise && needs_precision(&rates[0], &rates[1], limits[1])) ||
+        (fall && needs_precision(&rates[1], &rates[0], limits[0])))
+        for (size_t side = 0; side < 2; side++)
+            if (rates[side].bounds.high > limits[side])
+                rates[side] = estimate_precisely(plans[side], of_elector);
+    if (rise && is_higher(&rates[0], &rates[1], limits[1]))
+        return NEEDLESS_RISE;
+    return fall && is_higher(&rates[1], &rates[0], limits[0]) ? NEEDLESS_FALL : NEEDLESS_STEADY;
 }
 
 bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
         return false;
-    const struct needless found = estimate(scenario, false, 0);
+    const struct needless found = estimate(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
            needless_limit(scenario);
 }
@@ -298,6 +309,12 @@ static bool variant_with_timers(struct scenario *variant, const struct scenario 
     return ok;
 }
 
+bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
+                            const struct scenario *source)
+{
+    return variant_with_timers(variant, scenario, voter_timers(source));
+}
+
 /* A timeout is excessive if one that is this many times shorter would suffice. */
 enum { EXCESS_FACTOR = 3 };
 
@@ -319,7 +336,7 @@ bool timeouts_are_excessive(const struct scenario *was, const struct scenario *i
 
 bool needless_exceed(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate(scenario, false, 0);
+    const struct needless found = estimate(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&
            blame_timeout(voter_timeout_ns(scenario), &found, why);
 }
@@ -406,7 +423,7 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
         return false;
     if (shorter_is_forbidden(was, is, why))
         return true;
-    const struct needless found = estimate(is, shortens_elector(was, is), 0);
+    const struct needless found = estimate(is, shortens_elector(was, is));
     return found.bounds.high > needless_limit(is) &&
            blame_timeout(shortest_cut(was, is).timeout_ns, &found, why);
 }

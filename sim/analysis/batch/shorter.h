@@ -39,9 +39,14 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
-/* Does the change raise their rate significantly, to above that limit? If so, `rates` gets both
- * estimates. The answer for placeholder delays is no. */
-bool needless_rise(const struct scenario *was, const struct scenario *is, struct needless rates[2]);
+/* Does the change significantly raise their rate to above that limit, or lower it from there? If
+ * so, `rates` gets both estimates. A rate that rests on placeholder delays is never too high. */
+enum needless_trend { NEEDLESS_STEADY, NEEDLESS_RISE, NEEDLESS_FALL };
+enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
+                                     bool seeks_fall, struct needless rates[2]);
+/* Gives a scenario the Raft timers of `source`. The caller closes `variant` even if this fails. */
+bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
+                            const struct scenario *source);
 /* Are the election timeouts known to be long enough for the scenario's own delays? */
 bool timeouts_suffice(const struct scenario *scenario);
 /* Does the change lengthen them by far more than that takes? */

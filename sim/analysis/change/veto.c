@@ -47,22 +47,49 @@ static bool has_other_cost(const struct change_verdict *verdict, const struct sc
     const struct comparison *decider = verdict->decider;
     return verdict->reason || verdict->harms.verdict != WORTH_SAME || !decider->tolerance.title ||
            isinf(decider->loss) || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
-           (verdict->worth != WORTH_SAME && !tightens_timers(after, before)) ||
-           timeouts_are_excessive(before, after);
+           (verdict->worth != WORTH_SAME && !tightens_timers(after, before));
+}
+
+/* The longer timeout must not be excessive, and B must pass against A with B's timers. */
+static bool is_slower_than_needed(const struct change_verdict *verdict,
+                                  const struct scenario *before, const struct scenario *after)
+{
+    if (timeouts_are_excessive(before, after))
+        return true;
+    if (verdict->worth == WORTH_SAME)
+        return false;
+    const struct runs *runs = verdict->harms.runs;
+    struct scenario retimed;
+    bool slower = !variant_with_timers_of(&retimed, before, after);
+    if (!slower) {
+        struct change_trial *rest =
+            change_try(&retimed, after, runs->first, runs->done, runs->jobs);
+        slower = change_gate(&rest->verdict) != VERDICT_PASS;
+        change_trial_free(rest);
+    }
+    scenario_close(&retimed);
+    return slower;
 }
 
 static void weigh_needless(struct change_verdict *verdict, const struct scenario *before,
                            const struct scenario *after)
 {
-    struct needless rates[2];
-    if (verdict->worth != WORTH_WORSE && needless_rise(before, after, rates)) {
-        decide_by_rates(verdict, WORTH_WORSE, &rates[0], &rates[1], needless_limit(after));
-    } else if (verdict->worth == WORTH_BETTER || verdict->worth == WORTH_WORSE ||
-               has_other_cost(verdict, before, after)) {
+    if (verdict->worth == WORTH_WORSE)
         return;
-    } else if (needless_rise(after, before, rates)) {
-        decide_by_rates(verdict, WORTH_BETTER, &rates[1], &rates[0], needless_limit(after));
-    } else if (verdict->too_short.count && timeouts_suffice(after)) {
+    struct needless rates[2];
+    bool may_gain = verdict->worth != WORTH_BETTER && !has_other_cost(verdict, before, after);
+    enum needless_trend trend = needless_compare(before, after, may_gain, rates);
+    if (trend == NEEDLESS_RISE) {
+        decide_by_rates(verdict, WORTH_WORSE, &rates[0], &rates[1], needless_limit(after));
+        return;
+    }
+    bool gains =
+        trend == NEEDLESS_FALL || (may_gain && verdict->too_short.count && timeouts_suffice(after));
+    if (!gains || is_slower_than_needed(verdict, before, after))
+        return;
+    if (trend == NEEDLESS_FALL) {
+        decide_by_rates(verdict, WORTH_BETTER, &rates[0], &rates[1], needless_limit(after));
+    } else {
         verdict->reason = REASON_NEEDLESS;
         text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
                  (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
