@@ -18,11 +18,17 @@ expect "longer recurring pauses fail the gate" 1 "${gate[@]}" --set 'chaos[0].fo
     --both 'chaos=[{"every": "1h", "do": "pause", "node": "leader", "for": "10ms"}]'
 tells "  for their needless elections" "needless elections per month rise from"
 
+expect "a shorter timeout on invented delays passes" 0 "${gate[@]}" --both network.latency=1ms --both invented_delays=true \
+    --set election-timeout=500
+tells "  and its headline is no rejection" "FASTER ON ASSUMED DELAYS:"
+
 plan near '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "disk": {"fsync": "2ms"},
     "network": {"latency": "1ms", "transport": "messages"}, "timeline": [{"at": "1s", "do": "crash", "node": "leader"}]}'
 gate=("$program" compare "$folder/near.json" --strict --runs 24)
 expect "packet loss fails the gate" 1 "${gate[@]}" --set network.loss=0.7%
 tells "  for its needless elections" "needless elections per month rise from"
+expect "a loss whose elections are too rare to count is undecided" 6 "${gate[@]}" --set network.loss=0.05%
+tells "  and the answer has the bound" "needless elections per month may rise from"
 expect "a negligible loss passes" 0 "${gate[@]}" --set network.loss=0.001%
 if at_full_speed; then
     expect "a loss that takes a longer count to show fails too" 1 "${gate[@]}" --set network.loss=0.3%

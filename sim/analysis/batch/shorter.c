@@ -278,6 +278,9 @@ enum needless_trend needless_compare(const struct scenario *was, const struct sc
                 rates[side] = estimate_precisely(plans[side], of_elector);
     if (rise && is_higher(&rates[0], &rates[1], limits[1]))
         return NEEDLESS_RISE;
+    if (rise && rates[0].bounds.high <= limits[1] && rates[1].loss_bound > limits[1] &&
+        !delays_are_placeholders(was))
+        return NEEDLESS_MAY_RISE;
     return fall && is_higher(&rates[1], &rates[0], limits[0]) ? NEEDLESS_FALL : NEEDLESS_STEADY;
 }
 

@@ -41,7 +41,12 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 bool needless_exceed(const struct scenario *scenario, struct text *why);
 /* Does the change significantly raise their rate to above that limit, or lower it from there? If
  * so, `rates` gets both estimates. A rate that rests on placeholder delays is never too high. */
-enum needless_trend { NEEDLESS_STEADY, NEEDLESS_RISE, NEEDLESS_FALL };
+enum needless_trend {
+    NEEDLESS_STEADY,
+    NEEDLESS_RISE,
+    NEEDLESS_MAY_RISE, /* only the bound for packet loss crosses the limit */
+    NEEDLESS_FALL
+};
 enum needless_trend needless_compare(const struct scenario *was, const struct scenario *is,
                                      bool seeks_fall, struct needless rates[2]);
 /* Gives a scenario the Raft timers of `source`. The caller closes `variant` even if this fails. */

@@ -77,6 +77,8 @@ void veto_weigh(struct change_verdict *verdict, const struct scenario *const pla
  * verdict WORSE, and the reverse change is BETTER. */
 void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after);
+/* The headline for a faster B whose shorter timeout is vetoed. */
+const char *veto_headline(const struct change_verdict *verdict);
 /* The gate's answer, given what it would be without a veto. A mere warning passes, and so does a
  * longer timeout that is needed. */
 enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise);

@@ -30,7 +30,9 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
     text_clear(&verdict->too_short);
     text_clear(words);
     text_add(words, "needless elections per month %s from ",
-             worth == WORTH_WORSE ? "rise" : "fall");
+             worth == WORTH_WORSE    ? "rise"
+             : worth == WORTH_UNSURE ? "may rise"
+                                     : "fall");
     needless_figure(before, words);
     text_add(words, " to ");
     needless_figure(after, words);
@@ -79,8 +81,9 @@ static void weigh_needless(struct change_verdict *verdict, const struct scenario
     struct needless rates[2];
     bool may_gain = verdict->worth != WORTH_BETTER && !has_other_cost(verdict, before, after);
     enum needless_trend trend = needless_compare(before, after, may_gain, rates);
-    if (trend == NEEDLESS_RISE) {
-        decide_by_rates(verdict, WORTH_WORSE, &rates[0], &rates[1], needless_limit(after));
+    if (trend == NEEDLESS_RISE || (trend == NEEDLESS_MAY_RISE && !verdict->veto.count)) {
+        decide_by_rates(verdict, trend == NEEDLESS_RISE ? WORTH_WORSE : WORTH_UNSURE, &rates[0],
+                        &rates[1], needless_limit(after));
         return;
     }
     bool gains =
@@ -104,6 +107,14 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
     const struct rate *broken = &verdict->decider->rates[RATE_BROKEN];
     if (!broken->sides[0].hits && !broken->sides[1].hits)
         weigh_needless(verdict, before, after);
+}
+
+const char *veto_headline(const struct change_verdict *verdict)
+{
+    const struct harm_comparison *harms = &verdict->harms;
+    bool only_untested = !verdict->too_short.count && harms->verdict != WORTH_BETTER &&
+                         delays_are_placeholders(harms->runs->sides[harms->sides[0]].plan);
+    return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
 }
 
 enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise)

@@ -346,7 +346,7 @@ static const char *headline_of(const struct change_verdict *verdict)
         return verdict->worth == WORTH_UNSURE ? "CANNOT TELL" : words[verdict->worth];
     if (verdict->of_criteria == WORTH_BETTER && verdict->veto.count &&
         (verdict->worth == WORTH_BETTER || verdict->too_short.count))
-        return VETOED_HEADLINE;
+        return veto_headline(verdict);
     if (verdict->worth == WORTH_UNSURE && !verdict->decider->seeds_needed)
         return "CANNOT TELL";
     return verdict->worth == WORTH_SAME && is_identical(verdict->decider) ? "THE SAME"
