@@ -19,7 +19,10 @@ both "an unchanged scenario passes on 3 seeds" 0 crash 3 --set cluster.raft.tick
 both "a failover that grows by a few ms passes" 0 crash 200 --set disk.fsync=2ms
 tells "  with both values, and what is not judged" "WITHIN TOLERANCE: median failover goes from" \
     "too few runs to judge p99"
-both "the same on 5 seeds is undecided" 6 crash 5 --set disk.fsync=2ms
+"$program" baseline save "$folder/crash.json" --runs 5 >"$folder/out"
+few=("$folder/crash.json" --runs 5 --set disk.fsync=2ms)
+expect "the same on 5 seeds is undecided: baseline check" 6 "$program" baseline check "${few[@]}"
+expect "the same on 5 seeds is undecided: compare" 6 "$program" compare "${few[@]}" --strict
 holds "  and says how many are needed" says_like "^ ?TOO FEW RUNS: .* about [0-9]+ seeds are needed"
 expect "without --strict, compare is no gate" 0 "$program" compare "$folder/crash.json" --runs 20 --set cluster.raft.tick=200ms
 

@@ -64,7 +64,7 @@ gates "dropped records are worse" 1 broker --set request.timeout.ms=2000 --set '
 expect "stronger acknowledgements pass" 0 "$program" compare "$folder/broker.json" --strict --runs 24 \
     --both acks=1 --set acks=all --format json
 fact "  and are better" '.verdict == "better"'
-expect "another load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
+expect "a lighter load is still another experiment" 2 "$program" baseline check "$folder/broker.json" \
     --set 'clients[0].produce.every=1s'
 
 variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; } # name, original, filter

@@ -81,6 +81,8 @@ struct baseline_check {
     const struct settings *settings; /* that `now` was read with */
     bool is_fresh; /* runs seeds fresh_first..fresh_last instead of the saved ones */
     uint64_t fresh_first, fresh_last;
+    bool may_add_seeds;      /* the user did not choose the seeds */
+    uint32_t jobs;           /* the workers for any extra runs */
     struct paths *exercised; /* shared by the checks of a suite; see change/exercise.h */
 
     const struct scenario *given; /* `now` at first; see baseline_check_open */
@@ -109,7 +111,8 @@ bool baseline_exists(const char *scenario);
 bool baseline_check_open(struct baseline_check *check, struct error *error);
 /* All runs are over: judges them, and asks the veto on shorter timeouts. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
-/* After all checks of a suite: judges again if another one exercised a setting of this check. */
+/* After all checks of a suite: judges again if another one exercised a setting of this check.
+ * If only seeds are lacking, it runs more, and `runs` then has the sides `saved` and `now`. */
 void baseline_check_settle(struct baseline_check *check);
 /* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);

@@ -16,17 +16,42 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* How a client waits and retries is a change to judge. The rest of a client is its load. */
-static void drop_client_settings(cJSON *root)
+/* Leaves only what each of the first `count` clients does. How a client waits and retries is a
+ * change to judge, and has_less_load compares when it sends. */
+static void drop_client_settings(cJSON *root, uint32_t count)
 {
-    static const char *const keys[] = {"acks", "timeout", "give_up", "ask"};
+    static const char *const keys[] = {"acks",  "timeout", "give_up", "ask",
+                                       "every", "from",    "until"};
+    if (count == 0)
+        cJSON_DeleteItemFromObjectCaseSensitive(root, "clients");
     cJSON *clients = cJSON_GetObjectItemCaseSensitive(root, "clients");
+    while (cJSON_GetArraySize(clients) > (int)count)
+        cJSON_DeleteItemFromArray(clients, (int)count);
     for (cJSON *client = clients ? clients->child : NULL; client; client = client->next)
         for (size_t i = 0; i < countof(keys); i++) {
             cJSON_DeleteItemFromObjectCaseSensitive(client, keys[i]);
             for (cJSON *part = client->child; part; part = part->next)
                 cJSON_DeleteItemFromObjectCaseSensitive(part, keys[i]);
         }
+}
+
+static bool is_slower(const struct distribution *every, const struct distribution *saved)
+{
+    return distribution_median(every) > distribution_median(saved) ||
+           distribution_high(every) > distribution_high(saved);
+}
+
+/* Fewer requests may hide a regression, so only a load that grows can be judged. */
+static bool has_less_load(const struct scenario *saved, const struct scenario *now)
+{
+    for (uint32_t i = 0; i < saved->client_count && i < now->client_count; i++) {
+        const struct client_plan *old = &saved->clients[i], *own = &now->clients[i];
+        if (is_slower(&own->every, &old->every) || own->from_ns > old->from_ns ||
+            own->until_ns < old->until_ns || is_slower(&own->read.every, &old->read.every) ||
+            own->read.from_ns > old->read.from_ns || own->read.until_ns < old->read.until_ns)
+            return true;
+    }
+    return false;
 }
 
 /* The first key of what is done to the cluster that differs, or NULL. Runs that differ in it cannot
@@ -40,8 +65,8 @@ static const char *other_experiment(const struct scenario *saved, const struct s
     bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
                     json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
     must(read[0] && read[1]);
-    drop_client_settings(trees[0].root);
-    drop_client_settings(trees[1].root);
+    drop_client_settings(trees[0].root, saved->client_count);
+    drop_client_settings(trees[1].root, saved->client_count);
     for (size_t i = 0; i < countof(keys) && !differs; i++) {
         const cJSON *a = json_member(trees[0].root, keys[i]);
         const cJSON *b = json_member(trees[1].root, keys[i]);
@@ -53,7 +78,7 @@ static const char *other_experiment(const struct scenario *saved, const struct s
     }
     json_close(&trees[0]);
     json_close(&trees[1]);
-    return differs;
+    return !differs && has_less_load(saved, now) ? "clients" : differs;
 }
 
 /* Reads the scenario again without the keys that only say how harms are judged. */
@@ -93,9 +118,11 @@ static bool read_saved(struct baseline_check *check, struct error *error)
                       check->path, file);
     const char *other = other_experiment(&check->saved, now);
     return !other ||
-           refuse(error,
-                  "%s was saved with a different \"%s\" than %s has now%s; save the baseline again",
-                  check->path, other, file, check->settings->count ? " with these flags" : "");
+           refuse(
+               error,
+               "%s was saved with a different \"%s\" than %s has now%s; save the baseline again%s",
+               check->path, other, file, check->settings->count ? " with these flags" : "",
+               check->given->objectives.count ? ", but only if the objectives are met" : "");
 }
 
 /* Drops the keys that cannot change a run. The caller frees the result; NULL: it is not JSON. */
@@ -314,11 +341,26 @@ static void weigh_objectives(struct baseline_check *check)
     const char *item = text_of(&setting);
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &item},
                      &ignored)) {
-        struct objective_answers before = answers_of(check->runs, SAVED_AGAIN, &saved);
+        struct objective_answers before =
+            answers_of(check->runs, check->change.harms.sides[0], &saved);
         change_weigh_objectives(&check->change, &before, &check->objectives);
     }
     scenario_close(&saved);
     text_close(&setting);
+}
+
+static void judge_change(struct baseline_check *check, uint32_t before)
+{
+    criteria_settle(&check->criteria, check->runs);
+    check->change = change_judge(check->runs, &check->criteria, before, NOW, check->tolerance);
+    check->pairs = check->runs->done;
+    for (uint32_t i = 0; i < check->change.count; i++) {
+        const struct comparison *c = &check->change.comparisons[i];
+        if (c->metric == check->metrics[0] && c->pairs)
+            check->pairs = c->pairs;
+    }
+    check->verdict = runs_verdict(check->runs, NOW);
+    check->why = NULL;
 }
 
 void baseline_check_judge(struct baseline_check *check, double tolerance)
@@ -332,17 +374,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                            ? runs_are_identical(runs, before, NOW)
                            : same && runs->sides[before].hash == runs->sides[NOW].hash;
     check->tolerance = tolerance;
-    criteria_settle(&check->criteria, check->runs);
     /* Where the scenario and its runs are as they were, only this version's measures can differ. */
-    check->change = change_judge(runs, &check->criteria,
-                                 same && before == SAVED_VALUES ? NOW : before, NOW, tolerance);
-    check->pairs = runs->done;
-    for (uint32_t i = 0; i < check->change.count; i++) {
-        const struct comparison *c = &check->change.comparisons[i];
-        if (c->metric == check->metrics[0] && c->pairs)
-            check->pairs = c->pairs;
-    }
-    check->verdict = runs_verdict(runs, NOW);
+    judge_change(check, same && before == SAVED_VALUES ? NOW : before);
     if (check->verdict != VERDICT_PASS)
         return;
     bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest &&
@@ -357,13 +390,49 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = doubt_of(check);
 }
 
+/* The saved scenario has reproduced its values, so new runs of it can take their place. */
+static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
+{
+    struct runs *runs = allocate(1, sizeof *runs);
+    struct criteria criteria = {0};
+    runs_open(runs, check->runs->first, check->runs->first + seeds - 1);
+    runs_add_side(runs, &check->saved);
+    runs_add_side(runs, check->now);
+    runs->exercised = check->exercised;
+    baseline_ask(&check->baseline, runs, check->metrics);
+    baseline_criteria(&check->baseline, runs, &criteria);
+    runs_execute(runs, check->jobs, "seeds, as the baseline has too few");
+    if (runs->done < seeds) {
+        runs_close(runs);
+        free(runs);
+        return;
+    }
+    change_close(&check->change);
+    runs_close(check->runs);
+    free(check->runs);
+    check->runs = runs;
+    check->criteria = criteria;
+    judge_change(check, SAVED_VALUES);
+    if (check->verdict != VERDICT_PASS)
+        return;
+    weigh_objectives(check);
+    check->verdict = change_gate(&check->change);
+    if (check->verdict == VERDICT_UNDECIDED)
+        check->why = doubt_of(check);
+}
+
 void baseline_check_settle(struct baseline_check *check)
 {
-    if (!exercised_elsewhere(check->runs, NOW, &check->change.unexercised))
+    if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
+        change_close(&check->change);
+        baseline_check_judge(check, check->tolerance);
+    }
+    if (!check->may_add_seeds || check->verdict != VERDICT_UNDECIDED || check->model_changed ||
+        check->runs->side_count <= SAVED_AGAIN)
         return;
-    change_close(&check->change);
-    check->why = NULL;
-    baseline_check_judge(check, check->tolerance);
+    uint64_t seeds = change_seeds_to_settle(&check->change);
+    if (seeds)
+        judge_on_more_seeds(check, seeds);
 }
 
 void baseline_check_objectives(struct baseline_check *check)

@@ -61,6 +61,9 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
     /* A check may pass without evidence if the scenario is unchanged, or a harm is cured. */
     if (worth == WORTH_SAME || (worth == WORTH_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
+    /* A producer that drops its records waits less, which is no gain. */
+    if (worth == WORTH_BETTER && harms->rows[HARM_records_dropped].worth == WORTH_WORSE)
+        return;
     if (verdict->decider->verdict == worth)
         write_criterion(verdict, verdict->decider, label, doc);
     if (verdict->against && verdict->against->verdict == worth)

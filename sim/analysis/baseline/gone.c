@@ -70,7 +70,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     struct totals *totals = totals_new(&runs->sides[0].columns, range);
     runs->sides[0].listener = (struct run_listener){add_run, totals};
     runs->with_results = true;
-    runs_execute(runs, check->runs->jobs, "seeds of the saved scenario");
+    runs_execute(runs, check->jobs, "seeds of the saved scenario");
 
     struct sweep sweep;
     totals_finish(totals, &sweep);

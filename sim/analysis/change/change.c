@@ -218,6 +218,22 @@ enum verdict change_gate(const struct change_verdict *verdict)
     return veto_gate(verdict, gate_of(verdict->worth));
 }
 
+/* The estimate is enough only about half of the time, so the gate takes twice as many. */
+uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
+{
+    enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
+    const struct runs *runs = verdict->harms.runs;
+    if (verdict->worth != WORTH_UNSURE || verdict->undecided || verdict->unexercised.count ||
+        verdict->harms.verdict == WORTH_UNSURE || verdict->reason)
+        return 0;
+    uint64_t needed = 0;
+    for (uint32_t i = 0; i < verdict->count; i++)
+        needed = max_u64(needed, verdict->comparisons[i].seeds_needed);
+    uint64_t most = min_u64(min_u64(TIMES_MAX * runs->done, SEEDS_MAX), UINT64_MAX - runs->first);
+    return verdict->decider->seeds_needed <= most && runs->done < most ? min_u64(2 * needed, most)
+                                                                       : 0;
+}
+
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return verdict->veto.count || harms_remain(&verdict->harms) || verdict->against ||

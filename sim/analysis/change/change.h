@@ -47,6 +47,8 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
 void objectives_setting(const struct scenario *scenario, struct text *setting);
 /* PASS, EXPECTATION for a change for the worse, or UNDECIDED. A veto alone does not fail it. */
 enum verdict change_gate(const struct change_verdict *verdict);
+/* The number of seeds with which a gate should try once more; 0: none within reach would help. */
+uint64_t change_seeds_to_settle(const struct change_verdict *verdict);
 /* Runs that break safety end early, so their times prove nothing; but longer ones do not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 /* Does it pass, but with a harm, a veto, or a loss that a gain outweighs? */

@@ -223,6 +223,10 @@ static void add_same(struct text *text, const struct comparison *c)
         return;
     }
     add_values(text, c, c->unsettled_outages ? "time without a leader" : title_of(c), shown);
+    if (c->seeds_needed && shown->bounded && c->worse == WORSE_HIGHER && shown->gap.number < 0 &&
+        shown->paired.high > 0)
+        text_add(text, ", but may really rise by %s",
+                 metric_amount(metric_of(c), shown->paired.high).text);
     if (c->seeds_needed)
         text_add(text, "; about %s seeds are needed to confirm or rule out a change of more than",
                  short_count(c->seeds_needed).text);
@@ -248,8 +252,12 @@ void compare_unjudged_tail(const struct comparison *c, struct text *text)
 static void add_outages(struct text *text, const struct comparison *c)
 {
     double a = c->outage.a.number, b = c->outage.b.number;
-    text_add(text, "time without a working leader %s from %s to %s per run",
-             b < a ? "falls" : "rises", short_span_ms(a).text, short_span_ms(b).text);
+    const struct scenario *plan = c->runs->sides[c->sides[1]].plan;
+    bool of_controller =
+        metric_of(c)->kind != METRIC_PARTITION && plan->elector && plan->elector->controller;
+    text_add(text, "time without a working %s %s from %s to %s per run",
+             of_controller ? "controller" : "leader", b < a ? "falls" : "rises",
+             short_span_ms(a).text, short_span_ms(b).text);
 }
 
 /* What became better, or worse: times first, then rates. Returns how many things that is. */

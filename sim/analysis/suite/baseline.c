@@ -29,6 +29,7 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one)
     one->gated = allocate(1, sizeof *one->gated);
     one->baseline->now = one->gated;
     one->baseline->settings = &suite->lenient;
+    one->baseline->may_add_seeds = !suite->runs;
     one->baseline->exercised = &suite->exercised;
     if (variant_read(one->gated, one->scenario.file, NULL, &suite->lenient, &error) &&
         baseline_check_open(one->baseline, &error)) {

@@ -90,6 +90,8 @@ static void conclude(struct suite_case *one)
 
 static void finish(struct running *running, struct suite_case *one)
 {
+    if (one->baseline)
+        one->baseline->jobs = running->plan->workers;
     if (!suite_sweep_finish(running->suite, one))
         return;
     suite_objectives_finish(running->suite, one, running->plan->workers);

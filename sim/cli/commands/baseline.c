@@ -308,6 +308,8 @@ static int run_check(struct job *job, struct paths *exercised)
                                      .is_fresh = fresh->given,
                                      .fresh_first = fresh->first,
                                      .fresh_last = fresh->last,
+                                     .may_add_seeds = !fresh->given,
+                                     .jobs = (uint32_t)job->given->jobs,
                                      .exercised = exercised};
     if (!baseline_check_open(check, &job->error))
         return refused(job, STATUS_USAGE);

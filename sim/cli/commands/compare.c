@@ -181,9 +181,9 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
 }
 
 /* Named metrics replace the table of criteria. */
-static void execute(struct compare_report *report, const struct compare_flags *given)
+static void judge_seeds(struct compare_report *report, const struct compare_flags *given,
+                        struct seeds_flag seeds)
 {
-    struct seeds_flag seeds = seeds_of(given, report);
     struct runs *runs = sides_open_runs(report, seeds.first, seeds.last);
     interrupt_watch();
     for (uint32_t i = 0; i < given->metrics.settings.count; i++)
@@ -196,6 +196,28 @@ static void execute(struct compare_report *report, const struct compare_flags *g
     criteria_settle(&report->criteria, runs);
     double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
     compare_judge(report, given->tolerance < 0 ? usual : given->tolerance);
+}
+
+/* A gate that lacks only seeds tries once more, unless the user chose them. */
+static void execute(struct compare_report *report, const struct compare_flags *given)
+{
+    struct seeds_flag seeds = seeds_of(given, report);
+    judge_seeds(report, given, seeds);
+    if (!report->is_gate || given->seeds.given || report->side_count != 2 || report->axis_count ||
+        report->runs->done <= seeds.last - seeds.first ||
+        side_gate(&report->variants[1]) != VERDICT_UNDECIDED)
+        return;
+    uint64_t more = change_seeds_to_settle(&report->variants[1].change);
+    if (!more)
+        return;
+    for (uint32_t side = 0; side < report->side_count; side++)
+        change_close(&report->variants[side].change);
+    runs_close(report->runs);
+    free(report->runs);
+    report->criteria = (struct criteria){0};
+    report->metric_count = 0;
+    seeds.last = seeds.first + more - 1;
+    judge_seeds(report, given, seeds);
 }
 
 /* ---- the result; `matrix` is NULL if there are just two sides ---- */
