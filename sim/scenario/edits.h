@@ -1,5 +1,5 @@
-/* What a reviewer wants to know about two versions of a scenario: each value that changed, old and
- * new, under the name that the system's users know. */
+/* Lists each value that differs between two versions of a scenario, old and new, under the name
+ * that the system's users know. */
 #ifndef SIM_SCENARIO_EDITS_H
 #define SIM_SCENARIO_EDITS_H
 

@@ -327,8 +327,8 @@ static struct objective_answers answers_of(struct runs *runs, uint32_t side,
     return answers;
 }
 
-/* A change that would be stopped may be the price of an objective that the saved scenario misses.
- * Both sides are held to the current objectives. */
+/* A slower change may still pass if it meets an objective that the saved scenario misses. Both
+ * sides are judged by the current objectives. */
 static void weigh_objectives(struct baseline_check *check)
 {
     if (!check->given->objectives.count || change_gate(&check->change) == VERDICT_PASS)

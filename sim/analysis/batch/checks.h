@@ -1,4 +1,4 @@
-/* Tells a check that fails because the cluster is too bad from one whose symptom is gone. */
+/* Decides why a check failed: its metric is worse than allowed, or its symptom is gone. */
 #ifndef SIM_ANALYSIS_BATCH_CHECKS_H
 #define SIM_ANALYSIS_BATCH_CHECKS_H
 

@@ -242,7 +242,7 @@ static bool is_constant(const struct distribution *distribution)
     return distribution_share_above(distribution, distribution_min(distribution)) == 0;
 }
 
-/* A constant time per step is no source, because item_silence_ns covers it. */
+/* A constant time per step is not sampled, because item_silence_ns covers it. */
 static void add_item(struct delays *delays, const struct scenario *quiet, struct item *item)
 {
     uint64_t slack_ns = delays->margins.slack_ns;

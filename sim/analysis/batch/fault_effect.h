@@ -11,7 +11,7 @@ bool item_does(const struct item *item, uint64_t effects);
 uint64_t item_added_ns(const struct scenario *scenario, const struct item *item);
 /* The factor by which the fault multiplies the time of a step, rounded up. */
 uint64_t item_step_factor(const struct item *item);
-/* Is it a fault of the timeline that neither its length nor a heal ends? */
+/* Is the item a timeline fault that never ends, either by its duration or by a heal? */
 bool item_never_ends(const struct scenario *scenario, const struct item *item);
 /* Does a run end with cut links that do not split the nodes into separate groups? */
 bool ends_partly_connected(const struct scenario *scenario);

@@ -61,8 +61,8 @@ struct needless_request {
 };
 
 struct needless needless_estimate(const struct needless_request *request);
-/* Does anything that an estimate uses differ, and does `is` have a delay or a loss that can outlast
- * its timeouts? This check is much cheaper than an estimate. */
+/* Returns true if the inputs of the estimate differ, and `is` has a delay or a loss that can
+ * outlast its timeouts. This check is much cheaper than an estimate. */
 bool needless_may_differ(const struct scenario *was, const struct scenario *is);
 
 static inline bool needless_is_measured(const struct needless *needless)

@@ -15,17 +15,17 @@ enum { DAYS_A_MONTH = 30 };
 
 struct quiet_plan {
     uint64_t duration_ns; /* after the last node has started */
-    bool standing;        /* every item stays for which item_is_everyday holds */
+    bool standing;        /* keep the items that item_is_everyday accepts */
     bool topics;          /* topics stay even if they cannot slow the voters */
     struct settings changes;
 };
 
 /* Is it a slowdown of the timeline that never ends, such as one node's slow disk? */
 bool item_is_standing(const struct scenario *scenario, const struct item *item);
-/* Does the estimate of needless elections include it? That goes for standing and recurring
- * slowdowns, and for recurring short cuts. */
+/* Does the estimate of needless elections include the item? The estimate covers permanent and
+ * recurring slowdowns, and brief recurring cuts. */
 bool item_is_everyday(const struct scenario *scenario, const struct item *item);
-/* Another fault that can depose running leaders all month, or NULL. */
+/* Returns a fault that the estimate omits although it can keep deposing leaders, or NULL. */
 const struct item *quiet_left_out(const struct scenario *scenario);
 /* How many faults of the item are ever in effect at once, short of once in a thousand months. */
 uint32_t item_overlaps(const struct item *item);

@@ -153,7 +153,7 @@ static void take_checks(const struct run *run, struct run_account *account)
         uint64_t bit = UINT64_C(1) << missed_bit(position);
         if (finding->held && finding->unended && !finding->got.known)
             account->too_bad |= bit;
-        /* `test` may have passed a check whose symptom is gone, so the bound is asked again. */
+        /* `test` may have passed a check whose symptom is gone, so recheck the bound. */
         bool held = finding->bound ? bound_holds(finding->bound, finding->got) : finding->held;
         if (held || finding->unchecked || expectation_is_strict(finding->expectation))
             continue;
@@ -214,7 +214,7 @@ static bool has_trouble(const struct run *run)
     return run->account.harms || run->verdict != VERDICT_PASS;
 }
 
-/* Tells from a run without the yardstick whether a run with it could be measured differently. */
+/* Could the yardstick change the measurements of `run`, which ran without it? */
 static bool yardstick_matters(const struct scenario *yardstick, const struct run *run)
 {
     const struct scenario *scenario = run->scenario;

@@ -59,9 +59,9 @@ struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;                        /* account_open_states */
     uint64_t missed;                      /* expectations by their position, without "strict" */
-    uint64_t gone;                 /* the missed checks whose values are too good: see checks.h */
-    uint64_t too_bad;              /* the checks whose values are too bad, or never ended */
-    uint32_t ack_risk;             /* the highest enum ack_risk of any producer */
+    uint64_t gone;                        /* failed checks whose symptom is gone: see checks.h */
+    uint64_t too_bad;                     /* the checks whose values are too bad, or never ended */
+    uint32_t ack_risk;                    /* the highest enum ack_risk of any producer */
     uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
 };

@@ -147,7 +147,7 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
 
 /* ---- faults of the timeline ---- */
 
-/* A silence that the current timeouts cannot outlast is a failure, which needs an election. */
+/* Silences longer than the current timeouts are ignored, because they need an election anyway. */
 static bool faults_forbid(const struct scenario *was, const struct cut *cut, struct text *why)
 {
     const struct fault_silence found = silence_find(
@@ -241,7 +241,7 @@ static bool is_higher(const struct needless *less, const struct needless *more, 
     return more->bounds.low > limit && more->bounds.low > less->bounds.high;
 }
 
-/* Is `more` the higher rate, perhaps, although the two intervals overlap? */
+/* Could a more precise estimate show that `more` is higher, although the intervals overlap? */
 static bool needs_precision(const struct needless *less, const struct needless *more, double limit)
 {
     if (is_higher(less, more, limit))

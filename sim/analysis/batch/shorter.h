@@ -26,21 +26,23 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
 
 /* Any host may pause for this long, for example for a garbage collection. */
 #define USUAL_PAUSE_NS (100 * NS_PER_MS)
-/* The longest time for which a leader may pause, so that a slow message after it still comes before
- * any follower gives up; 0: none. */
+/* Returns how long a leader can pause before a follower times out, assuming that its next message
+ * is slow. Returns 0 if there is no margin. */
 uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers);
 /* Does a leader have less time under the new timers, by a shorter timeout or fewer heartbeats? */
 bool tightens_timers(const struct scenario *was, const struct scenario *is);
-/* Are the scenario's timeouts too short by the default rules of `tune`? A usual pause and an
- * unknown rate count only if the `relaxed` timers solve that. `why` gets a sentence. */
+/* Are the scenario's timeouts too short by the default rules of `tune`? Not surviving
+ * USUAL_PAUSE_NS, or an unknown rate of needless elections, counts only if the `relaxed` timers fix
+ * the problem. `why` gets a sentence. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why);
 /* The same without other timers to compare with. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Do they cause more needless elections than needless_limit allows, for certain? */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
-/* Does the change significantly raise their rate to above that limit, or lower it from there? If
- * so, `rates` gets both estimates. A rate that rests on placeholder delays is never too high. */
+/* Does the change significantly raise the rate of needless elections above needless_limit, or lower
+ * a rate that was above it? If so, `rates` gets both estimates. A rate that rests on placeholder
+ * delays is never too high. */
 enum needless_trend {
     NEEDLESS_STEADY,
     NEEDLESS_RISE,
@@ -54,7 +56,7 @@ bool variant_with_timers_of(struct scenario *variant, const struct scenario *sce
                             const struct scenario *source);
 /* Are the election timeouts known to be long enough for the scenario's own delays? */
 bool timeouts_suffice(const struct scenario *scenario);
-/* Does the change lengthen them by far more than that takes? */
+/* Does the change make the election timeouts far longer than necessary? */
 bool timeouts_are_excessive(const struct scenario *was, const struct scenario *is);
 /* Is this election timeout shorter than the scenario's system asks for on its links? */
 bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns, struct text *why);

@@ -128,8 +128,8 @@ static struct key_effect try_key(const struct runs *runs, uint32_t before, uint3
     return effect;
 }
 
-/* A system's setting may drive several keys, and one that needs a fault then stands for the rest.
- * An election timeout still needs its failover, although it changes every startup. */
+/* A system's setting may drive several keys, and exercising one of them covers the rest. An
+ * election timeout still requires a failover, although it affects every startup. */
 static bool is_covered(const struct key_effect *effects, size_t count, const struct key_effect *key)
 {
     for (size_t i = 0; i < count && key->setting && !key->lacks_sign; i++)

@@ -73,7 +73,7 @@ static int worse_of_both(const struct pair *pair, enum harm_id id)
     return exceeds(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* A check that both sides have counts against the side on which alone its value is too bad. */
+/* A shared check counts against a side if only that side's value is worse than allowed. */
 static int worse_in_expectations(const struct pair *pair)
 {
     const struct run_account *first = pair->accounts[0];

@@ -32,7 +32,7 @@ struct harm_comparison {
     uint32_t ack_risk[2]; /* the highest enum ack_risk of each side */
     uint32_t harms[2];    /* that any run of A, of B has */
     uint32_t outweighed;  /* in any run of either side: see harms_outweighed */
-    /* The checks that only B misses by being too good, and the number of such runs. */
+    /* The checks that only B fails because their symptom is gone, and the number of such runs. */
     uint64_t gone, gone_runs;
     enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
 };

@@ -1,4 +1,4 @@
-/* The place of objectives in the verdict on a change. */
+/* Revises the verdict on a change according to both sides' objectives. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,7 +48,7 @@ static enum worth worth_of_data(const struct harm_comparison *harms)
         harms->rows[HARM_records_dropped].worth);
 }
 
-/* A met objective pays for longer times, but not for a new harm or a named metric. */
+/* A newly met objective excuses longer times, but not a new harm or a worse --metric. */
 static enum worth worth_with_gain(const struct change_verdict *verdict)
 {
     const struct comparison *decider = verdict->decider;

@@ -1,4 +1,4 @@
-/* What needless elections mean for the verdict on a change. */
+/* Revises the verdict on a change for needless elections and too short timeouts. */
 #include <math.h>
 
 #include "sim/analysis/batch/shorter.h"
@@ -8,7 +8,7 @@
  * elections that are too rare for these runs. */
 void veto_weigh(struct change_verdict *verdict, const struct scenario *const plans[2])
 {
-    bool faster = verdict->worth == WORTH_BETTER; /* the side */
+    bool faster = verdict->worth == WORTH_BETTER; /* the index of the faster side */
     if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
         verdict->harms.verdict == verdict->worth || !verdict->decider->tolerance.title ||
         isinf(faster ? verdict->decider->gain : verdict->decider->loss))
@@ -41,8 +41,7 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
         text_add(words, ", mostly due to %s", after->cause);
 }
 
-/* Fewer needless elections pay for the slower failover of a longer timeout, and for nothing else.
- */
+/* Fewer needless elections excuse only the slower failover of a longer timeout. */
 static bool has_other_cost(const struct change_verdict *verdict, const struct scenario *before,
                            const struct scenario *after)
 {

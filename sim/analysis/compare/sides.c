@@ -66,7 +66,7 @@ static void add_items(struct variant *variant, const struct settings *settings)
         variant->items[variant->settings.count++] = settings->items[i];
 }
 
-/* Another file that has no objectives of its own is held to A's. */
+/* A file without objectives inherits them from A. */
 static bool inherit_objectives(struct variant *variant, const struct variant *first,
                                struct error *error)
 {

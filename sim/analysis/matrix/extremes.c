@@ -26,8 +26,8 @@ static bool outdoes(const struct matrix *matrix, uint32_t row, uint32_t other, b
     return as_worst ? beats(matrix, other, row) : beats(matrix, row, other);
 }
 
-/* Returns the rows that no other of them outdoes. Most lose to the winner of a first pass, which
- * saves comparing all pairs. */
+/* Returns the rows that no other row in `rows` outdoes. Most lose to the winner of a first pass,
+ * which saves comparing all pairs. */
 static uint64_t unbeaten(const struct matrix *matrix, uint64_t rows, bool as_worst)
 {
     enum { ALL_PAIRS_MAX = 8 };

@@ -163,7 +163,7 @@ static const struct row_step *price_of(const struct matrix *matrix, const struct
                        step->worth == WORTH_BETTER ? WORTH_WORSE : WORTH_BETTER);
 }
 
-/* The better figure of a step must not suggest that its row is fine. */
+/* A row with the better figure may still have a harm, which the text must not hide. */
 static void add_price(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
                       struct text *text)
 {
@@ -364,7 +364,7 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
 
 /* ---- the best and the worst ---- */
 
-/* Names both sides of the change between two rows, unless the sentence of a parameter has. */
+/* Names both sides of the change between two rows, unless a parameter's sentence already did. */
 static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, struct text *text)
 {
     static const char *const obstacles[OBSTACLES] = {[OBSTACLE_LIMIT] = "a limit is missed",

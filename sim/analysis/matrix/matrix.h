@@ -89,7 +89,7 @@ static inline uint32_t rows_count(uint64_t rows)
 struct extremes {
     uint64_t best, worst;
     uint64_t measured; /* rows that beat `best`, but whose timeout is too short */
-    uint64_t traded;   /* instead of `best`: unbeaten rows that each have a price */
+    uint64_t traded;   /* instead of `best`: unbeaten rows that are trade-offs */
 };
 
 struct matrix {
@@ -166,7 +166,7 @@ enum row_obstacle {
     OBSTACLES
 };
 enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row);
-/* Does each of two unbeaten rows have a price? */
+/* Is each of two unbeaten rows worse than the other in some way? */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other);
 struct extremes matrix_extremes(const struct matrix *matrix);
 

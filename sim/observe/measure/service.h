@@ -59,7 +59,7 @@ struct partition_flow {
     struct interval longest; /* of its waits, except the one that its first acknowledgement ended */
 };
 
-/* What protected a record when its producer took it for written, the safest first. */
+/* The protection that a record had when its producer considered it written, safest first. */
 enum ack_risk { ACK_REPLICATED, ACK_BY_LAST_REPLICA, ACK_BY_LEADER, ACK_UNREPLICATED, ACK_NEVER };
 
 struct client_flow {

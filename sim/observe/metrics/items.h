@@ -12,7 +12,7 @@ struct item_outcome {
     uint64_t deadline_ns; /* when its "for" is over; NS_MAX: it has none */
     uint64_t work_before; /* what its nodes had done when it last began: see item_met_work */
     bool began, met_work;
-    bool changed; /* At least once, the cluster was not already as the item asked. */
+    bool changed; /* The item asked for a state other than the current one at least once. */
     /* It found no target although there was a leader and no temporary or random fault. */
     bool missed_when_calm;
 };

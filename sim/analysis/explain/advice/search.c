@@ -393,9 +393,9 @@ static bool misses_objective(const struct search *search, struct cure *cure)
     return *cure->misses;
 }
 
-/* A cure that adds a harm in a few trials is confirmed too: that may have been chance, and else the
- * page shows the trade-off. If no setting is among the best cures, the next few settings are tried.
- */
+/* A cure that adds a harm in a few trials is still tested on all seeds, because the harm may be
+ * chance. If the harm is real, the page shows the trade-off. If no setting is among the best cures,
+ * the next few settings are tried. */
 static void confirm(struct search *search)
 {
     struct advice *advice = search->advice;

@@ -198,8 +198,8 @@ static bool another_acts(const struct evidence *run, uint32_t index, uint64_t ef
     return false;
 }
 
-/* A step may only make sure of a state, as a transfer does before a restart, so it may be idle if
- * the run tests something else. Faults move leaders, but only reassignments move replicas. */
+/* Some steps are precautions, such as a transfer before a restart, so they need no effect if the
+ * run tests something else. Faults move leaders, but only reassignments move replicas. */
 static const char *why_no_change(const struct evidence *run, const struct item *item,
                                  uint32_t index)
 {
