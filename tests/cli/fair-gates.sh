@@ -73,6 +73,8 @@ variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[
 first='clients[0].produce' second='clients[1].produce'
 gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
 gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
+variant cut-short pair '.duration = "22s"'
+gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
 variant calm broker '.duration = "10s" | del(.timeline)'
 variant calm-pair pair '.duration = "10s" | del(.timeline)'
 gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1

@@ -52,7 +52,7 @@ void service_open(void *state, const struct cluster_state *cluster)
     memset(service->later, 0, sizeof service->later);
     memset(service->calm_ns, 0, sizeof service->calm_ns);
     memset(service->any, 0, sizeof service->any);
-    service->wait_count = service->slowest_ns = service->committed = 0;
+    service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
     service->backlog = (struct backlog){0};
     packed_clear(&service->owners);
     if (any_sends_without_acks(scenario) && cluster_knows(cluster, KNOWS_REPLICAS))
@@ -390,6 +390,21 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
     }
 }
 
+/* A record can be stuck while its partition serves other producers, and its producer is served by
+ * other partitions. Neither flow then shows the wait. */
+static void measure_pending_records(struct service *service, uint64_t pending)
+{
+    const struct cluster_state *cluster = service->cluster;
+    for (uint64_t number = cluster->brokers->records.count; number && pending; number--) {
+        const struct produced *produced = produced_at(cluster->brokers, number);
+        if (produced->acks == ACKS_NONE || produced->outcome != PRODUCE_PENDING)
+            continue;
+        pending--;
+        if (produced->first_ns >= service->clients[produced->client - 1][FLOW_COMMANDS].first.to_ns)
+            service->pending_ns = cluster->now_ns - produced->first_ns;
+    }
+}
+
 void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -397,9 +412,14 @@ void service_finish(void *state, const struct cluster_state *cluster)
         finish_client(service, (struct flow_id){number, FLOW_COMMANDS});
         finish_client(service, (struct flow_id){number, FLOW_READS});
     }
-    for (uint32_t number = 0; number < cluster->scenario->layout.partition_count; number++)
+    uint64_t pending = 0;
+    for (uint32_t number = 0; number < cluster->scenario->layout.partition_count; number++) {
+        pending += service->partitions[number].flow.pending;
         if (service->partitions[number].flow.pending)
             end_partition_wait(service, number, false);
+    }
+    if (pending && cluster->scenario->client_count > 1)
+        measure_pending_records(service, pending);
 }
 
 /* ---- reading it ---- */

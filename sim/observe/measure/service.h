@@ -95,6 +95,7 @@ struct service {
     struct interval later[FLOW_KINDS]; /* the longest wait that was not the first of its flow */
     uint64_t calm_ns[FLOW_KINDS]; /* the longest such wait that ended before the first action */
     uint64_t slowest_ns;          /* of a success that was sent after its client's first */
+    uint64_t pending_ns;          /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS];         /* some request was sent */
     struct backlog backlog;
     /* Without calls, a command has succeeded once it is committed. */

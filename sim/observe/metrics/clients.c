@@ -64,7 +64,7 @@ static struct split_waits split_waits(const struct service *service,
 {
     const struct scenario *scenario = service->cluster->scenario;
     struct split_waits split = {.start_end_ns = cold_start_end_ns(measures),
-                                .later_ns = service->slowest_ns};
+                                .later_ns = max_u64(service->slowest_ns, service->pending_ns)};
     for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
         split.later_ns =
             max_u64(split.later_ns, service->later[kind].to_ns - service->later[kind].from_ns);
