@@ -80,7 +80,11 @@ double timeouts_a_day(const struct heartbeat_path *path, const struct raft_optio
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
     double from_ns = (double)timer_least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
+    /* The shortest timeouts may expire after one lost heartbeat fewer, and so cause most elections.
+     * The first step is therefore divided again, and each part counts with its shortest timeout. */
     for (int i = 0; i < TIMEOUTS; i++)
+        sum += silence_share(path, heartbeat_ns, from_ns + i * step_ns / TIMEOUTS) / TIMEOUTS;
+    for (int i = 1; i < TIMEOUTS; i++)
         sum += silence_share(path, heartbeat_ns, from_ns + (i + 0.5) * step_ns);
     return sum / TIMEOUTS * heartbeats_a_day(path, heartbeat_ns);
 }

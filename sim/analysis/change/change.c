@@ -162,7 +162,8 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
 }
 
 struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
-                                uint64_t first_seed, uint64_t seeds, uint32_t jobs)
+                                uint64_t first_seed, uint64_t seeds, uint32_t jobs,
+                                double tolerance)
 {
     struct change_trial *trial = allocate(1, sizeof *trial);
     struct runs *runs = &trial->runs;
@@ -175,7 +176,7 @@ struct change_trial *change_try(const struct scenario *before, const struct scen
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_settle(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
-    trial->verdict = weigh(runs, &criteria, 0, runs->side_count - 1, 0);
+    trial->verdict = weigh(runs, &criteria, 0, runs->side_count - 1, tolerance);
     return trial;
 }
 

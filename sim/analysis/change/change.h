@@ -63,7 +63,8 @@ struct change_trial {
     struct change_verdict verdict;
 };
 struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
-                                uint64_t first_seed, uint64_t seeds, uint32_t jobs);
+                                uint64_t first_seed, uint64_t seeds, uint32_t jobs,
+                                double tolerance);
 void change_trial_free(struct change_trial *trial);
 
 /* Compares two rows of a study like change_judge, but without the veto and without the search for

@@ -63,8 +63,8 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
     struct scenario retimed;
     bool slower = !variant_with_timers_of(&retimed, before, after);
     if (!slower) {
-        struct change_trial *rest =
-            change_try(&retimed, after, runs->first, runs->done, runs->jobs);
+        struct change_trial *rest = change_try(&retimed, after, runs->first, runs->done, runs->jobs,
+                                               verdict->decider->tolerance.share);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);
     }
@@ -80,7 +80,7 @@ static void weigh_needless(struct change_verdict *verdict, const struct scenario
     struct needless rates[2];
     bool may_gain = verdict->worth != WORTH_BETTER && !has_other_cost(verdict, before, after);
     enum needless_trend trend = needless_compare(before, after, may_gain, rates);
-    if (trend == NEEDLESS_RISE || (trend == NEEDLESS_MAY_RISE && !verdict->veto.count)) {
+    if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
         decide_by_rates(verdict, trend == NEEDLESS_RISE ? WORTH_WORSE : WORTH_UNSURE, &rates[0],
                         &rates[1], needless_limit(after));
         return;

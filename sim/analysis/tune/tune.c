@@ -212,7 +212,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
         seeds = min_u64(seeds, seeds_of_miss(tune, &plan));
     struct change_trial *trial =
         change_try(tune->scenario, candidate->present ? tune->scenario : &plan, tune->first, seeds,
-                   tune->jobs);
+                   tune->jobs, 0);
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs.lost;
     candidate->adds = harms_added(harms);
