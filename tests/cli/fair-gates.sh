@@ -78,7 +78,11 @@ gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=
 variant calm broker '.duration = "10s" | del(.timeline)'
 variant calm-pair pair '.duration = "10s" | del(.timeline)'
 gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1
-gates "  nor does a swap" 1 calm-pair --set "$first.acks=0" --set "$second.acks=all"
+variant unequal calm-pair '.clients[1].produce.every = "400ms"'
+jq '.clients |= reverse' "$folder/unequal.json" >"$folder/reordered.json"
+expect "reordering the producers passes" 0 "$program" compare "$folder/unequal.json" --strict --runs 24 \
+    --with "$folder/reordered.json"
+gates "  but swapping their acks does not" 1 unequal --set "$first.acks=0" --set "$second.acks=all"
 variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
 gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
 gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all

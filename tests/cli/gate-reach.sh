@@ -26,3 +26,36 @@ expect "  and passes when test may add seeds" 0 "$program" test "$folder/etcd.js
 check "  as does baseline check" 0 "${close[@]}" --format json
 holds "  which reports the added seeds" jq -e '.checks[0].pairs > 5' "$folder/out"
 expect "  and compare agrees" 0 "$program" compare "$folder/etcd.json" --strict "${close[@]}"
+tells "  and says that it added seeds" "Seeds were added"
+
+variant() # name, filter
+{
+    plan "$1" "$(jq "$2" "$folder/etcd.json")"
+    expect "$1 has a baseline" 0 "$program" baseline save "$folder/$1.json"
+}
+variant objective '.objectives.failover_ms = "<= 1722ms"'
+variant checked '.expect["failover.total_ms"] = "<= 1700ms"'
+expect "an objective that added seeds miss fails baseline check" 1 "$program" baseline check \
+    "$folder/objective.json" "${close[@]}"
+tells "  which says that it added seeds" "an objective is missed" "Added "
+expect "  and it fails test" 1 "$program" test "$folder/objective.json" "${close[@]}"
+tells "  which says so too" "objective missed" "Added "
+expect "a check that added seeds fail is reported" 1 "$program" test "$folder/checked.json" "${close[@]}"
+tells "  by its name" "expectation missed" "failover.total_ms"
+
+variant sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
+denser=("$program" baseline check "$folder/sparse.json" --set 'clients[0].propose.every=100ms')
+expect "denser requests that see the same outage pass" 0 "${denser[@]}"
+expect "  but do not hide a longer one" 1 "${denser[@]}" --set election-timeout=1500
+
+plan lossy '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "disk": {"fsync": "2ms"},
+ "network": {"latency": "1ms", "transport": "messages"}, "timeline": [{"at": "1s", "do": "crash", "node": "leader"}]}'
+expect "lossy has a baseline" 0 "$program" baseline save "$folder/lossy.json" --runs 40
+expect "a rate of needless elections near the limit is undecided" 6 "$program" baseline check \
+    "$folder/lossy.json" --set network.loss=0.05%
+tells "  for that reason" "needless elections may exceed"
+
+variant narrow '.clients[0].propose = {"every": "1s", "size": "150kB"} | .network.bandwidth = "10Mbit/s" |
+    .sweep.seeds = "1..20" | del(.timeline)'
+expect "a load that the links cannot carry fails" 1 "$program" baseline check "$folder/narrow.json" \
+    --set 'clients[0].propose.every=100ms'

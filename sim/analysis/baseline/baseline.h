@@ -97,6 +97,7 @@ struct baseline_check {
     struct change_verdict change;
     double tolerance;
     uint64_t pairs;       /* of the first gated metric, or else the seeds */
+    uint64_t added_seeds; /* beyond the saved ones; see baseline_check_settle */
     bool same_runs;       /* every run has the hash and the metrics that it had */
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */

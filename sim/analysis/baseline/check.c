@@ -280,6 +280,10 @@ static const char *doubt_of(const struct baseline_check *check)
         return "more runs are undecided than in the baseline";
     if (change->unexercised.count)
         return "no run exercised a changed setting";
+    if (change->reason == REASON_NEEDLESS)
+        return "cannot tell: needless elections may exceed the limit";
+    if (change->reason == REASON_COPIES)
+        return "cannot tell: acknowledgements may be weaker";
     return change->decider->seeds_needed
                ? "cannot tell: too few runs; save more seeds without the change"
                : "cannot tell: a metric has no values to compare";
@@ -403,15 +407,20 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
     baseline_criteria(&check->baseline, runs, &criteria);
     runs_execute(runs, check->jobs, "seeds, as the baseline has too few");
     if (runs->done < seeds) {
+        if (runs->lost)
+            check->why = "cannot tell: raftsim crashed on an added seed";
         runs_close(runs);
         free(runs);
         return;
     }
+    check->added_seeds = seeds - check->runs->done;
     change_close(&check->change);
     runs_close(check->runs);
     free(check->runs);
     check->runs = runs;
     check->criteria = criteria;
+    check->objectives = (struct objective_answers){0};
+    baseline_check_objectives(check);
     judge_change(check, SAVED_VALUES);
     if (check->verdict != VERDICT_PASS)
         return;
@@ -431,7 +440,7 @@ void baseline_check_settle(struct baseline_check *check)
         check->runs->side_count <= SAVED_AGAIN)
         return;
     uint64_t seeds = change_seeds_to_settle(&check->change);
-    if (seeds)
+    if (seeds > check->runs->done)
         judge_on_more_seeds(check, seeds);
 }
 

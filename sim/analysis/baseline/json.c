@@ -101,6 +101,7 @@ cJSON *baseline_check_tree(const struct baseline_check *check)
     cJSON_AddStringToObject(object, "baseline", check->path);
     cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
     tree_add_count(object, "pairs", check->pairs);
+    tree_add_count(object, "added_seeds", check->added_seeds);
     cJSON_AddBoolToObject(object, "same_runs", check->same_runs);
     cJSON_AddBoolToObject(object, "held", passed);
     tree_add_text(object, "undecided", check->why);

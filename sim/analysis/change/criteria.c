@@ -1,8 +1,10 @@
 #include "sim/analysis/change/criteria.h"
 
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/change/clients.h"
 #include "sim/observe/measure/service.h"
 
 static const struct criterion table[] = {
@@ -98,23 +100,23 @@ bool sums_are_comparable(const char *metric, const struct scenario *one,
 }
 
 /* A client that waits for replies on both sides must be judged, whatever the others do. */
-static bool waits_are_comparable(const struct scenario *one, const struct scenario *other)
+static bool clients_are_comparable(const struct criterion *row, const struct scenario *one,
+                                   const struct scenario *other)
 {
-    for (uint32_t i = 0; i < one->client_count && i < other->client_count; i++)
-        if (!sends_without_acks(&one->clients[i]) && !sends_without_acks(&other->clients[i]))
-            return true;
-    return any_sends_without_acks(one) == any_sends_without_acks(other);
-}
-
-static bool producers_have_same_partitions(const struct scenario *one, const struct scenario *other)
-{
-    for (uint32_t i = 0; i < one->client_count && i < other->client_count; i++) {
-        const struct client_plan *first = &one->clients[i], *second = &other->clients[i];
-        if (first->kind == CLIENT_PRODUCES && second->kind == CLIENT_PRODUCES &&
-            one->topics[first->topic].count != other->topics[second->topic].count)
-            return false;
+    bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
+    bool same_partitions = true;
+    uint32_t *partners = clients_pair(one, other);
+    for (uint32_t i = 0; i < one->client_count; i++) {
+        if (partners[i] == NO_PARTNER)
+            continue;
+        const struct client_plan *first = &one->clients[i], *second = &other->clients[partners[i]];
+        same_waits |= !sends_without_acks(first) && !sends_without_acks(second);
+        if (first->kind == CLIENT_PRODUCES)
+            same_partitions &=
+                one->topics[first->topic].count == other->topics[second->topic].count;
     }
-    return true;
+    free(partners);
+    return (same_waits || !row->needs_acks) && (same_partitions || !row->needs_same_partitions);
 }
 
 static bool is_comparable(const struct criterion *row, const struct runs *runs)
@@ -122,9 +124,7 @@ static bool is_comparable(const struct criterion *row, const struct runs *runs)
     const struct side *last = &runs->sides[runs->side_count - 1];
     for (const struct side *side = runs->sides; side < last; side++)
         if (side->plan && (!sums_are_comparable(row->metric, side->plan, last->plan) ||
-                           (row->needs_acks && !waits_are_comparable(side->plan, last->plan)) ||
-                           (row->needs_same_partitions &&
-                            !producers_have_same_partitions(side->plan, last->plan))))
+                           !clients_are_comparable(row, side->plan, last->plan)))
             return false;
     return true;
 }
@@ -218,6 +218,42 @@ static double least_of_cold_start(const struct criteria *criteria, const struct 
     return start->listed ? shortest_timeout_ms(runs) / 10 : (double)INFINITY;
 }
 
+static double longest_failover_ms(const struct criteria *criteria, const struct runs *runs,
+                                  uint32_t side)
+{
+    double longest = 0;
+    for (uint32_t i = 0; i < criteria->count; i++) {
+        const struct criterion *row = criteria->items[i].row;
+        uint32_t metric = criteria->items[i].metric;
+        if (!row || !row->listed || row->episodes == EPISODES_NONE ||
+            row->episodes == EPISODES_OF_START)
+            continue;
+        for (uint64_t seed = runs->first; seed <= runs->last; seed++)
+            for (uint32_t at = 0; at < runs_rows(runs, side, metric, seed); at++)
+                longest = fmax(longest, runs_value(runs, side, metric, seed, at));
+    }
+    return longest;
+}
+
+/* A client can miss up to one interval at each end of an outage, so denser requests see more of
+ * the same failover. Returns the largest difference in waits that this can explain. */
+static double sampling_error_ms(const struct criteria *criteria, const struct runs *runs)
+{
+    uint64_t densest_ns = NS_MAX, sparsest_ns = 0;
+    uint32_t sparsest = 0;
+    for (uint32_t side = 0; side < runs->side_count; side++) {
+        if (!runs->sides[side].plan)
+            continue;
+        uint64_t interval_ns = clients_interval_ns(runs->sides[side].plan);
+        sparsest = interval_ns > sparsest_ns ? side : sparsest;
+        sparsest_ns = max_u64(sparsest_ns, interval_ns);
+        densest_ns = min_u64(densest_ns, interval_ns);
+    }
+    if (sparsest_ns == densest_ns || sparsest_ns == NS_MAX)
+        return 0;
+    return fmin(2 * value_ms(sparsest_ns).number, longest_failover_ms(criteria, runs, sparsest));
+}
+
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share)
@@ -233,6 +269,8 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     /* Clients do not notice a few milliseconds, unless the cluster is tuned for such times. */
     tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
+    if (row->needs_acks)
+        tolerance.least_ms = fmax(tolerance.least_ms, sampling_error_ms(criteria, runs));
     if (is_sum_over_partitions(row->metric))
         tolerance.least_ms *= scenario->layout.partition_count;
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;

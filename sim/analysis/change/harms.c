@@ -1,8 +1,10 @@
 #include "sim/analysis/change/harms.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/analysis/batch/checks.h"
+#include "sim/analysis/change/clients.h"
 #include "sim/analysis/change/criteria.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/json/tree.h"
@@ -31,6 +33,7 @@ struct pair {
     bool stops_waiting; /* only B sends without acknowledgements, so its waits are no gain */
     /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
     uint64_t partners[MISSED_BITS];
+    uint32_t *clients; /* for each client of A, its partner in B */
 };
 
 static bool exceeds(float amount, float other, double tolerance)
@@ -102,15 +105,15 @@ static void count_row(struct harm_change *row, const bool has[2], int worse, uin
         row->against[worse]++;
 }
 
-/* Clients are paired by position, unless B has removed some. */
 static bool has_weaker_producer(const struct pair *pair, int side)
 {
     const struct run_account *own = pair->accounts[side], *other = pair->accounts[!side];
-    uint32_t count = pair->scenarios[0]->client_count;
-    uint32_t paired = pair->scenarios[1]->client_count < count ? 0 : count;
-    for (uint32_t i = 0; i < paired && i < RISK_SLOTS; i++)
-        if (own->ack_risks[i] > other->ack_risks[i])
+    for (uint32_t i = 0; i < pair->scenarios[0]->client_count; i++) {
+        const uint32_t slots[2] = {i % RISK_SLOTS, pair->clients[i] % RISK_SLOTS};
+        if (pair->clients[i] != NO_PARTNER &&
+            own->ack_risks[slots[side]] > other->ack_risks[slots[!side]])
             return true;
+    }
     return own->ack_risk > other->ack_risk;
 }
 
@@ -239,6 +242,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.stops_waiting =
             any_sends_without_acks(second->plan) && !any_sends_without_acks(first->plan);
         find_partners(&pair);
+        pair.clients = clients_pair(first->plan, second->plan);
     }
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
         if (!runs_has(runs, runs->first + job))
@@ -254,6 +258,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
             count_acks(&comparison, &pair, runs->first + second->shift + job);
         comparison.seeds++;
     }
+    free(pair.clients);
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
         change->worth = worth_with_unseen(change, row, first->shift == second->shift);

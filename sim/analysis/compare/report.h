@@ -32,6 +32,7 @@ struct compare_report {
     bool is_gate;         /* and the exit status depends on that */
     bool verbose, colour; /* of the terminal; other formats are always complete */
     struct runs *runs;
+    uint64_t added_seeds; /* by a gate that had too few */
     struct variant *variants;
     uint32_t side_count;
     uint32_t both; /* changes that all sides have */

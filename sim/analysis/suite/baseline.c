@@ -48,11 +48,8 @@ void suite_baseline_close(struct suite_case *one)
     if (!one->baseline)
         return;
     baseline_check_close(one->baseline);
-    scenario_close(one->gated);
     free(one->baseline);
-    free(one->gated);
     one->baseline = NULL;
-    one->gated = NULL;
 }
 
 /* UINT64_MAX: no run became worse. */
@@ -140,12 +137,15 @@ bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
     return !check->change.unexercised.count;
 }
 
-void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
+void suite_baseline_finish(struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
     if (!check)
         return;
     baseline_check_settle(check);
+    suite_added_seeds_finish(suite, one);
+    suite->jobs += one->added_seeds;
+    suite->ended += one->added_seeds;
     note_change(one);
     baseline_veto_text(check, &one->veto);
     if (check->verdict != VERDICT_PASS) {

@@ -87,6 +87,7 @@ struct suite_case {
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
     uint64_t first_shared, shared;   /* the seeds of the sweep that serve the baseline too */
+    uint64_t added_seeds;            /* by a baseline check that had too few */
     struct baseline_check *baseline; /* NULL: there is none, or it is over */
     struct scenario *gated;          /* the scenario that `baseline` checks: without --strict */
     struct text veto;               /* on a timeout that is shorter than its baseline's; or empty */

@@ -41,7 +41,7 @@ void suite_baseline_close(struct suite_case *one);
  * changed setting that it did not. */
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one);
 /* After that: a change for the worse, or what keeps it undecided, is a failure of the case. */
-void suite_baseline_finish(const struct suite *suite, struct suite_case *one);
+void suite_baseline_finish(struct suite *suite, struct suite_case *one);
 
 /* Takes what columns_pack said of a run of the sweep. False: suite->store_error. */
 bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct bytes *packed);
@@ -80,5 +80,10 @@ void suite_write_place(const struct scenario *scenario, const struct place *plac
 
 /* Prints the limits of the scenarios that passed without objectives. */
 void suite_default_limits(const struct suite *suite, struct doc *doc);
+
+/* ---- added_seeds.c ---- */
+
+/* Call this after baseline_check_settle. The case's objectives may then point into `gated`. */
+void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one);
 
 #endif

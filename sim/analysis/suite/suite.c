@@ -101,7 +101,7 @@ static void finish(struct running *running, struct suite_case *one)
     conclude(one);
 }
 
-static void conclude_waiting(const struct suite *suite, struct suite_case *one)
+static void conclude_waiting(struct suite *suite, struct suite_case *one)
 {
     if (!one->baseline || !one->baseline->change.unexercised.count)
         return;
@@ -453,6 +453,9 @@ static void close_case(struct suite_case *one)
     text_close(&one->veto);
     text_close(&one->change_words);
     suite_baseline_close(one);
+    if (one->gated)
+        scenario_close(one->gated);
+    free(one->gated);
     scenario_close(&one->scenario);
 }
 

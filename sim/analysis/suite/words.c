@@ -132,6 +132,12 @@ void suite_scope(const struct suite *suite, const char *before, struct text *tex
             text_add(text, "%sObjectives were not checked in the swarm.", before);
             before = " ";
         }
+    uint64_t added = 0;
+    for (uint32_t i = 0; i < suite->count; i++)
+        added += suite->cases[i].added_seeds;
+    if (added)
+        text_add(text, "%sAdded %s where a baseline had too few to judge the change.", before,
+                 short_counted(added, "seed").text);
     for (uint32_t i = 0; suite->quick && i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[i];
         if (one->refusal)

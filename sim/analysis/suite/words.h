@@ -28,8 +28,8 @@ const char *suite_name(const struct suite_case *one);
 /* Adds, after `before`, sentences on the options that the library ignores, and on what was read
  * from settings files. */
 void suite_ignored(const struct suite *suite, const char *before, struct text *text);
-/* Adds, after `before`, sentences on the files that were found by name, and on the sweeps and
- * baselines that --quick leaves out. */
+/* Adds, after `before`, sentences on the files that were found by name, on added seeds, and on the
+ * sweeps and baselines that --quick leaves out. */
 void suite_scope(const struct suite *suite, const char *before, struct text *text);
 
 #endif

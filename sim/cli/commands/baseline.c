@@ -264,6 +264,9 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_number(100 * job->given->tolerance, 2).text,
                short_counted(check->runs->done, "seed").text);
     struct doc doc = doc_terminal();
+    if (check->added_seeds)
+        doc_print(&doc, "    Added %s, as the baseline has too few to judge this change.\n",
+                  short_counted(check->added_seeds, "seed").text);
     objectives_write(&check->objectives, NULL, &doc);
     notes_print(&job->scenario, NULL, &doc);
     settings_caveat(&job->scenario, doc_paragraph(&doc, "", 4));

@@ -208,8 +208,9 @@ static void execute(struct compare_report *report, const struct compare_flags *g
         side_gate(&report->variants[1]) != VERDICT_UNDECIDED)
         return;
     uint64_t more = change_seeds_to_settle(&report->variants[1].change);
-    if (!more)
+    if (more <= report->runs->done)
         return;
+    report->added_seeds = more - report->runs->done;
     for (uint32_t side = 0; side < report->side_count; side++)
         change_close(&report->variants[side].change);
     runs_close(report->runs);

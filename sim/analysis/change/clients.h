@@ -1,0 +1,15 @@
+/* How the clients of two scenarios correspond. */
+#ifndef SIM_ANALYSIS_CHANGE_CLIENTS_H
+#define SIM_ANALYSIS_CHANGE_CLIENTS_H
+
+#include "sim/scenario/scenario.h"
+
+#define NO_PARTNER UINT32_MAX
+
+/* For each client of `one`, returns the position of the most similar client of `other`, or
+ * NO_PARTNER. No position is used twice. The caller frees the result. */
+uint32_t *clients_pair(const struct scenario *one, const struct scenario *other);
+/* The median time between the busiest client's requests; NS_MAX without clients. */
+uint64_t clients_interval_ns(const struct scenario *scenario);
+
+#endif
