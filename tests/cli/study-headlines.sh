@@ -52,3 +52,7 @@ has "no row is best if nothing changes" '.best == null and (.headline | test("[B
 "$program" new --preset etcd-3.6 --fault loss >"$folder/loss.json"
 study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
 has "no loss does not rank below some loss" '.best == null and .worst == null'
+
+"$program" new --preset etcd --nodes 3 --fault zone >"$folder/masked.json"
+"$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 50 >"$folder/out"
+holds "a slower failover is named when the client's timeout hides it" says_like ", and failover p50 rises from [0-9]+ ms to [0-9.]+ s"

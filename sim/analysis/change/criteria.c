@@ -92,11 +92,12 @@ static bool is_sum_over_partitions(const char *metric)
                       metric);
 }
 
-bool sums_are_comparable(const char *metric, const struct scenario *one,
-                         const struct scenario *other)
+bool sums_are_comparable(const char *metric, const struct scenario *before,
+                         const struct scenario *after)
 {
-    return one->layout.partition_count == other->layout.partition_count ||
-           !is_sum_over_partitions(metric);
+    return !is_sum_over_partitions(metric) ||
+           (before->layout.partition_count == after->layout.partition_count &&
+            before->node_count >= after->node_count);
 }
 
 /* A client that waits for replies on both sides must be judged, whatever the others do. */

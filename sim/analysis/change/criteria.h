@@ -56,9 +56,10 @@ void criteria_settle(struct criteria *criteria, struct runs *runs);
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share);
-/* Returns false for a sum over partitions if the scenarios have different numbers of them. */
-bool sums_are_comparable(const char *metric, const struct scenario *one,
-                         const struct scenario *other);
+/* Returns false for a sum over partitions if their number differs, or if nodes were added. Added
+ * nodes change the placement, so a fault may happen to hit more partitions. */
+bool sums_are_comparable(const char *metric, const struct scenario *before,
+                         const struct scenario *after);
 /* The smallest change that matters in a row's metric, if its usual value is `usual_ms`. */
 double criterion_least_ms(const char *metric, double usual_ms, double share);
 

@@ -168,6 +168,11 @@ static void add_price(const struct matrix *matrix, const struct row_step *step, 
                       struct text *text)
 {
     uint32_t better = step->rows[step->worth == WORTH_BETTER];
+    const struct row_step *larger = matrix_larger_step(matrix, step);
+    if (larger) {
+        text_add(text, ", and ");
+        add_step(larger, text);
+    }
     if (price_of(matrix, step)) {
         text_add(text, ", but ");
         add_step(price_of(matrix, step), text);

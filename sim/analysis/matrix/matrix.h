@@ -150,6 +150,9 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
 /* Returns the most important result that gets better, or worse, between two rows; or NULL. */
 const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
                                    enum worth worth);
+/* Returns a time that changes the same way between the step's rows, but by far more; or NULL. A
+ * client's own timeout, for example, can hide a much slower failover. */
+const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step);
 /* Do the rows have the same values of all other parameters? */
 bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second, uint32_t axis);
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis);

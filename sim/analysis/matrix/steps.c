@@ -141,6 +141,19 @@ static double size_of(const struct row_step *step)
     return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
 }
 
+const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step)
+{
+    enum { FAR_LARGER = 3 };
+    const struct row_change *change = matrix_change(matrix, step->rows[0], step->rows[1]);
+    for (uint32_t i = 0; step->course->is_time && i < matrix->course_count; i++) {
+        const struct row_step *median = change->steps[i];
+        if (median->course && median->course->is_time && median->worth == step->worth &&
+            size_of(median) > FAR_LARGER * size_of(step))
+            return median;
+    }
+    return NULL;
+}
+
 static struct trend trend_in(const struct matrix *matrix, uint32_t axis, uint32_t course,
                              int statistic)
 {
