@@ -161,17 +161,16 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
     return verdict;
 }
 
-struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
-                                uint64_t first_seed, uint64_t seeds, uint32_t jobs,
-                                double tolerance)
+struct change_trial *change_try(const struct scenario *const plans[2], uint64_t first_seed,
+                                uint64_t seeds, uint32_t jobs, double tolerance)
 {
     struct change_trial *trial = allocate(1, sizeof *trial);
     struct runs *runs = &trial->runs;
     struct criteria criteria = {0};
     runs_open(runs, first_seed, first_seed + seeds - 1);
-    runs_add_side(runs, before);
-    if (after != before)
-        runs_add_side(runs, after);
+    runs_add_side(runs, plans[0]);
+    if (plans[1] != plans[0])
+        runs_add_side(runs, plans[1]);
     criteria_add_usual(&criteria, runs);
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_settle(&criteria, runs);

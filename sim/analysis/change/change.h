@@ -55,16 +55,15 @@ bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 bool change_has_caveat(const struct change_verdict *verdict);
 void change_close(struct change_verdict *verdict);
 
-/* For advice: a changed scenario against its original, as `compare` judges them on these seeds.
+/* For advice: plans[1] against its original plans[0], as `compare` judges them on these seeds.
  * Left out are the veto, settings that no run exercised, and the scenario's checks, which may
  * describe the very failure that is cured. The scenarios must outlive it. */
 struct change_trial {
     struct runs runs;
     struct change_verdict verdict;
 };
-struct change_trial *change_try(const struct scenario *before, const struct scenario *after,
-                                uint64_t first_seed, uint64_t seeds, uint32_t jobs,
-                                double tolerance);
+struct change_trial *change_try(const struct scenario *const plans[2], uint64_t first_seed,
+                                uint64_t seeds, uint32_t jobs, double tolerance);
 void change_trial_free(struct change_trial *trial);
 
 /* Compares two rows of a study like change_judge, but without the veto and without the search for

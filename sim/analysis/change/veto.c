@@ -63,7 +63,8 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
     struct scenario retimed;
     bool slower = !variant_with_timers_of(&retimed, before, after);
     if (!slower) {
-        struct change_trial *rest = change_try(&retimed, after, runs->first, runs->done, runs->jobs,
+        const struct scenario *const plans[2] = {&retimed, after};
+        struct change_trial *rest = change_try(plans, runs->first, runs->done, runs->jobs,
                                                verdict->decider->tolerance.share);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);

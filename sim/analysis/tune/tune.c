@@ -210,9 +210,9 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     if (seeds > MISS_SEEDS_LEAST && !candidate->present &&
         !meets_demands(candidate, &tune->demands))
         seeds = min_u64(seeds, seeds_of_miss(tune, &plan));
-    struct change_trial *trial =
-        change_try(tune->scenario, candidate->present ? tune->scenario : &plan, tune->first, seeds,
-                   tune->jobs, 0);
+    const struct scenario *const plans[2] = {tune->scenario,
+                                             candidate->present ? tune->scenario : &plan};
+    struct change_trial *trial = change_try(plans, tune->first, seeds, tune->jobs, 0);
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs.lost;
     candidate->adds = harms_added(harms);

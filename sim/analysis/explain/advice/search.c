@@ -358,8 +358,8 @@ static bool is_worse(const struct advice *advice, struct cure *cure)
     struct text loss = {0};
     bool valid = variant_scenario(&cure->variant, &advice->scenario, &changed);
     must(valid);
-    struct change_trial *trial =
-        change_try(&advice->scenario, &changed, trials->seed, trials->count, trials->jobs, 0);
+    const struct scenario *const plans[2] = {&advice->scenario, &changed};
+    struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.worth == WORTH_WORSE)
         change_loss_text(&trial->verdict, "without it", &loss);
     cure_say(cure, loss, "%s", text_of(&loss));
