@@ -29,7 +29,8 @@ TURNS = 12
 
 def draw(chance):
     metric = chance.choice(list(LIMITS))
-    statistic = chance.choice(["", ".max", ".min", ".mean", ".p50", ".p90"])
+    tail = ".p10" if metric == "availability" else ".p90"
+    statistic = chance.choice(["", ".max", ".min", ".mean", ".p50", tail])
     scenario = {"seed": 1, "duration": chance.choice(["7s", "12s"]),
                 "cluster": {"nodes": chance.choice([3, 5]), "raft": {"preset": chance.choice(PRESETS)}},
                 "network": {"latency": {"lognormal": [chance.choice(["1ms", "30ms"]), 0.3]},
