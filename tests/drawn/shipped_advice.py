@@ -34,7 +34,7 @@ def check(file):
 def main():
     files = [str(file) for path in map(Path, sys.argv[3:])
              for file in (sorted(path.rglob("*.json")) if path.is_dir() else [path])]
-    verdicts = Counter()
+    verdicts: Counter[str] = Counter()
     with ThreadPoolExecutor(2) as pool:
         for results in pool.map(check, files):
             for verdict, command in results:
