@@ -5,3 +5,13 @@ last=1
 ! at_full_speed || last=3
 holds "equal runs get equal verdicts and advice from every command" \
     python3 -B tests/drawn/spellings.py "$program" "$folder/pairs" 1 "$last"
+
+plan away '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "timeline": [{"at": "9s", "do": "crash", "node": "n1"}]}'
+for fault in '"isolate", "node": "n3"' '"cut", "from": "n3", "to": ["n1", "n2"], "both": true' \
+    '"partition", "sides": [["n1", "n2"], ["n3"]]'; do
+    "$program" explain "$folder/away.json" --set "timeline[1]={\"at\": \"5s\", \"do\": $fault}" \
+        --seeds 3 --format json >"$folder/out"
+    holds "more voters are advised for a node that is lost to ${fault%%,*}" \
+        jq -e 'any(.advice[]; .helps and .set[0] == "cluster.nodes=5")' "$folder/out"
+done

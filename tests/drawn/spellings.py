@@ -66,8 +66,16 @@ def scenario(parts, preset):
             "chaos": parts.get("chaos", [])}
 
 
+def plain_settings(settings):
+    """Advice to add nodes follows the file: it names the nodes, and extends a partition's side to them."""
+    return [f"cluster.nodes={one.count(',') + 1}" if one.startswith("cluster.nodes=[") else one
+            for one in settings if not one.endswith('=["others"]')]
+
+
 def facts(tree, path=""):
     for key, value in tree.items() if isinstance(tree, dict) else enumerate(tree):
+        if key == "set" and isinstance(value, list):
+            value = plain_settings(value)
         if key in FACTS | PRESENT:
             yield f"{path}/{key}", json.dumps(value if key in FACTS else bool(value)).replace("host-", "n")
         elif isinstance(value, (dict, list)):

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/fault_effect.h"
 #include "sim/analysis/batch/shorter.h"
 #include "sim/scenario/system_settings.h"
 
@@ -105,6 +106,30 @@ struct short_text path_key(const char *name)
     struct short_text key;
     snprintf(key.text, sizeof key.text, strchr(name, '.') ? "[\"%s\"]" : ".%s", name);
     return key;
+}
+
+static bool cuts_only_links_of(const struct cluster_state *cluster, const struct deed *deed,
+                               uint32_t id)
+{
+    for (uint32_t from = 1; from <= cluster->node_count; from++)
+        for (uint32_t to = 1; to <= cluster->node_count; to++) {
+            const struct fault_query link = {.from = from, .to = to};
+            if (from != to && fault_matches(cluster, deed, &link) != (from == id || to == id))
+                return false;
+        }
+    return true;
+}
+
+uint32_t isolated_node(const struct cures *cures, const struct deed *deed)
+{
+    const struct scenario *scenario = cures->scenario;
+    /* With two nodes, each has the same links as the other. */
+    if (scenario->node_count < 3 || !item_does(&scenario->items[deed->item], EFFECT(CUTS_LINKS)))
+        return 0;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (cuts_only_links_of(cures->run->cluster, deed, id))
+            return id;
+    return 0;
 }
 
 struct raft_set hit_together(const struct cures *cures, const struct deed *deed)

@@ -126,6 +126,9 @@ const cJSON *item_tree(const struct cures *cures, const struct item *item);
 struct short_text path_key(const char *name);
 /* The nodes that the deed's action hit at that instant, in however many items. */
 struct raft_set hit_together(const struct cures *cures, const struct deed *deed);
+/* Returns the node whose links are exactly those that the deed cut, in both directions; or 0. A
+ * partition, a cut and a total loss can all isolate a node. */
+uint32_t isolated_node(const struct cures *cures, const struct deed *deed);
 /* Sets PATH to a list of these nodes' names. */
 void cure_set_nodes(struct cure *cure, const char *path, const struct scenario *scenario,
                     const struct raft_set *nodes);

@@ -233,16 +233,38 @@ static bool escapes_by_name(const struct cures *cures, const struct raft_set *pe
     const struct fault_query any = {0};
     struct raft_set hit[CAUSE_COUNT] = {0};
     for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &any, deed));) {
-        struct raft_set *all = &hit[deed->action->cause];
-        if (deed->action->cause == CAUSE_LINK || (deed->side_count && !scenario->zone_count))
+        uint32_t isolated = isolated_node(cures, deed);
+        struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : deed->action->cause];
+        if (isolated)
+            raft_set_add(all, isolated);
+        else if (deed->action->cause == CAUSE_LINK || (deed->side_count && !scenario->zone_count))
             return raft_set_count(peers) > 2;
-        for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
+        for (uint32_t id = 0; !isolated && (id = raft_set_next(&deed->hit, id));)
             raft_set_add(all, id);
         if (deed->action->cause && !scenario->items[deed->item].chaos &&
             raft_set_count(peers) > 2 && count_in(peers, all) == raft_set_count(peers))
             return true;
     }
     return false;
+}
+
+/* A fault may isolate a node by listing all its peers. The list must then cover new nodes too. */
+static void isolate_from_new_nodes(const struct cures *cures, struct cure *cure)
+{
+    const struct scenario *scenario = cures->scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct deed *deed =
+            fault_find(cures->run->cluster, (struct fault_query){.item = i + 1});
+        uint32_t id = deed ? isolated_node(cures, deed) : 0;
+        if (!id || (deed->side_count && scenario->zone_count))
+            continue;
+        const struct short_text path = item_path(scenario, &scenario->items[i]);
+        const char *peers = raft_set_count(&deed->from) == 1 ? "to" : "from";
+        if (deed->side_count)
+            cure_set(cure, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
+        else if (json_member(item_tree(cures, &scenario->items[i]), peers))
+            cure_set(cure, "%s.%s=null", path.text, peers);
+    }
 }
 
 bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count)
@@ -254,6 +276,7 @@ bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count)
     }
     set_shape(cures, cure, &shape);
     set_zones(cures, cure, &shape, &(struct raft_set){0});
+    isolate_from_new_nodes(cures, cure);
     return !escapes_by_name(cures, &cures->scenario->brokers);
 }
 
@@ -287,6 +310,7 @@ static void add_voters(struct cures *cures)
     struct cure *cure = cure_add(cures, &more);
     set_shape(cures, cure, &shape);
     set_zones(cures, cure, &shape, &(struct raft_set){0});
+    isolate_from_new_nodes(cures, cure);
     const char *voters = has_controller(cures->run) ? "controller" : "voter";
     cure_say(cure, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
              count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",

@@ -377,11 +377,17 @@ static void add_joins(struct cures *cures)
 /* The deed that keeps the voter down or cut off at the end; NULL: none does. */
 static const struct deed *gone_by(const struct cures *cures, uint32_t voter)
 {
-    const struct fault_query query = {.running = true, .node = voter};
-    for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &query, deed));)
+    const struct fault_query running = {.running = true},
+                             of_voter = {.running = true, .node = voter};
+    for (const struct deed *deed = NULL;
+         (deed = fault_next(cures->run->cluster, &running, deed));) {
+        bool removes =
+            action_does(deed->action, EFFECT(KEEPS_DOWN)) || deed->action->cause == CAUSE_ISOLATE;
         if (!item_of(cures, deed)->chaos &&
-            (action_does(deed->action, EFFECT(KEEPS_DOWN)) || deed->action->cause == CAUSE_ISOLATE))
+            (removes ? fault_matches(cures->run->cluster, deed, &of_voter)
+                     : isolated_node(cures, deed) == voter))
             return deed;
+    }
     return NULL;
 }
 
