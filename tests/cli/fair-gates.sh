@@ -83,6 +83,8 @@ jq '.clients |= reverse' "$folder/unequal.json" >"$folder/reordered.json"
 expect "reordering the producers passes" 0 "$program" compare "$folder/unequal.json" --strict --runs 24 \
     --with "$folder/reordered.json"
 gates "  but swapping their acks does not" 1 unequal --set "$first.acks=0" --set "$second.acks=all"
+gates "  even if their rates change too" 1 unequal --set "$first.acks=0" --set "$second.acks=all" \
+    --set "$first.every=99ms" --set "$second.every=199ms"
 variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
 gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
 gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all

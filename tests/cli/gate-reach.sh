@@ -47,6 +47,11 @@ variant sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
 denser=("$program" baseline check "$folder/sparse.json" --set 'clients[0].propose.every=100ms')
 expect "denser requests that see the same outage pass" 0 "${denser[@]}"
 expect "  but do not hide a longer one" 1 "${denser[@]}" --set election-timeout=1500
+for every in 999ms 1100ms; do
+    expect "a request every $every instead of 1s does not hide a longer wait" 1 "$program" compare "$folder/sparse.json" \
+        --strict --runs 60 --both duration=12s --both 'timeline[0].do=isolate' --both 'clients[0].timeout=2s' \
+        --set 'clients[0].timeout=2900ms' --set "clients[0].propose.every=$every"
+done
 
 plan lossy '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "disk": {"fsync": "2ms"},
  "network": {"latency": "1ms", "transport": "messages"}, "timeline": [{"at": "1s", "do": "crash", "node": "leader"}]}'

@@ -27,8 +27,11 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
     for (uint32_t i = 0; i < criteria->count; i++) {
         const struct chosen_criterion *chosen = &criteria->items[i];
         struct comparison *c = &verdict->comparisons[i];
-        compare_sides(c, runs, chosen->metric, sides,
-                      criteria_tolerance(criteria, chosen, runs, tolerance));
+        struct tolerance allowed = criteria_tolerance(criteria, chosen, runs, tolerance);
+        if (chosen->row && chosen->row->needs_acks)
+            allowed.least_ms =
+                fmax(allowed.least_ms, criteria_sampling_error_ms(criteria, runs, sides));
+        compare_sides(c, runs, chosen->metric, sides, allowed);
         moves[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
     struct ranked ranked = ranking_decide(moves, (int)criteria->count);

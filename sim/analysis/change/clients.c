@@ -22,8 +22,10 @@ static int similarity(const struct scenario *one, const struct client_plan *firs
     bool same_topic =
         first->kind != CLIENT_PRODUCES ||
         strcmp(one->topic_names[first->topic], other->topic_names[second->topic]) == 0;
-    return SAME_TOPIC * same_topic + SAME_LOAD * has_same_load(first, second) +
-           SAME_ACKS * (first->acks == second->acks);
+    /* Equal acks alone must not pair two producers, because they may have swapped them. */
+    return SAME_TOPIC * same_topic + (has_same_load(first, second)
+                                          ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
+                                          : 0);
 }
 
 uint32_t *clients_pair(const struct scenario *one, const struct scenario *other)

@@ -236,23 +236,17 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
     return longest;
 }
 
-/* A client can miss up to one interval at each end of an outage, so denser requests see more of
- * the same failover. Returns the largest difference in waits that this can explain. */
-static double sampling_error_ms(const struct criteria *criteria, const struct runs *runs)
+double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
+                                  const uint32_t sides[2])
 {
-    uint64_t densest_ns = NS_MAX, sparsest_ns = 0;
-    uint32_t sparsest = 0;
-    for (uint32_t side = 0; side < runs->side_count; side++) {
-        if (!runs->sides[side].plan)
-            continue;
-        uint64_t interval_ns = clients_interval_ns(runs->sides[side].plan);
-        sparsest = interval_ns > sparsest_ns ? side : sparsest;
-        sparsest_ns = max_u64(sparsest_ns, interval_ns);
-        densest_ns = min_u64(densest_ns, interval_ns);
-    }
-    if (sparsest_ns == densest_ns || sparsest_ns == NS_MAX)
+    if (!runs->sides[sides[0]].plan)
         return 0;
-    return fmin(2 * value_ms(sparsest_ns).number, longest_failover_ms(criteria, runs, sparsest));
+    uint64_t before_ns = clients_interval_ns(runs->sides[sides[0]].plan);
+    uint64_t after_ns = clients_interval_ns(runs->sides[sides[1]].plan);
+    if (after_ns >= before_ns || before_ns == NS_MAX)
+        return 0;
+    return fmin(2 * value_ms(before_ns - after_ns).number,
+                longest_failover_ms(criteria, runs, sides[0]));
 }
 
 struct tolerance criteria_tolerance(const struct criteria *criteria,
@@ -270,8 +264,6 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     /* Clients do not notice a few milliseconds, unless the cluster is tuned for such times. */
     tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
-    if (row->needs_acks)
-        tolerance.least_ms = fmax(tolerance.least_ms, sampling_error_ms(criteria, runs));
     if (is_sum_over_partitions(row->metric))
         tolerance.least_ms *= scenario->layout.partition_count;
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;

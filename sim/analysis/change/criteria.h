@@ -56,6 +56,10 @@ void criteria_settle(struct criteria *criteria, struct runs *runs);
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share);
+/* A client can miss up to one interval at each end of an outage, so denser requests see more of
+ * the same failover. Returns how much longer B's waits may be for that reason. */
+double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
+                                  const uint32_t sides[2]);
 /* Returns false for a sum over partitions if their number differs, or if nodes were added. Added
  * nodes change the placement, so a fault may happen to hit more partitions. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,

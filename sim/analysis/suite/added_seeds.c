@@ -42,7 +42,6 @@ static void add_harm(const struct suite *suite, struct suite_case *one, enum har
 {
     struct text words = {0};
     harm_change_text(&one->baseline->change.harms, id, "in the baseline", &words);
-    text_add(&words, ".");
     suite_set_harm(one, id, text_of(&words), seed);
     text_close(&words);
     one->unexpected |= 1U << id;
