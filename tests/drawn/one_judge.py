@@ -73,7 +73,7 @@ def check(seed):
     if (there["verdict"] in OPPOSITE or back in OPPOSITE) and OPPOSITE.get(there["verdict"]) != back:
         wrong.append(f"{change} is {there['verdict']}, and the way back is {back}")
     call("baseline", "save", a, *SEEDS)
-    gate = call("baseline", "check", a, "--set", change)[0]
+    gate = call("baseline", "check", a, "--set", change, *SEEDS)[0]
     if gate != status:
         wrong.append(f"{change}: compare exits with {status}, and baseline check with {gate}")
     advice = [one["set"] for one in call("explain", b)[1]["advice"] if one["helps"]]
