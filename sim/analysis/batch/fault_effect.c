@@ -26,7 +26,8 @@ static uint64_t delay_under(const struct item *item, uint64_t draw, enum raft_me
 {
     const struct deed deed = {.action = item->action, .params = item->params};
     struct fate fate = {.copies = 1, .number = draw};
-    item->action->on_send(&deed, &(struct raft_message){.kind = kind, .from = 1, .to = 2}, &fate);
+    item->action->on_send(&deed, &(struct raft_message){.kind = (uint8_t)kind, .from = 1, .to = 2},
+                          &fate);
     return fate.delay_ns;
 }
 
