@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/brokers/network_client.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/node.h"
 
@@ -84,6 +84,8 @@ static struct brokers *new_brokers(const struct world *world)
     brokers->replicas = arena_take(&brokers->arena, replicas, sizeof *brokers->replicas);
     brokers->stopped =
         arena_take(&brokers->arena, scenario->layout.partition_count, sizeof *brokers->stopped);
+    brokers->clients =
+        arena_take(&brokers->arena, scenario->client_count, sizeof(struct network_client *));
     fetch_open(brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;
@@ -344,8 +346,12 @@ static void happen(struct world *world, struct node *node, const struct event *e
 
 static void broker_event(struct world *world, struct event *event)
 {
-    if (event->kind == EVENT_PRODUCE || event->kind == EVENT_METADATA) {
+    if (event->kind == EVENT_PRODUCE) {
         producer_event(world, event);
+        return;
+    }
+    if (event->kind == EVENT_METADATA) {
+        refresh_event(world, event);
         return;
     }
     if (event->kind == EVENT_CLIENT) {

@@ -197,7 +197,7 @@ void replicate_list(struct world *world, struct node *node, uint32_t partition);
 
 /* A client's next record. */
 void producer_tick(struct world *world, uint32_t number);
-/* EVENT_PRODUCE and EVENT_METADATA. */
+/* EVENT_PRODUCE. */
 void producer_event(struct world *world, struct event *event);
 /* The broker answers; the client hears of it later. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,

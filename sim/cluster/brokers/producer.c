@@ -3,31 +3,23 @@
 #include "sim/cluster/brokers/producer.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/world/node.h"
 
+static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker);
+static bool backlogs_take_listed(struct world *world, uint32_t number);
+
 static void producer_open(struct world *world, uint32_t number)
 {
-    const struct scenario *scenario = world->state.scenario;
+    static const struct client_hooks hooks = {backlogs_disconnect, backlogs_take_listed};
     struct producer *producer = producer_of(world, number);
-    const struct client_plan *plan = &scenario->clients[number - 1];
-    const struct metadata_topic *topic = &scenario->layout.topics[plan->topic];
-    size_t links = (size_t)world->state.node_count + 1;
-    if (!producer->backlogs) {
+    network_client_open(world, &producer->client, number, &hooks);
+    const struct metadata_topic *topic = producer->client.topic;
+    if (!producer->backlogs)
         producer->backlogs =
             arena_take(&world->state.brokers->arena, topic->count, sizeof *producer->backlogs);
-        producer->links = allocate(links, sizeof *producer->links);
-    }
-    *producer = (struct producer){.plan = plan,
-                                  .topic = topic,
-                                  .number = number,
-                                  .key = rng_key(world->seed, RNG_PRODUCE, number, 0),
-                                  .backlogs = producer->backlogs,
-                                  .links = producer->links,
-                                  .refresh = {.timer_ns = NS_MAX}};
-    memset(producer->links, 0, links * sizeof *producer->links);
+    producer->sequence = 0;
     for (uint32_t i = 0; i < topic->count; i++)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
@@ -62,10 +54,7 @@ void producers_open(struct world *world)
 
 void producers_free(struct world *world)
 {
-    struct brokers *brokers = world->state.brokers;
-    for (uint32_t i = 0; i < brokers->producer_count; i++)
-        free(brokers->producers[i].links);
-    free(brokers->producers);
+    free(world->state.brokers->producers);
 }
 
 static struct produced *record_of(const struct world *world, uint32_t record)
@@ -75,7 +64,7 @@ static struct produced *record_of(const struct world *world, uint32_t record)
 
 static struct record_queue *backlog_of(const struct producer *producer, uint32_t partition)
 {
-    return &producer->backlogs[partition - producer->topic->first];
+    return &producer->backlogs[partition - producer->client.topic->first];
 }
 
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
@@ -89,7 +78,7 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
         /* A follower of Chronik fills a gap in its log with empty records, and may lead later. */
         uint32_t record = replica_record_at(replica, offset + i)->record;
         uint64_t size =
-            record ? producer_of(world, record_of(world, record)->client)->plan->bytes : 0;
+            record ? producer_of(world, record_of(world, record)->client)->client.plan->bytes : 0;
         if (i > 0 && bytes + size > BYTES_MAX)
             *count = i;
         else
@@ -127,7 +116,7 @@ static void carry(struct world *world, uint32_t record, uint32_t broker, enum pr
         world_emit(world, message.lost);
         message.lost.kind = RECORD_LOST;
     }
-    uint64_t key = chance_draw(producer->key, produced->sequence);
+    uint64_t key = chance_draw(producer->client.key, produced->sequence);
     link_carry(world, &message, chance_draw(key, (uint64_t)produced->tries * 2 + request),
                backlog_of(producer, produced->partition)->losses);
 }
@@ -147,7 +136,7 @@ static void arrive(struct world *world, struct event *event)
         producer_answer(world, record, node->state.id, ANSWER_NOTHING);
         return;
     }
-    link_accept(producer_of(world, produced->client), event->node);
+    link_accept(network_client_of(world, produced->client), event->node);
     if (node_defers(world, node, event))
         return;
     message.kind = RECORD_DELIVERED;
@@ -175,10 +164,10 @@ void producers_reset(struct world *world, uint32_t broker)
 {
     for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {
         struct producer *producer = producer_of(world, number);
-        if (!producer->links || !producer->links[broker].connected)
+        if (!producer->client.links || !producer->client.links[broker].connected)
             continue;
-        refresh_reset(world, producer, broker);
-        for (uint32_t i = 0; i < producer->topic->count; i++)
+        refresh_reset(world, &producer->client, broker);
+        for (uint32_t i = 0; i < producer->client.topic->count; i++)
             if (producer->backlogs[i].to == broker && producer->backlogs[i].request_count > 0)
                 carry(world, producer->backlogs[i].sent, broker, ANSWER_NOTHING);
     }
@@ -219,14 +208,14 @@ static void send_request(struct world *world, struct producer *producer,
         backlog->unsent = produced->next;
         carry(world, record, backlog->to, ANSWER_REQUEST);
     } while (backlog->unsent && !backlog->retries);
-    if (producer->plan->acks == ACKS_NONE) {
+    if (producer->client.plan->acks == ACKS_NONE) {
         while (backlog->oldest)
             finish(world, backlog, PRODUCE_ACKED, backlog->to);
         return;
     }
     backlog->requests[backlog->request_count++] =
         (struct request){.last = backlog->sent, .sent_ns = world->state.now_ns};
-    producer->links[backlog->to].requests++;
+    producer->client.links[backlog->to].requests++;
 }
 
 /* When the next request may leave; NS_MAX: not before an answer comes. A new leader gets nothing
@@ -238,13 +227,13 @@ static uint64_t ready_ns(const struct producer *producer, const struct record_qu
                                                 backlog->request_count == REQUESTS_MAX);
     if (!backlog->unsent || !leader || waits)
         return NS_MAX;
-    return max_u64(backlog->retry_ns, producer->links[leader].retry_ns);
+    return max_u64(backlog->retry_ns, producer->client.links[leader].retry_ns);
 }
 
 static uint64_t timeout_ns(const struct producer *producer, const struct record_queue *backlog)
 {
     return backlog->request_count
-               ? link_deadline_ns(producer, backlog->to, backlog->requests[0].sent_ns)
+               ? link_deadline_ns(&producer->client, backlog->to, backlog->requests[0].sent_ns)
                : NS_MAX;
 }
 
@@ -252,7 +241,7 @@ static uint64_t expiry_ns(const struct world *world, const struct producer *prod
                           const struct record_queue *backlog)
 {
     return backlog->oldest
-               ? record_of(world, backlog->oldest)->first_ns + producer->plan->give_up_ns
+               ? record_of(world, backlog->oldest)->first_ns + producer->client.plan->give_up_ns
                : NS_MAX;
 }
 
@@ -264,22 +253,22 @@ static void drain(struct world *world, struct producer *producer, struct record_
         send_request(world, producer, backlog);
         due_ns = NS_MAX;
     } else if (backlog->unsent && !backlog->known.leader) {
-        refresh_want(world, producer);
+        refresh_want(world, &producer->client);
     }
     due_ns = min_u64(due_ns, timeout_ns(producer, backlog));
     due_ns = min_u64(due_ns, expiry_ns(world, producer, backlog));
     if (due_ns < backlog->timer_ns)
-        producer_arm(world, &backlog->timer_ns, due_ns,
-                     (struct event){.kind = EVENT_PRODUCE,
-                                    .input = ANSWER_DUE,
-                                    .number = producer->number |
-                                              (uint64_t)(backlog - producer->backlogs) << 32});
+        client_arm(world, &backlog->timer_ns, due_ns,
+                   (struct event){.kind = EVENT_PRODUCE,
+                                  .input = ANSWER_DUE,
+                                  .number = producer->client.number |
+                                            (uint64_t)(backlog - producer->backlogs) << 32});
 }
 
 /* All requests in flight count as failed: the producer begins again with the oldest record. */
 static void rewind_backlog(struct producer *producer, struct record_queue *backlog)
 {
-    producer->links[backlog->to].requests -= backlog->request_count;
+    producer->client.links[backlog->to].requests -= backlog->request_count;
     backlog->request_count = 0;
     backlog->unsent = backlog->oldest;
     backlog->retries = true;
@@ -289,8 +278,8 @@ static void back_off(const struct world *world, struct producer *producer,
                      struct record_queue *backlog)
 {
     backlog->losses = 0;
-    backlog->retry_ns =
-        world->state.now_ns + producer_backoff_ns(producer, RETRY_BACKOFF_NS, ++backlog->failures);
+    backlog->retry_ns = world->state.now_ns +
+                        client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
 }
 
 /* News of an older epoch is ignored. A new leader is tried at once (KIP-951). */
@@ -305,26 +294,29 @@ static bool learn(struct record_queue *backlog, struct leader_news news)
 }
 
 /* A dial that fails is no try of the records: only the connection backs off. */
-void backlogs_disconnect(struct world *world, struct producer *producer, uint32_t broker)
+static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker)
 {
-    for (uint32_t i = 0; producer->links[broker].requests > 0; i++) {
+    struct producer *producer = producer_of(world, number);
+    for (uint32_t i = 0; producer->client.links[broker].requests > 0; i++) {
         struct record_queue *backlog = &producer->backlogs[i];
         if (backlog->to != broker || backlog->request_count == 0)
             continue;
         rewind_backlog(producer, backlog);
-        if (producer->links[broker].connected && backlog->known.leader == broker)
+        if (producer->client.links[broker].connected && backlog->known.leader == broker)
             back_off(world, producer, backlog);
         drain(world, producer, backlog);
     }
 }
 
-bool backlogs_take_listed(struct world *world, struct producer *producer)
+static bool backlogs_take_listed(struct world *world, uint32_t number)
 {
-    bool news = false, unread = producer->refresh.unread;
-    producer->refresh.unread = false;
-    for (struct record_queue *backlog = producer->backlogs, *end = backlog + producer->topic->count;
+    struct producer *producer = producer_of(world, number);
+    bool news = false, unread = producer->client.refresh.unread;
+    producer->client.refresh.unread = false;
+    for (struct record_queue *backlog = producer->backlogs,
+                             *end = backlog + producer->client.topic->count;
          backlog < end; backlog++) {
-        news |= unread && learn(backlog, backlog->listed);
+        news |= unread && learn(backlog, producer->client.listed[backlog - producer->backlogs]);
         if (backlog->oldest || backlog->request_count > 0)
             drain(world, producer, backlog);
     }
@@ -338,24 +330,25 @@ void producer_tick(struct world *world, uint32_t number)
     struct brokers *brokers = world->state.brokers;
     struct producer *producer = producer_of(world, number);
     uint32_t sequence = producer->sequence++;
-    uint32_t partition = producer->topic->first + sequence % producer->topic->count;
+    uint32_t partition = producer->client.topic->first + sequence % producer->client.topic->count;
     struct record_queue *backlog = backlog_of(producer, partition);
     if (brokers->stopped[partition])
         return;
     prefetch_partitions(world, partition);
-    uint32_t record = produced_add(brokers, (struct produced){.partition = partition,
-                                                              .client = number,
-                                                              .sequence = sequence,
-                                                              .acks = (uint8_t)producer->plan->acks,
-                                                              .first_ns = world->state.now_ns});
+    uint32_t record =
+        produced_add(brokers, (struct produced){.partition = partition,
+                                                .client = number,
+                                                .sequence = sequence,
+                                                .acks = (uint8_t)producer->client.plan->acks,
+                                                .first_ns = world->state.now_ns});
     world_emit(world,
                (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = record});
     *(backlog->oldest ? &record_of(world, backlog->newest)->next : &backlog->oldest) = record;
     backlog->newest = record;
     if (!backlog->unsent)
         backlog->unsent = record;
-    if (world->state.now_ns >= producer->refresh.stale_ns)
-        refresh_want(world, producer);
+    if (world->state.now_ns >= producer->client.refresh.stale_ns)
+        refresh_want(world, &producer->client);
     drain(world, producer, backlog);
 }
 
@@ -368,7 +361,7 @@ static void on_due(struct world *world, const struct event *event)
     while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
         finish(world, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
     if (timeout_ns(producer, backlog) <= world->state.now_ns)
-        link_close(world, producer, backlog->to);
+        link_close(world, &producer->client, backlog->to);
     backlog->timer_ns = NS_MAX;
     drain(world, producer, backlog);
 }
@@ -381,7 +374,7 @@ static void on_acked(struct world *world, struct producer *producer, struct reco
     while (backlog->oldest && backlog->oldest <= record)
         finish(world, backlog, PRODUCE_ACKED, event->node);
     while (backlog->request_count > 0 && backlog->requests[0].last <= record) {
-        producer->links[backlog->to].requests--;
+        producer->client.links[backlog->to].requests--;
         backlog->request_count--;
         for (uint32_t i = 0; i < backlog->request_count; i++)
             backlog->requests[i] = backlog->requests[i + 1];
@@ -401,7 +394,7 @@ static void on_refused(struct world *world, struct producer *producer, struct re
         return;
     if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
         learn(backlog, backlog->hinted);
-    refresh_want(world, producer);
+    refresh_want(world, &producer->client);
 }
 
 /* A retransmission is no new request: the timeout of the old one runs on. */
@@ -424,7 +417,7 @@ static bool is_current(const struct world *world, const struct producer *produce
     const struct produced *produced = record_of(world, record);
     if (produced->acks == ACKS_NONE)
         return event->input == ANSWER_NOTHING &&
-               producer->links[event->node].retry_ns <= world->state.now_ns;
+               producer->client.links[event->node].retry_ns <= world->state.now_ns;
     return backlog->request_count > 0 && backlog->to == event->node && record <= backlog->sent &&
            produced->outcome != PRODUCE_ACKED && produced->tries == event->number >> 32;
 }
@@ -448,7 +441,7 @@ static void on_answer(struct world *world, const struct event *event)
     else if (!is_current(world, producer, backlog, event))
         return;
     else if (answer == ANSWER_NOTHING)
-        link_close(world, producer, event->node);
+        link_close(world, &producer->client, event->node);
     else if (answer == ANSWER_LOST)
         on_lost(world, producer, backlog);
     else
@@ -458,9 +451,7 @@ static void on_answer(struct world *world, const struct event *event)
 
 void producer_event(struct world *world, struct event *event)
 {
-    if (event->kind == EVENT_METADATA)
-        refresh_event(world, event);
-    else if (event->input == ANSWER_REQUEST)
+    if (event->input == ANSWER_REQUEST)
         arrive(world, event);
     else if (event->input == ANSWER_DUE)
         on_due(world, event);

@@ -191,8 +191,9 @@ struct logged_command {
 struct brokers {
     uint64_t scenario; /* digest of the plan that this memory is for */
     const struct metadata_layout *layout;
-    struct arena arena;         /* holds the state of each partition */
-    struct producer *producers; /* [client - 1]: sim/cluster/brokers/producer.h */
+    struct arena arena;              /* holds the state of each partition */
+    struct network_client **clients; /* [client - 1]; NULL: it uses no topic */
+    struct producer *producers;      /* [client - 1]: sim/cluster/brokers/producer.h */
     uint32_t producer_count;
     const struct elector_rules *rules;
     struct elector_options options;

@@ -1,0 +1,318 @@
+#include "sim/cluster/brokers/network_client.h"
+
+#include <string.h>
+
+#include "sim/cluster/world/node.h"
+
+#define RECONNECT_BACKOFF_NS (50 * NS_PER_MS) /* reconnect.backoff.ms */
+#define BACKOFF_MAX_NS NS_PER_S
+#define DIAL_TIMEOUT_NS (10 * NS_PER_S)    /* socket.connection.setup.timeout.ms */
+#define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
+#define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */
+#define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* and TCP_RTO_MAX */
+
+void network_client_open(struct world *world, struct network_client *client, uint32_t number,
+                         const struct client_hooks *hooks)
+{
+    struct brokers *brokers = world->state.brokers;
+    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
+    const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
+    size_t links = (size_t)world->state.node_count + 1;
+    if (!client->links) {
+        client->links = arena_take(&brokers->arena, links, sizeof *client->links);
+        client->listed = arena_take(&brokers->arena, topic->count, sizeof *client->listed);
+    }
+    *client = (struct network_client){.hooks = hooks,
+                                      .plan = plan,
+                                      .topic = topic,
+                                      .number = number,
+                                      .key = rng_key(world->seed, RNG_PRODUCE, number, 0),
+                                      .links = client->links,
+                                      .listed = client->listed,
+                                      .refresh = {.timer_ns = NS_MAX}};
+    memset(client->links, 0, links * sizeof *client->links);
+    brokers->clients[number - 1] = client;
+}
+
+static uint64_t doubled(uint64_t ns, uint32_t times, uint64_t most_ns)
+{
+    for (; times > 0 && ns < most_ns; times--)
+        ns *= 2;
+    return min_u64(ns, most_ns);
+}
+
+static uint64_t next_draw(struct network_client *client)
+{
+    return chance_draw(~client->key, client->draws++);
+}
+
+uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
+{
+    uint64_t ns = doubled(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
+    return min_u64(chance_between(next_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
+}
+
+void client_arm(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
+{
+    if (at_ns >= *timer_ns)
+        return;
+    *timer_ns = max_u64(at_ns, world->state.now_ns);
+    queue_push(&world->queue, *timer_ns, event);
+}
+
+/* ---- connections ---- */
+
+void link_carry(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses)
+{
+    struct broker_link *link =
+        &network_client_of(world, message->client)->links[message->fails.node];
+    message->last_ns = &link->arrives_ns[message->label.from != RAFT_NONE];
+    if (net_client(world, message, bits) || world->state.tcp)
+        return;
+    struct event lost = message->fails;
+    lost.input = ANSWER_LOST;
+    queue_push(&world->queue,
+               world->state.now_ns + doubled(RETRANSMIT_NS, losses, RETRANSMIT_MAX_NS), lost);
+}
+
+uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns)
+{
+    uint64_t timeout_ns = client->plan->timeout_ns;
+    return sent_ns +
+           (client->links[broker].connected ? timeout_ns : min_u64(timeout_ns, DIAL_TIMEOUT_NS));
+}
+
+void link_accept(struct network_client *client, uint32_t broker)
+{
+    client->links[broker].connected = true;
+    client->links[broker].failures = 0;
+}
+
+void link_close(struct world *world, struct network_client *client, uint32_t broker)
+{
+    struct broker_link *link = &client->links[broker];
+    struct refresh *refresh = &client->refresh;
+    uint64_t now_ns = world->state.now_ns;
+    link->closed_ns = now_ns;
+    link->retry_ns = now_ns + client_backoff_ns(client, RECONNECT_BACKOFF_NS, ++link->failures);
+    link->arrives_ns[0] = link->arrives_ns[1] = 0;
+    if (refresh->to == broker) {
+        refresh->to = RAFT_NONE;
+        refresh->repeats = 0;
+        refresh->retry_ns =
+            now_ns + client_backoff_ns(client, RETRY_BACKOFF_NS, ++refresh->failures);
+    }
+    client->hooks->disconnected(world, client->number, broker);
+    link->connected = false;
+    refresh_want(world, client);
+}
+
+/* ---- metadata: at the broker ---- */
+
+struct leader_news leader_told(const struct world *world, uint32_t broker, uint32_t partition)
+{
+    const struct elector_rules *rules = world->state.brokers->rules;
+    const struct metadata_partition *known = partition_known(world, broker, partition);
+    return (struct leader_news){.leader = !known->leader && rules->local_fallback ? broker
+                                                                                  : known->leader,
+                                .epoch = rules->epochs ? known->leader_epoch : 0};
+}
+
+/* An event about the client's latest request. */
+static struct event refresh_event_of(const struct network_client *client, enum produce_answer what)
+{
+    return (struct event){.kind = EVENT_METADATA,
+                          .input = (uint8_t)what,
+                          .node = client->refresh.to,
+                          .number = client->number | (uint64_t)client->refresh.number << 32};
+}
+
+static struct record message_record(enum record_kind kind, const struct network_client *client,
+                                    enum produce_answer what)
+{
+    bool request = what == ANSWER_REQUEST, at_broker = request == (kind == RECORD_DELIVERED);
+    return (struct record){.kind = (uint8_t)kind,
+                           .message = request ? RAFT_MSG_METADATA : RAFT_MSG_METADATA_REPLY,
+                           .node = at_broker ? client->refresh.to : RAFT_NONE,
+                           .peer = at_broker ? RAFT_NONE : client->refresh.to,
+                           .index = client->number,
+                           .value = client->refresh.number};
+}
+
+/* Sends the request (ANSWER_REQUEST), its answer, or the reset of a broker that is down. */
+static void carry(struct world *world, struct network_client *client, enum produce_answer what)
+{
+    uint32_t broker = client->refresh.to;
+    struct client_message message = {
+        .client = client->number,
+        .label = what == ANSWER_REQUEST
+                     ? (struct raft_message){.kind = RAFT_MSG_METADATA, .to = broker}
+                     : (struct raft_message){.kind = RAFT_MSG_METADATA_REPLY, .from = broker},
+        .arrives = refresh_event_of(client, what),
+        .fails = refresh_event_of(client, ANSWER_NOTHING)};
+    if (what != ANSWER_NOTHING) {
+        world_emit(world, message_record(RECORD_SENT, client, what));
+        message.lost = message_record(RECORD_LOST, client, what);
+    }
+    link_carry(world, &message, next_draw(client), client->refresh.losses);
+}
+
+/* A broker opens its port for clients when it has read the metadata log. */
+static bool is_starting(const struct world *world, const struct network_client *client,
+                        uint32_t broker)
+{
+    return !partition_known(world, broker, client->topic->first)->assigned &&
+           !world->state.brokers->rules->local_fallback;
+}
+
+/* Equal metadata gives equal answers, unless a broker that knows no leader names itself. */
+static void list_leaders(const struct world *world, struct network_client *client, uint32_t broker)
+{
+    uint64_t digest = broker_of(world, broker)->metadata.digest;
+    if (digest == client->refresh.listed && !world->state.brokers->rules->local_fallback)
+        return;
+    client->refresh.listed = digest;
+    client->refresh.unread = true;
+    for (uint32_t i = 0; i < client->topic->count; i++)
+        client->listed[i] = leader_told(world, broker, client->topic->first + i);
+}
+
+/* Any broker answers from the metadata that it has applied, however old that is. */
+static void serve(struct world *world, struct network_client *client, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    if (!node->state.running || is_starting(world, client, event->node)) {
+        struct record lost = message_record(RECORD_LOST, client, ANSWER_REQUEST);
+        lost.detail = LOSS_DOWN;
+        world_emit(world, lost);
+        carry(world, client, ANSWER_NOTHING);
+        return;
+    }
+    link_accept(client, event->node);
+    if (node_defers(world, node, event))
+        return;
+    world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
+    world->state.events++;
+    list_leaders(world, client, event->node);
+    carry(world, client, ANSWER_ACKED);
+}
+
+void refresh_reset(struct world *world, struct network_client *client, uint32_t broker)
+{
+    if (client->refresh.to == broker)
+        carry(world, client, ANSWER_NOTHING);
+}
+
+/* ---- metadata: at the client ---- */
+
+/* Lower is better: the connection with the fewest requests in flight, else the broker that was
+ * dialed longest ago (leastLoadedNode). UINT64_MAX: it can take no request now. */
+static uint64_t load_of(const struct broker_link *link, uint64_t now_ns)
+{
+    if (link->connected)
+        return link->requests < REQUESTS_MAX ? link->requests : UINT64_MAX;
+    return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
+}
+
+/* Equals take turns, and clients begin with different brokers. 0: none can be asked now. */
+static uint32_t least_loaded(const struct world *world, const struct network_client *client)
+{
+    const struct raft_set *brokers = &world->state.scenario->brokers;
+    uint32_t count = world->state.node_count, best = RAFT_NONE;
+    uint64_t least = UINT64_MAX;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t id = (client->number - 1 + client->refresh.number + i) % count + 1;
+        uint64_t load = load_of(&client->links[id], world->state.now_ns);
+        if (raft_set_has(brokers, id) && load < least) {
+            least = load;
+            best = id;
+        }
+    }
+    return best;
+}
+
+static uint64_t refresh_due_ns(const struct network_client *client)
+{
+    const struct refresh *refresh = &client->refresh;
+    if (refresh->to)
+        return link_deadline_ns(client, refresh->to, refresh->sent_ns);
+    return refresh->wanted ? refresh->retry_ns : NS_MAX;
+}
+
+static void refresh_arm(struct world *world, struct network_client *client)
+{
+    client_arm(world, &client->refresh.timer_ns, refresh_due_ns(client),
+               refresh_event_of(client, ANSWER_DUE));
+}
+
+void refresh_want(struct world *world, struct network_client *client)
+{
+    client->refresh.wanted = true;
+    refresh_arm(world, client);
+}
+
+static void ask(struct world *world, struct network_client *client)
+{
+    struct refresh *refresh = &client->refresh;
+    refresh->to = least_loaded(world, client);
+    if (!refresh->to) {
+        refresh->retry_ns = world->state.now_ns + RECONNECT_BACKOFF_NS;
+        return;
+    }
+    refresh->number++;
+    refresh->losses = 0;
+    refresh->sent_ns = world->state.now_ns;
+    carry(world, client, ANSWER_REQUEST);
+}
+
+static void on_due(struct world *world, struct network_client *client)
+{
+    struct refresh *refresh = &client->refresh;
+    if (refresh->timer_ns != world->state.now_ns)
+        return;
+    refresh->timer_ns = NS_MAX;
+    bool due = refresh_due_ns(client) <= world->state.now_ns;
+    if (due && refresh->to)
+        link_close(world, client, refresh->to);
+    else if (due)
+        ask(world, client);
+    refresh_arm(world, client);
+}
+
+/* Answers without news come ever more seldom. So while a dead broker is still the leader, the
+ * client soon asks only once a second, and learns of the next leader half a second late. */
+static void on_answer(struct world *world, struct network_client *client)
+{
+    struct refresh *refresh = &client->refresh;
+    world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_ACKED));
+    refresh->wanted = false;
+    refresh->failures = 0;
+    refresh->repeats = client->hooks->take_listed(world, client->number) ? 0 : refresh->repeats + 1;
+    refresh->to = RAFT_NONE;
+    refresh->retry_ns =
+        world->state.now_ns + client_backoff_ns(client, RETRY_BACKOFF_NS, refresh->repeats);
+    refresh->stale_ns = world->state.now_ns + METADATA_AGE_NS;
+    refresh_arm(world, client);
+}
+
+void refresh_event(struct world *world, struct event *event)
+{
+    struct network_client *client = network_client_of(world, (uint32_t)event->number);
+    struct refresh *refresh = &client->refresh;
+    if (event->input == ANSWER_DUE) {
+        on_due(world, client);
+        return;
+    }
+    if (!refresh->to || refresh->number != event->number >> 32)
+        return;
+    if (event->input == ANSWER_REQUEST) {
+        serve(world, client, event);
+    } else if (event->input == ANSWER_ACKED) {
+        on_answer(world, client);
+    } else if (event->input == ANSWER_LOST) {
+        refresh->losses++;
+        carry(world, client, ANSWER_REQUEST);
+    } else {
+        link_close(world, client, refresh->to);
+    }
+}
