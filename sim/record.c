@@ -37,6 +37,7 @@ static const char *const losses[] = {LOSSES(X)};
 static const char *const stalls[] = {STALLS(X)};
 static const char *const disconnects[] = {DISCONNECTS(X)};
 #undef X
+static const char *const coordinator_news[] = {"found", "lost", "wait began", "wait ended"};
 
 static const char *start_name(uint8_t how)
 {
@@ -66,6 +67,8 @@ const char *record_detail_name(const struct record *record)
         return stalls[record->detail];
     case DETAIL_DISCONNECT:
         return disconnects[record->detail];
+    case DETAIL_COORDINATOR:
+        return coordinator_news[record->detail];
     case DETAIL_ROLE:
         return raft_role_name(record->detail);
     case DETAIL_NOTE:

@@ -144,7 +144,11 @@
       "your Raft library reported a lower applied index than before")                              \
     X(WRONG_VOTER, "wrong_voter", 0, "member", "index", "counted", NONE,                           \
       "your Raft library disagrees with its own log about whether this member is a voter")         \
-    X(USER_LOG, "user_log", 0, "", "", "line", NONE, "your own code logged a line")
+    X(USER_LOG, "user_log", 0, "", "", "line", NONE, "your own code logged a line")                \
+    X(CONSUMED, "consumed", 0, "", "client", "produced", NONE,                                     \
+      "a consumer received the records of a partition up to the given one")                        \
+    X(COORDINATOR, "coordinator", 0, "broker", "client", "", COORDINATOR,                          \
+      "a consumer found or lost its group's coordinator, or began or ended a wait for it")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,
@@ -179,7 +183,8 @@ enum record_detail {
     DETAIL_CALL,
     DETAIL_OUTCOME,
     DETAIL_STALL,
-    DETAIL_DISCONNECT
+    DETAIL_DISCONNECT,
+    DETAIL_COORDINATOR
 };
 
 #define LOSSES(X)                                                                                  \
@@ -227,6 +232,15 @@ enum stall_reason { STALLS(X) };
 #define X(id, name) DISCONNECT_##id,
 enum disconnect { DISCONNECTS(X) };
 #undef X
+
+/* From BLOCKS until UNBLOCKS, the consumer cannot read some or all partitions because it waits for
+ * its coordinator. */
+enum coordinator_news {
+    COORDINATOR_FOUND,
+    COORDINATOR_LOST,
+    COORDINATOR_BLOCKS,
+    COORDINATOR_UNBLOCKS
+};
 
 enum call_kind { CALL_COMMAND, CALL_READ };
 

@@ -310,7 +310,8 @@ static cJSON *record_row(size_t index)
                                           [DETAIL_CALL] = "a command, or a read",
                                           [DETAIL_OUTCOME] = "how it ended",
                                           [DETAIL_STALL] = "why it waited",
-                                          [DETAIL_DISCONNECT] = "why"};
+                                          [DETAIL_DISCONNECT] = "why",
+                                          [DETAIL_COORDINATOR] = "why"};
     const struct record_info *info = record_info((enum record_kind)index);
     cJSON *row = new_row(info->name, info->help);
     add(row, "peer", info->peer);

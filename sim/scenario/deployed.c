@@ -7,6 +7,7 @@
 #include "sim/config/lookup/lookup.h"
 #include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/system_rows.h"
 #include "sim/scenario/system_tools.h"
 
@@ -19,6 +20,7 @@ static const struct broker_setting {
     /* VALUE_NEVER: a switch that makes the time 0 when it is off. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
     bool of_topic_only; /* only a topic's configuration has it */
+    bool of_offsets;    /* applies only to the offsets topic */
 } broker_settings[] = {
 #define BROKER_SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/scenario.h"
@@ -57,6 +59,7 @@ struct deployment {
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct topic *topics;
     size_t topic_count;
+    cJSON *offsets;         /* the offsets topic; NULL: there is no consumer */
     struct text overridden; /* keys of the scenario that win over the file */
 };
 
@@ -106,8 +109,10 @@ static void want_settings(struct deployment *deployment)
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics)
         return;
+    deployment->offsets = offsets_topic_add(deployment->json);
     for (size_t i = 0; i < countof(broker_settings); i++)
-        if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS))
+        if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
+            (deployment->offsets || !broker_settings[i].of_offsets))
             want(deployment, (struct wanted){.name = broker_settings[i].name},
                  (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
     /* Topics of a wrong type are refused when the scenario is read. */
@@ -138,7 +143,8 @@ static struct hit *hit_of(struct deployment *deployment, const struct found_sett
     const struct row *row = &deployment->rows[finding->setting];
     if (!finding->topic && !(row->broker && row->broker->of_topic_only))
         return &deployment->hits[finding->setting];
-    bool fits = finding->topic && row->broker && strcmp(row->broker->part, "topics") == 0;
+    bool fits = finding->topic && row->broker && !row->broker->of_offsets &&
+                strcmp(row->broker->part, "topics") == 0;
     for (size_t i = 0; fits && i < deployment->topic_count; i++)
         if (strcmp(deployment->topics[i].name, finding->topic) == 0)
             return &deployment->topics[i].hits[row->broker - broker_settings];
@@ -269,7 +275,8 @@ static void set_of_all_brokers(struct deployment *deployment, const struct broke
         set_key(deployment, root, setting->part, "{}");
     set_of_broker(deployment, json_member(root, setting->part), setting, number);
     for (size_t t = 0; strcmp(setting->part, "topics") == 0 && t < deployment->topic_count; t++)
-        set_of_broker(deployment, deployment->topics[t].object, setting, number);
+        if (!setting->of_offsets || deployment->topics[t].object == deployment->offsets)
+            set_of_broker(deployment, deployment->topics[t].object, setting, number);
 }
 
 /* What is set for single topics comes last, and wins. */
@@ -510,6 +517,11 @@ static bool take_named(struct deployment *deployment, const struct named *named,
         return refuse(error,
                       "--set %.200s: this is a broker setting, but the scenario has no \"topics\"",
                       named->item);
+    if (named->broker && named->broker->of_offsets && !deployment->offsets)
+        return refuse(
+            error,
+            "--set %.200s: this setting affects only consumers, but no client has \"consume\"",
+            named->item);
     if (named->broker) {
         set_of_all_brokers(deployment, named->broker, value.number);
         return true;

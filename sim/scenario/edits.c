@@ -61,7 +61,8 @@ static void offer_topics(const struct scenario *scenario, struct in_force *key)
         const struct metadata_topic *topic = &scenario->topics[i];
         snprintf(part, sizeof part, "topics[%u].", i);
         offer(key, part, "replication_factor", short_count(topic->replication_factor),
-              "replication.factor");
+              topic == scenario->offsets ? "offsets.topic.replication.factor"
+                                         : "replication.factor");
         offer(key, part, "min_insync_replicas", short_count(topic->min_insync),
               "min.insync.replicas");
         offer(key, part, "unclean_leader_election", switch_text(topic->unclean),

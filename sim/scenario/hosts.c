@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/scenario/groups.h"
 #include "sim/scenario/read.h"
 
 /* A clock may run up to 100 times as fast, or nearly stand still; never backwards. */
@@ -79,6 +80,7 @@ static bool read_propose(struct reader *reader, const cJSON *value, void *member
 static bool read_acks(struct reader *reader, const cJSON *value, void *member);
 
 static bool read_produce(struct reader *reader, const cJSON *value, void *member);
+static bool read_consume(struct reader *reader, const cJSON *value, void *member);
 static bool read_read(struct reader *reader, const cJSON *value, void *member);
 
 static bool read_at(struct reader *reader, const cJSON *value, void *member)
@@ -94,6 +96,9 @@ const struct field client_fields[] = {
     {PART(
         "produce", read_produce, "produce",
         "sends records to a topic at intervals; cannot be combined with \"propose\" or \"read\"")},
+    {PART("consume", read_consume, "consume",
+          "reads a topic from its beginning, as the only member of a consumer group; cannot be "
+          "combined with \"propose\", \"read\" or \"produce\"")},
     {.name = "timeout",
      .kind = FIELD_DURATION,
      .offset = offsetof(struct client_plan, timeout_ns),
@@ -199,6 +204,27 @@ const struct field produce_fields[] = {
     {0},
 };
 
+const struct field consume_fields[] = {
+    {PART("topic", bind_topic, "topic", "the topic to read, which must have a producer"),
+     .offset = offsetof(struct client_plan, topic), .required = true},
+    {.name = "group",
+     .kind = FIELD_TEXT,
+     .offset = offsetof(struct client_plan, group),
+     .required = true,
+     .help = "the group's name, which selects its coordinator's partition of " OFFSETS_TOPIC
+             ". That topic has 50 partitions and 3 replicas, unless \"topics\" or the broker "
+             "settings say otherwise"},
+    {.name = "from",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, from_ns),
+     .help = "when the consumer starts; default: 0s"},
+    {.name = "until",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, until_ns),
+     .help = "when the consumer stops; default: the end of the run"},
+    {0},
+};
+
 static bool check_times(const struct reader *reader, const cJSON *value,
                         const struct distribution *every, uint64_t from_ns, uint64_t until_ns)
 {
@@ -208,7 +234,7 @@ static bool check_times(const struct reader *reader, const cJSON *value,
     if (scenario->duration_given && from_ns >= scenario->duration_ns)
         return refuse_value(reader, json_member(value, "from"),
                             "this time must be before the run ends (see \"duration\")");
-    return distribution_high(every) > 0 ||
+    return !every || distribution_high(every) > 0 ||
            refuse_value(reader, json_member(value, "every"), "expected a time above 0");
 }
 
@@ -282,11 +308,24 @@ static bool read_produce(struct reader *reader, const cJSON *value, void *member
            check_commands(reader, value, client) && check_patience(reader, value, client);
 }
 
+static bool read_consume(struct reader *reader, const cJSON *value, void *member)
+{
+    struct client_plan *client = member;
+    if (!reader->scenario->layout.partition_count)
+        return refuse_key(reader, value, "\"consume\" requires \"topics\" in the scenario");
+    client->kind = CLIENT_CONSUMES;
+    client->timeout_ns = 30 * NS_PER_S; /* request.timeout.ms */
+    reader->scenario->consumer_count++;
+    return bind_fields(reader, value, consume_fields, client) &&
+           check_kafka_name(reader, json_member(value, "group"), client->group) &&
+           check_times(reader, value, NULL, client->from_ns, client->until_ns);
+}
+
 static bool check_client(const struct reader *reader, const cJSON *value,
                          const struct client_plan *client)
 {
     const char *given = client->keys_given ? "keys" : client->timeout_given ? "timeout" : NULL;
-    if (client->kind == CLIENT_PRODUCES && given)
+    if (client_uses_topic(client) && given)
         return refuse_key(reader, json_member(value, given),
                           "this key applies only to a client with \"propose\" or \"read\"");
     return client->timeout_ns > 0 ||
@@ -296,20 +335,24 @@ static bool check_client(const struct reader *reader, const cJSON *value,
 static bool read_client(struct reader *reader, const cJSON *value, struct client_plan *client)
 {
     bool proposes = json_member(value, "propose"), produces = json_member(value, "produce");
-    bool reads = json_member(value, "read");
+    bool reads = json_member(value, "read"), consumes = json_member(value, "consume");
     client->until_ns = client->read.until_ns = NS_MAX;
     client->timeout_ns = NS_PER_S;
     client->keys = 1;
     client->kind = CLIENT_READS;
-    if (cJSON_IsObject(value) && produces && (proposes || reads))
-        return refuse_value(reader, value, "expected \"%s\" or \"produce\", got both",
-                            proposes ? "propose" : "read");
+    if (cJSON_IsObject(value) && (proposes || reads) + produces + consumes > 1)
+        return refuse_value(reader, value, "expected \"%s\" or \"%s\", got both",
+                            proposes ? "propose"
+                            : reads  ? "read"
+                                     : "produce",
+                            consumes ? "consume" : "produce");
     if (!bind_fields(reader, value, client_fields, client))
         return false;
-    if (!proposes && !produces && !reads)
-        return refuse_value(reader, value, "a client needs \"propose\", \"read\" or \"produce\"");
-    client->listens =
-        !produces && (client->placed || client->one_at_a_time || client->timeout_given);
+    if (!proposes && !produces && !reads && !consumes)
+        return refuse_value(reader, value,
+                            "a client needs \"propose\", \"read\", \"produce\" or \"consume\"");
+    client->listens = !client_uses_topic(client) &&
+                      (client->placed || client->one_at_a_time || client->timeout_given);
     reader->scenario->any_calls |= reads || client->listens;
     if (client->listens && !client->timeout_given)
         client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,
@@ -339,5 +382,5 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     for (const cJSON *client = value->child; client; client = client->next)
         if (!read_client(reader, client, &scenario->clients[scenario->client_count++]))
             return false;
-    return check_keys(reader, value);
+    return check_keys(reader, value) && groups_complete(reader, value);
 }

@@ -8,6 +8,7 @@
 
 #include "sim/base/input.h"
 #include "sim/scenario/find.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/measurement.h"
 #include "sim/scenario/settings.h"
 
@@ -106,7 +107,7 @@ const struct field scenario_fields[] = {
     {PART("topics", read_topics, "topics", "the topics that brokers store")},
     {PART("elector", read_elector, "elector", "how partition leaders are chosen")},
     {PART("clients", read_clients, "clients",
-          "clients that propose commands, read or produce records")},
+          "clients that propose commands, read, or produce or consume records")},
     {PART("timeline", read_timeline, "timeline", "faults and operations that happen once")},
     {PART("chaos", read_chaos, "chaos", "faults and operations that repeat")},
     {PART("until", read_until, "until",
@@ -214,7 +215,7 @@ static void listen_for_stalls(struct scenario *scenario)
     scenario->any_calls |= scenario->stalls_apply;
     for (uint32_t i = 0; scenario->stalls_apply && i < scenario->client_count; i++) {
         struct client_plan *client = &scenario->clients[i];
-        if (client->kind == CLIENT_PRODUCES || client->listens)
+        if (client_uses_topic(client) || client->listens)
             continue;
         client->listens = true;
         client->timeout_ns =
@@ -274,9 +275,10 @@ static char *portable_text(const cJSON *root)
     return text;
 }
 
-static bool bind_scenario(struct scenario *scenario, const struct json *json, struct error *error)
+static bool bind_scenario(struct scenario *scenario, struct json *json, struct error *error)
 {
     struct reader reader = {json, scenario, error};
+    offsets_topic_complete(json);
     scenario->seed = 1;
     scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
@@ -372,10 +374,11 @@ static void close_network(struct scenario *scenario)
 
 static void close_rest(struct scenario *scenario)
 {
-    for (uint32_t i = 0; i < scenario->client_count; i++)
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
         distribution_close(&scenario->clients[i].every);
-    for (uint32_t i = 0; i < scenario->client_count; i++)
         distribution_close(&scenario->clients[i].read.every);
+        free(scenario->clients[i].group);
+    }
     for (uint32_t i = 0; i < scenario->window_count; i++)
         free(scenario->windows[i].name);
     close_names(&scenario->continue_after);

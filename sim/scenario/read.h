@@ -56,6 +56,8 @@ void elector_default(struct scenario *scenario);
 /* Where partitions are, at first and after each reassignment: known once the rest is read. */
 bool lay_out(const struct reader *reader);
 void topics_close(struct scenario *scenario);
+/* Checks the name of a topic or group. */
+bool check_kafka_name(const struct reader *reader, const cJSON *value, const char *name);
 /* Frees what the timeline and chaos own; what the expectations own. */
 void items_close(struct scenario *scenario);
 void expectations_close(struct expectations *expectations);
@@ -70,7 +72,7 @@ bool check_name(const struct reader *reader, const cJSON *value, const char *nam
 extern const struct field scenario_fields[], cluster_fields[], override_fields[], raft_fields[],
     start_fields[], network_fields[], link_fields[], connection_fields[], interface_fields[],
     rule_fields[], disk_fields[], clock_fields[], client_fields[], propose_fields[], read_fields[],
-    produce_fields[], topic_fields[], elector_fields[], timeline_fields[], chaos_fields[],
-    condition_fields[], sweep_fields[], measured_fields[];
+    produce_fields[], consume_fields[], topic_fields[], elector_fields[], timeline_fields[],
+    chaos_fields[], condition_fields[], sweep_fields[], measured_fields[];
 
 #endif

@@ -55,7 +55,7 @@ struct link_class {
     uint32_t fifo;               /* 0: unordered; 1: messages of a link arrive in order */
 };
 
-enum client_kind { CLIENT_PROPOSES, CLIENT_PRODUCES, CLIENT_READS };
+enum client_kind { CLIENT_PROPOSES, CLIENT_PRODUCES, CLIENT_READS, CLIENT_CONSUMES };
 /* Whom a client asks: who it believes leads, each node in turn, or one node while it answers. */
 enum ask { ASK_LEADER, ASK_ANY, ASK_SAME };
 /* What its reads are owed: all that anybody was told before; all that itself was told; nothing. */
@@ -81,14 +81,22 @@ struct client_plan {
     bool one_at_a_time;   /* propose: the next command is due so long after the last answer */
     bool listens;         /* it learns whom to ask from answers and silence, not at once */
     uint32_t ask;         /* propose: enum ask */
-    uint32_t topic;       /* produce: position in topics */
+    uint32_t topic;       /* produce, consume: position in topics */
     uint32_t acks;        /* produce: enum acks */
     uint64_t timeout_ns;  /* an answer that is not there by then counts as lost */
     uint64_t bytes;       /* of each command or record; 0: next to nothing */
     uint64_t give_up_ns;  /* produce: after so long its outcome is unknown for good */
     struct raft_set near; /* the nodes that it is beside; not placed: all */
     uint64_t from_ns, until_ns;
+    char *group;                    /* consume: a plain ASCII name; NULL for other clients */
+    uint32_t coordinator_partition; /* consume: its offsets partition, as a number in the layout */
 };
+
+/* Does the client talk to brokers, and not to Raft? */
+static inline bool client_uses_topic(const struct client_plan *plan)
+{
+    return plan->kind == CLIENT_PRODUCES || plan->kind == CLIENT_CONSUMES;
+}
 
 /* Fires at the count-th record of this kind (of this node, if given). */
 struct condition {
@@ -243,8 +251,9 @@ struct scenario {
     struct distribution shutdown;      /* of a process that has handed over, until it is gone */
     uint32_t step_in;                  /* enum step_scope, as the scenario gives it */
     bool has_election_step, startup_of_preset;
-    bool warm_start; /* nodes that start at 0 need no `startup` */
-    uint32_t client_count;
+    bool warm_start;                      /* nodes that start at 0 need no `startup` */
+    const struct metadata_topic *offsets; /* one of `topics`; NULL: there is no consumer */
+    uint32_t client_count, consumer_count;
     struct client_plan *clients;
     bool any_reads;      /* some client reads: the answers of clients are judged */
     bool delays_writes;  /* an action slows or stalls a disk */
@@ -272,6 +281,17 @@ struct scenario {
 static inline bool scenario_is_kraft(const struct scenario *scenario)
 {
     return scenario->nodes[1].backend.fetches;
+}
+
+static inline bool is_offsets_partition(const struct scenario *scenario, uint32_t partition)
+{
+    return scenario->offsets && partition - scenario->offsets->first < scenario->offsets->count;
+}
+
+/* Counts the partitions outside the offsets topic. */
+static inline uint32_t data_partition_count(const struct scenario *scenario)
+{
+    return scenario->layout.partition_count - (scenario->offsets ? scenario->offsets->count : 0);
 }
 
 /* What waits for a disk write at a node with that host, if no action says it. */

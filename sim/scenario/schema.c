@@ -178,6 +178,7 @@ static const struct {
     {"propose", propose_fields, NULL},
     {"read", read_fields, NULL},
     {"produce", produce_fields, NULL},
+    {"consume", consume_fields, NULL},
     {"topic_plan", topic_fields, NULL},
     {"elector", elector_fields, NULL},
     {"condition", condition_fields, NULL},

@@ -10,6 +10,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/deployed.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/samples.h"
 
@@ -245,9 +246,11 @@ static bool apply_alias(const struct change *change, const struct alias *alias)
     if (!alias->list && json_member(root, alias->needs))
         return apply_alias_at(change, alias, 0);
     const cJSON *list = alias->list ? json_member(root, alias->list) : NULL;
+    const cJSON *offsets = offsets_topic_add(change->json); /* has settings of its own */
     bool found = false;
     for (int i = 0; cJSON_IsArray(list) && i < cJSON_GetArraySize(list); i++) {
-        if (!json_member(cJSON_GetArrayItem(list, i), alias->needs))
+        const cJSON *item = cJSON_GetArrayItem(list, i);
+        if (item == offsets || !json_member(item, alias->needs))
             continue;
         if (!apply_alias_at(change, alias, i))
             return false;
@@ -384,6 +387,8 @@ static bool apply_any(const struct change *change)
         return apply_objective(change);
     if (is_elector(change->text))
         return apply_elector(change);
+    if (setting_affects(change->text, "topics"))
+        offsets_topic_add(change->json);
     return is_backend(change->text) ? apply_backend(change) : apply(change);
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/read.h"
 
 enum { TOPIC_NAME_MAX = 249 /* Kafka's limit */ };
@@ -76,7 +77,7 @@ const struct field topic_fields[] = {
     {0},
 };
 
-static bool check_topic_name(const struct reader *reader, const cJSON *value, const char *name)
+bool check_kafka_name(const struct reader *reader, const cJSON *value, const char *name)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "_-.";
@@ -86,6 +87,13 @@ static bool check_topic_name(const struct reader *reader, const cJSON *value, co
             reader, value,
             "expected a name of at most %d letters, digits, \".\", \"_\" and \"-\", got %s",
             TOPIC_NAME_MAX, text_shown(name).text);
+    return true;
+}
+
+static bool check_topic_name(const struct reader *reader, const cJSON *value, const char *name)
+{
+    if (!check_kafka_name(reader, value, name))
+        return false;
     return scenario_topic(reader->scenario, name) == reader->scenario->layout.topic_count ||
            refuse_value(reader, value, "duplicate topic name %s", text_shown(name).text);
 }
@@ -97,6 +105,13 @@ static bool check_topic(const struct reader *reader, const cJSON *value, const s
     if (!check_topic_name(reader, json_member(value, "name"), topic->name))
         return false;
     uint32_t brokers = raft_set_count(&scenario->brokers);
+    if (topic->replication_factor > brokers && strcmp(topic->name, OFFSETS_TOPIC) == 0)
+        return refuse_value(
+            reader, json_member(value, "replication_factor"),
+            "Kafka cannot create " OFFSETS_TOPIC " with %u replicas on %s, so no group could read; "
+            "lower offsets.topic.replication.factor, or list that topic with its "
+            "\"replication_factor\"",
+            (unsigned)topic->replication_factor, short_counted(brokers, "broker").text);
     if (topic->replication_factor > brokers)
         return refuse_value(reader, json_member(value, "replication_factor"),
                             "expected at most %u (the number of %s), got %u", brokers,

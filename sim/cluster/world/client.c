@@ -54,7 +54,8 @@ static void schedule(struct world *world, uint32_t number, uint64_t from_ns)
 void clients_begin(struct world *world)
 {
     for (uint32_t i = 0; i < world->state.scenario->client_count; i++)
-        if (world->state.scenario->clients[i].kind != CLIENT_READS)
+        if (world->state.scenario->clients[i].kind != CLIENT_READS &&
+            world->state.scenario->clients[i].kind != CLIENT_CONSUMES)
             schedule(world, i + 1, world->state.scenario->clients[i].from_ns);
     calls_begin(world);
 }

@@ -85,6 +85,7 @@ static const char *detail_key(enum record_detail detail)
     case DETAIL_ELECTOR:
     case DETAIL_STALL:
     case DETAIL_DISCONNECT:
+    case DETAIL_COORDINATOR:
         return "why";
     case DETAIL_START:
         return "how";

@@ -1,0 +1,114 @@
+#include "sim/scenario/groups.h"
+
+#include <string.h>
+
+#include "sim/scenario/scenario.h"
+
+/* ---- the offsets topic ---- */
+
+static const cJSON *first_consumer(const cJSON *root)
+{
+    const cJSON *clients = json_member(root, "clients");
+    for (const cJSON *one = cJSON_IsArray(clients) ? clients->child : NULL; one; one = one->next)
+        if (json_member(one, "consume"))
+            return json_member(one, "consume");
+    return NULL;
+}
+
+/* An error in the new value is reported at the place of `origin`. */
+static cJSON *new_value(struct json *json, const cJSON *origin, const char *text)
+{
+    struct json parsed;
+    struct error ignored;
+    struct json_mark mark = json->marks[origin->valueint];
+    must(json_open(&parsed, "", text, strlen(text), &ignored));
+    cJSON *value = parsed.root;
+    parsed.root = NULL;
+    json_close(&parsed);
+    mark.parent = (uint32_t)origin->valueint;
+    json_adopt(json, value, &mark);
+    return value;
+}
+
+cJSON *offsets_topic_add(struct json *json)
+{
+    const cJSON *consumer = first_consumer(json->root);
+    cJSON *topics = json_member(json->root, "topics");
+    if (!consumer || !cJSON_IsArray(topics))
+        return NULL;
+    for (cJSON *topic = topics->child; topic; topic = topic->next) {
+        const char *name = cJSON_GetStringValue(json_member(topic, "name"));
+        if (name && strcmp(name, OFFSETS_TOPIC) == 0)
+            return topic;
+    }
+    cJSON *topic = new_value(json, consumer, "{\"name\": \"" OFFSETS_TOPIC "\"}");
+    json->marks[topic->valueint].parent = (uint32_t)topics->valueint;
+    json->marks[topic->valueint].position = (uint32_t)cJSON_GetArraySize(topics);
+    must(cJSON_AddItemToArray(topics, topic));
+    return topic;
+}
+
+void offsets_topic_complete(struct json *json)
+{
+    static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};
+    cJSON *topic = offsets_topic_add(json);
+    for (size_t i = 0; topic && i < countof(defaults); i++)
+        if (!json_member(topic, defaults[i][0]))
+            cJSON_AddItemToObject(topic, defaults[i][0], new_value(json, topic, defaults[i][1]));
+}
+
+/* ---- groups ---- */
+
+/* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
+static uint32_t group_hash(const char *group)
+{
+    uint32_t hash = 0;
+    for (; *group; group++)
+        hash = 31 * hash + (uint8_t)*group;
+    return (hash > INT32_MAX ? 0 - hash : hash) & INT32_MAX;
+}
+
+static bool check_consumer(const struct reader *reader, const cJSON *value,
+                           const struct client_plan *consumer)
+{
+    const struct scenario *scenario = reader->scenario;
+    bool has_producer = false;
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *other = &scenario->clients[i];
+        has_producer |= other->kind == CLIENT_PRODUCES && other->topic == consumer->topic &&
+                        other->from_ns < consumer->until_ns;
+        if (other < consumer && other->group && strcmp(other->group, consumer->group) == 0)
+            return refuse_value(reader, json_member(value, "group"),
+                                "duplicate group %s: raftsim simulates one consumer per group",
+                                text_shown(consumer->group).text);
+    }
+    return has_producer ||
+           refuse_value(reader, json_member(value, "topic"),
+                        "this consumer would have nothing to read: add a client with \"produce\" "
+                        "for topic %s%s",
+                        text_shown(scenario->topic_names[consumer->topic]).text,
+                        consumer->until_ns == NS_MAX ? "" : " that starts before it stops");
+}
+
+bool groups_complete(const struct reader *reader, const cJSON *clients)
+{
+    struct scenario *scenario = reader->scenario;
+    struct client_plan *plan = scenario->clients;
+    if (!scenario->consumer_count)
+        return true;
+    const struct metadata_topic *offsets =
+        &scenario->topics[scenario_topic(scenario, OFFSETS_TOPIC)];
+    scenario->offsets = offsets;
+    for (const cJSON *client = clients->child; client; client = client->next, plan++) {
+        const cJSON *value = json_member(client, plan->group ? "consume" : "produce");
+        if (value && &scenario->topics[plan->topic] == offsets)
+            return refuse_value(reader, json_member(value, "topic"),
+                                "clients cannot use the internal topic " OFFSETS_TOPIC);
+        if (!plan->group)
+            continue;
+        if (!check_consumer(reader, value, plan))
+            return false;
+        plan->coordinator_partition = offsets->first + group_hash(plan->group) % offsets->count;
+    }
+    return true;
+}

@@ -1,0 +1,17 @@
+/* Consumer groups, and the offsets topic whose partition leaders coordinate them. */
+#ifndef SIM_SCENARIO_GROUPS_H
+#define SIM_SCENARIO_GROUPS_H
+
+#include "sim/scenario/bind.h"
+
+#define OFFSETS_TOPIC "__consumer_offsets"
+
+/* Returns the offsets topic, which is appended to "topics" if it is missing, so that settings and
+ * comparisons treat it like any other topic. Returns NULL if the scenario has no consumer. */
+cJSON *offsets_topic_add(struct json *json);
+/* Also fills in Kafka's defaults. Call it after all settings have been applied. */
+void offsets_topic_complete(struct json *json);
+/* Checks the consumers against the other clients, and finds their coordinators' partitions. */
+bool groups_complete(const struct reader *reader, const cJSON *clients);
+
+#endif
