@@ -201,6 +201,10 @@ const struct field produce_fields[] = {
      .offset = offsetof(struct client_plan, give_up_ns),
      .help = "time after which the producer stops retrying a record, leaving its outcome unknown; "
              "default: 120s"},
+    {PART("buffer", bind_size, "size",
+          "memory for the unacknowledged records of all partitions (buffer.memory). While it is "
+          "full, new records wait; default: 32MiB"),
+     .offset = offsetof(struct client_plan, buffer_bytes)},
     {0},
 };
 
@@ -295,6 +299,15 @@ static bool check_patience(const struct reader *reader, const cJSON *value,
                         short_duration(client->give_up_ns).text);
 }
 
+static bool check_buffer(const struct reader *reader, const cJSON *value,
+                         const struct client_plan *client)
+{
+    const cJSON *buffer = json_member(value, "buffer");
+    return !buffer || client->buffer_bytes >= batch_buffer_bytes(client) ||
+           refuse_value(reader, buffer, "the buffer must hold at least one batch, which is %lluB",
+                        (unsigned long long)batch_buffer_bytes(client));
+}
+
 static bool read_produce(struct reader *reader, const cJSON *value, void *member)
 {
     struct client_plan *client = member;
@@ -304,8 +317,10 @@ static bool read_produce(struct reader *reader, const cJSON *value, void *member
     client->acks = ACKS_ALL;
     client->timeout_ns = 30 * NS_PER_S;
     client->give_up_ns = 120 * NS_PER_S;
+    client->buffer_bytes = 32 << 20;
     return bind_fields(reader, value, produce_fields, client) &&
-           check_commands(reader, value, client) && check_patience(reader, value, client);
+           check_buffer(reader, value, client) && check_commands(reader, value, client) &&
+           check_patience(reader, value, client);
 }
 
 static bool read_consume(struct reader *reader, const cJSON *value, void *member)

@@ -88,6 +88,7 @@ struct client_plan {
     uint64_t give_up_ns;  /* produce: after so long its outcome is unknown for good */
     struct raft_set near; /* the nodes that it is beside; not placed: all */
     uint64_t from_ns, until_ns;
+    uint64_t buffer_bytes;          /* produce: buffer.memory */
     char *group;                    /* consume: a plain ASCII name; NULL for other clients */
     uint32_t coordinator_partition; /* consume: its offsets partition, as a number in the layout */
 };
@@ -96,6 +97,15 @@ struct client_plan {
 static inline bool client_uses_topic(const struct client_plan *plan)
 {
     return plan->kind == CLIENT_PRODUCES || plan->kind == CLIENT_CONSUMES;
+}
+
+/* Kafka's batch.size, and the bytes that its format adds to a batch and to a small record. */
+enum { BATCH_BYTES = 16384, BATCH_HEADER_BYTES = 61, RECORD_HEADER_BYTES = 9 };
+
+/* A batch takes this much of its producer's buffer, however few records it holds. */
+static inline uint64_t batch_buffer_bytes(const struct client_plan *plan)
+{
+    return max_u64(BATCH_BYTES, BATCH_HEADER_BYTES + RECORD_HEADER_BYTES + plan->bytes);
 }
 
 /* Fires at the count-th record of this kind (of this node, if given). */
