@@ -106,7 +106,11 @@ enum raft_role {
     X(END_EPOCH, "end_epoch", BACKEND, NOTHING)                                                    \
     X(END_EPOCH_REPLY, "end_epoch_reply", BACKEND, NOTHING)                                        \
     X(METADATA, "metadata", BROKER, NOTHING)                                                       \
-    X(METADATA_REPLY, "metadata_reply", BROKER, NOTHING)
+    X(METADATA_REPLY, "metadata_reply", BROKER, NOTHING)                                           \
+    X(CONSUME, "consume", BROKER, NOTHING)                                                         \
+    X(CONSUME_REPLY, "consume_reply", BROKER, NOTHING)                                             \
+    X(GROUP, "group", BROKER, NOTHING)                                                             \
+    X(GROUP_REPLY, "group_reply", BROKER, NOTHING)
 
 enum raft_message_kind {
 #define X(id, name, receiver, proof) RAFT_MSG_##id,
@@ -117,6 +121,14 @@ enum raft_message_kind {
 
 _Static_assert(RAFT_MSG_KINDS <= 64, "a set of message kinds is a uint64_t");
 #define RAFT_MSG_BIT(id) (UINT64_C(1) << RAFT_MSG_##id)
+
+/* The messages between clients and nodes. */
+#define RAFT_MSGS_OF_CLIENT                                                                        \
+    (RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(CONSUME) | \
+     RAFT_MSG_BIT(GROUP))
+#define RAFT_MSGS_TO_CLIENT                                                                        \
+    (RAFT_MSG_BIT(CALL_REPLY) | RAFT_MSG_BIT(PRODUCE_REPLY) | RAFT_MSG_BIT(METADATA_REPLY) |       \
+     RAFT_MSG_BIT(CONSUME_REPLY) | RAFT_MSG_BIT(GROUP_REPLY))
 
 enum raft_receiver { RAFT_TO_BACKEND, RAFT_TO_BROKER };
 enum raft_proof { RAFT_PROVES_NOTHING, RAFT_PROVES_LEADER, RAFT_PROVES_FOLLOWER };

@@ -153,6 +153,10 @@ static void request(struct core *core, const struct raft_message *message)
     case RAFT_MSG_END_EPOCH_REPLY:
     case RAFT_MSG_METADATA:
     case RAFT_MSG_METADATA_REPLY:
+    case RAFT_MSG_CONSUME:
+    case RAFT_MSG_CONSUME_REPLY:
+    case RAFT_MSG_GROUP:
+    case RAFT_MSG_GROUP_REPLY:
     case RAFT_MSG_KINDS:
         return;
     }

@@ -368,8 +368,12 @@ static cJSON *message_row(size_t index)
         [RAFT_MSG_BEGIN_EPOCH_REPLY] = "acknowledges the new epoch, or reports a later epoch",
         [RAFT_MSG_END_EPOCH] = "KRaft: a leader resigns and ranks its successors (EndQuorumEpoch)",
         [RAFT_MSG_END_EPOCH_REPLY] = "acknowledges a resignation",
-        [RAFT_MSG_METADATA] = "a producer asks a broker for the partition leaders",
+        [RAFT_MSG_METADATA] = "a client asks a broker for the partition leaders",
         [RAFT_MSG_METADATA_REPLY] = "returns the partition leaders that the broker knows of",
+        [RAFT_MSG_CONSUME] = "a consumer fetches records, or validates its position",
+        [RAFT_MSG_CONSUME_REPLY] = "returns records, or the valid position",
+        [RAFT_MSG_GROUP] = "a consumer's coordinator lookup, join, heartbeat or commit",
+        [RAFT_MSG_GROUP_REPLY] = "answers a consumer's request about its group",
     };
     return new_row(raft_message_name((enum raft_message_kind)index), help[index]);
 }

@@ -22,11 +22,8 @@ static const struct connection_style styles[] = {
 
 /* Kafka's dials time out by socket.connection.setup.timeout.ms. */
 const struct channel_rule common_channels[COMMON_CHANNELS] = {
-    {"client", "the client's own timeout",
-     .requests = RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(METADATA),
-     .replies =
-         RAFT_MSG_BIT(CALL_REPLY) | RAFT_MSG_BIT(PRODUCE_REPLY) | RAFT_MSG_BIT(METADATA_REPLY),
-     .dial_ns = MS(10000)},
+    {"client", "the client's own timeout", .requests = RAFT_MSGS_OF_CLIENT,
+     .replies = RAFT_MSGS_TO_CLIENT, .dial_ns = MS(10000)},
     {"replica fetches", "request.timeout.ms = 30000 (BrokerBlockingSender.scala)",
      .requests = RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE),
      .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), .dial_ns = MS(10000),

@@ -55,12 +55,15 @@ static uint64_t client_kinds(const struct scenario *scenario, uint32_t from, uin
     uint64_t kinds = 0;
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
-        bool produces = client->kind == CLIENT_PRODUCES;
+        uint64_t used = BOTH_WAYS(CALL);
+        if (client->kind == CLIENT_PRODUCES)
+            used = BOTH_WAYS(METADATA) | BOTH_WAYS(PRODUCE);
+        if (client->kind == CLIENT_CONSUMES)
+            used = BOTH_WAYS(METADATA) | BOTH_WAYS(CONSUME) | BOTH_WAYS(GROUP);
         if (client->placed && raft_set_has(&client->near, from))
-            kinds |= produces ? RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(METADATA) : RAFT_MSG_BIT(CALL);
+            kinds |= used & RAFT_MSGS_OF_CLIENT;
         if (client->placed && raft_set_has(&client->near, to))
-            kinds |= produces ? RAFT_MSG_BIT(PRODUCE_REPLY) | RAFT_MSG_BIT(METADATA_REPLY)
-                              : RAFT_MSG_BIT(CALL_REPLY);
+            kinds |= used & RAFT_MSGS_TO_CLIENT;
     }
     return kinds;
 }

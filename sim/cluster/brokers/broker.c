@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/brokers/network_client.h"
+#include "sim/cluster/brokers/consumer.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/node.h"
 
@@ -133,6 +133,7 @@ static void brokers_open(struct world *world)
     else
         reset(world);
     producers_open(world);
+    consumers_open(world);
 }
 
 static void brokers_free(struct world *world)
@@ -225,6 +226,7 @@ static void broker_stop(struct world *world, struct node *node)
     fetch_forget(brokers, node->state.id);
     data_disk_forget(world, node->state.id);
     producers_reset(world, node->state.id);
+    consumers_reset(world, node->state.id);
 }
 
 static void broker_wipe(struct world *world, uint32_t id)
@@ -348,6 +350,10 @@ static void broker_event(struct world *world, struct event *event)
 {
     if (event->kind == EVENT_PRODUCE) {
         producer_event(world, event);
+        return;
+    }
+    if (event->kind == EVENT_CONSUME) {
+        consumer_event(world, event);
         return;
     }
     if (event->kind == EVENT_METADATA) {

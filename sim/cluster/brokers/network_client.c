@@ -4,9 +4,7 @@
 
 #include "sim/cluster/world/node.h"
 
-#define RECONNECT_BACKOFF_NS (50 * NS_PER_MS) /* reconnect.backoff.ms */
 #define BACKOFF_MAX_NS NS_PER_S
-#define DIAL_TIMEOUT_NS (10 * NS_PER_S)    /* socket.connection.setup.timeout.ms */
 #define METADATA_AGE_NS (300 * NS_PER_S)   /* metadata.max.age.ms */
 #define RETRANSMIT_NS (200 * NS_PER_MS)    /* Linux: TCP_RTO_MIN */
 #define RETRANSMIT_MAX_NS (120 * NS_PER_S) /* and TCP_RTO_MAX */
@@ -41,7 +39,7 @@ static uint64_t doubled(uint64_t ns, uint32_t times, uint64_t most_ns)
     return min_u64(ns, most_ns);
 }
 
-static uint64_t next_draw(struct network_client *client)
+uint64_t client_draw(struct network_client *client)
 {
     return chance_draw(~client->key, client->draws++);
 }
@@ -49,7 +47,7 @@ static uint64_t next_draw(struct network_client *client)
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
 {
     uint64_t ns = doubled(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
-    return min_u64(chance_between(next_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
+    return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
 }
 
 void client_arm(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
@@ -154,11 +152,10 @@ static void carry(struct world *world, struct network_client *client, enum produ
         world_emit(world, message_record(RECORD_SENT, client, what));
         message.lost = message_record(RECORD_LOST, client, what);
     }
-    link_carry(world, &message, next_draw(client), client->refresh.losses);
+    link_carry(world, &message, client_draw(client), client->refresh.losses);
 }
 
-/* A broker opens its port for clients when it has read the metadata log. */
-static bool is_starting(const struct world *world, const struct network_client *client,
+bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker)
 {
     return !partition_known(world, broker, client->topic->first)->assigned &&
@@ -181,7 +178,7 @@ static void list_leaders(const struct world *world, struct network_client *clien
 static void serve(struct world *world, struct network_client *client, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
-    if (!node->state.running || is_starting(world, client, event->node)) {
+    if (!node->state.running || broker_is_starting(world, client, event->node)) {
         struct record lost = message_record(RECORD_LOST, client, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
@@ -214,14 +211,14 @@ static uint64_t load_of(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
-/* Equals take turns, and clients begin with different brokers. 0: none can be asked now. */
-static uint32_t least_loaded(const struct world *world, const struct network_client *client)
+uint32_t least_loaded_from(const struct world *world, const struct network_client *client,
+                           uint32_t first)
 {
     const struct raft_set *brokers = &world->state.scenario->brokers;
     uint32_t count = world->state.node_count, best = RAFT_NONE;
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 0; i < count; i++) {
-        uint32_t id = (client->number - 1 + client->refresh.number + i) % count + 1;
+        uint32_t id = (first + i) % count + 1;
         uint64_t load = load_of(&client->links[id], world->state.now_ns);
         if (raft_set_has(brokers, id) && load < least) {
             least = load;
@@ -229,6 +226,12 @@ static uint32_t least_loaded(const struct world *world, const struct network_cli
         }
     }
     return best;
+}
+
+/* Equals take turns, and clients begin with different brokers. */
+static uint32_t least_loaded(const struct world *world, const struct network_client *client)
+{
+    return least_loaded_from(world, client, client->number - 1 + client->refresh.number);
 }
 
 static uint64_t refresh_due_ns(const struct network_client *client)

@@ -6,7 +6,9 @@
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/net.h"
 
-#define RETRY_BACKOFF_NS (100 * NS_PER_MS) /* retry.backoff.ms */
+#define RECONNECT_BACKOFF_NS (50 * NS_PER_MS) /* reconnect.backoff.ms */
+#define DIAL_TIMEOUT_NS (10 * NS_PER_S)       /* socket.connection.setup.timeout.ms */
+#define RETRY_BACKOFF_NS (100 * NS_PER_MS)    /* retry.backoff.ms */
 
 enum { REQUESTS_MAX = 5 }; /* max.in.flight.requests.per.connection */
 
@@ -67,6 +69,14 @@ static inline struct network_client *network_client_of(const struct world *world
 /* Prepares the client for a run. The struct is zeroed, or left by a run of the same scenario. */
 void network_client_open(struct world *world, struct network_client *client, uint32_t number,
                          const struct client_hooks *hooks);
+uint64_t client_draw(struct network_client *client);
+/* A broker opens its port for clients when it has read the metadata log. */
+bool broker_is_starting(const struct world *world, const struct network_client *client,
+                        uint32_t broker);
+/* Returns the broker for a request that any can answer, or 0 if none can be asked now. Among equals
+ * it takes the next after `first`. */
+uint32_t least_loaded_from(const struct world *world, const struct network_client *client,
+                           uint32_t first);
 /* The wait after so many failures: `first_ns` after one, then twice as long each time, a fifth more
  * or less, and at most 1 s (retry.backoff.max.ms, reconnect.backoff.max.ms). */
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures);

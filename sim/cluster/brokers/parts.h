@@ -150,6 +150,9 @@ void replica_resign(struct world *world, struct node *node, uint32_t partition);
 void replica_advance(struct world *world, struct node *node, struct replica *replica);
 /* A client's record: stored, refused, or left to wait. */
 void replica_produce(struct world *world, struct node *node, uint32_t record);
+/* Appends and replicates a record that no client produced. Returns the log's new end, or 0 if too
+ * few replicas are in sync. */
+uint64_t replica_write_empty(struct world *world, struct node *node, struct replica *replica);
 /* Chronik: what has waited for followers too long is answered as if all were well. */
 void replica_expire(struct world *world, struct node *node, uint32_t partition);
 

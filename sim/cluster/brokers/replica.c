@@ -413,6 +413,18 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
         replicate(world, node, partition);
 }
 
+uint64_t replica_write_empty(struct world *world, struct node *node, struct replica *replica)
+{
+    if (!enough_in_sync(world, node, replica))
+        return 0;
+    page_cache_store(replica, world->state.now_ns);
+    replica_append(replica, 0, replica->epoch);
+    page_cache_flush(world, replica, replica->partition);
+    replica_advance(world, node, replica);
+    fetch_tell(world, node, replica, true);
+    return replica->end;
+}
+
 void replica_expire(struct world *world, struct node *node, uint32_t partition)
 {
     struct leadership *leadership =

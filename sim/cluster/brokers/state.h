@@ -13,7 +13,7 @@ enum { CHRONIK_QUORUM = 2 };
 
 /* One record of a partition, as a replica holds it. */
 struct replica_record {
-    uint32_t record; /* number in brokers.records, from 1; 0: a hole (Chronik) */
+    uint32_t record; /* number in brokers.records, from 1; 0: a hole, or a group's write */
     uint32_t epoch;  /* leader epoch in which it was appended */
     uint64_t chain;  /* hash of the chain before it and of the record: two logs with the same chain
                         at an offset are the same up to there */
@@ -195,6 +195,7 @@ struct brokers {
     struct network_client **clients; /* [client - 1]; NULL: it uses no topic */
     struct producer *producers;      /* [client - 1]: sim/cluster/brokers/producer.h */
     uint32_t producer_count;
+    struct consumer *consumers; /* [client - 1]; NULL: the scenario has no consumer */
     const struct elector_rules *rules;
     struct elector_options options;
     struct broker *items; /* [1 .. node_count] */

@@ -34,7 +34,7 @@ struct broker_hooks {
     void (*lose_cache)(struct world *world, uint32_t id, enum cache_loss loss);
     /* A message of a broker's kind has reached its node. */
     void (*receive)(struct world *world, struct node *node, const struct packet *packet);
-    /* EVENT_BROKER: a timer of the broker; EVENT_PRODUCE, EVENT_METADATA: of a producer. */
+    /* EVENT_BROKER: a broker's timer; EVENT_PRODUCE, EVENT_METADATA, EVENT_CONSUME: of a client. */
     void (*event)(struct world *world, struct event *event);
     uint32_t (*partition_leader)(const struct cluster_state *cluster, uint32_t partition);
 };

@@ -29,11 +29,10 @@ void clients_open(struct world *world)
     must(count < 1u << (64 - CLIENT_SHIFT));
     for (uint32_t i = 0; i < count; i++) {
         const struct client_plan *plan = &world->state.scenario->clients[i];
-        world->clients[i] =
-            (struct client){.key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0),
-                            .placed = raft_set_next(&plan->near, 0) != RAFT_NONE,
-                            .connects = world->state.scenario->tcp &&
-                                        (plan->listens || plan->kind == CLIENT_PRODUCES)};
+        world->clients[i] = (struct client){
+            .key = rng_key(world->seed, RNG_CLIENT, (uint64_t)i + 1, 0),
+            .placed = raft_set_next(&plan->near, 0) != RAFT_NONE,
+            .connects = world->state.scenario->tcp && (plan->listens || client_uses_topic(plan))};
     }
     calls_open(world);
 }

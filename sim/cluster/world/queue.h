@@ -23,7 +23,8 @@ enum event_kind {
     EVENT_INPUT,    /* an input of the scenario that had to wait */
     EVENT_BROKER,   /* a timer of the node's broker; input: which, number: its number */
     EVENT_PRODUCE,  /* of a client's record; input: enum produce_answer */
-    EVENT_METADATA, /* of a producer's request for metadata; input: the same */
+    EVENT_METADATA, /* of a client's request for metadata; input: the same */
+    EVENT_CONSUME,  /* of a consumer's other requests, and its timer; input: the same */
     EVENT_CALL, /* of a client's call `number`; input: enum call_event (sim/cluster/world/call.h) */
     EVENT_SEND, /* the sender of node's host may go on (sim/cluster/world/host.h) */
     EVENT_INBOX,     /* node takes up the next event that waited for it; number: of which release */

@@ -193,6 +193,7 @@ static inline void happen(struct world *world, struct event *event, struct momen
     case EVENT_BROKER:
     case EVENT_PRODUCE:
     case EVENT_METADATA:
+    case EVENT_CONSUME:
         world->broker_hooks->event(world, event);
         break;
     case EVENT_CALL:

@@ -53,9 +53,7 @@ static const struct cure_kind kinds[] = {
 
 static bool hits_only_clients(const struct item *item)
 {
-    const uint64_t of_clients = RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(PRODUCE_REPLY) |
-                                RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(METADATA_REPLY) |
-                                RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY);
+    const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
     return !deed_takes(&(struct deed){.action = item->action, .params = item->params}, ~of_clients);
 }
 

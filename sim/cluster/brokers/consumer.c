@@ -1,0 +1,284 @@
+/* A consumer's poll loop: it validates its position with each new leader, and then fetches
+ * (ClassicKafkaConsumer, OffsetFetcher and AbstractFetch of Kafka's clients). */
+#include "sim/cluster/brokers/consumer.h"
+
+#include <string.h>
+
+#define JOIN_TIMEOUT_NS (305 * NS_PER_S) /* max.poll.interval.ms and JOIN_GROUP_TIMEOUT_LAPSE */
+/* Kafka repeats a refused fetch at once. On a network without latency, that would stop time. */
+#define REFETCH_NS (10 * NS_PER_MS)
+
+/* ---- positions ---- */
+
+static void set_valid(struct consumer *consumer, struct assigned_partition *assigned, bool valid)
+{
+    consumer->invalid = consumer->invalid + assigned->valid - valid;
+    assigned->valid = valid;
+}
+
+/* A partition that has no leader keeps its last one. A new leader's log may end earlier, so the
+ * position needs validation (SubscriptionState.maybeValidatePosition). */
+static bool learn(const struct world *world, struct consumer *consumer,
+                  struct assigned_partition *assigned, struct leader_news news)
+{
+    if (!news.leader || news.epoch < assigned->known.epoch ||
+        (news.epoch == assigned->known.epoch && news.leader == assigned->known.leader))
+        return false;
+    assigned->known = news;
+    assigned->request = 0;
+    if (world->state.brokers->rules->epochs && assigned->position.offset > 0)
+        set_valid(consumer, assigned, false);
+    return true;
+}
+
+static void group_by_leader(const struct world *world, struct consumer *consumer)
+{
+    for (uint32_t broker = 0; broker <= world->state.node_count; broker++)
+        consumer->sources[broker].partitions = NULL;
+    for (uint32_t i = consumer->client.topic->count; i-- > 0;) {
+        struct assigned_partition *assigned = &consumer->partitions[i];
+        struct consumer_source *source = &consumer->sources[assigned->known.leader];
+        assigned->next = source->partitions;
+        source->partitions = assigned;
+    }
+}
+
+/* ---- the poll loop ---- */
+
+/* Fetches the broker's partitions that have a valid position, or validates the others. */
+static void ask_leader(struct world *world, struct consumer *consumer, uint32_t broker,
+                       enum consumer_api api)
+{
+    struct consumer_source *source = &consumer->sources[broker];
+    struct consumer_request *request = api == API_FETCH ? &source->fetch : &source->validate;
+    uint64_t ready_ns = max_u64(request->retry_ns, consumer->client.links[broker].retry_ns);
+    if (request->to || !consumer_due(world, consumer, ready_ns))
+        return;
+    for (struct assigned_partition *each = source->partitions; each; each = each->next) {
+        if (each->valid != (api == API_FETCH))
+            continue;
+        if (!request->to)
+            request_send(world, consumer, request, api, broker);
+        each->request = request->number;
+    }
+}
+
+static uint64_t deadline_ns(const struct consumer *consumer, const struct consumer_request *request)
+{
+    if (request->api < API_JOIN)
+        return link_deadline_ns(&consumer->client, request->to, request->sent_ns);
+    if (!consumer->member.connected)
+        return request->sent_ns + DIAL_TIMEOUT_NS;
+    return request->sent_ns +
+           (request->api == API_JOIN ? JOIN_TIMEOUT_NS : consumer->client.plan->timeout_ns);
+}
+
+static void close_connection(struct world *world, struct consumer *consumer,
+                             struct consumer_request *request)
+{
+    if (request->api < API_JOIN) {
+        link_close(world, &consumer->client, request->to);
+        return;
+    }
+    request_end(consumer, request);
+    member_answered(world, consumer, ANSWER_NOTHING);
+}
+
+static void poll_soon(struct world *world, struct consumer *consumer)
+{
+    consumer_due(world, consumer, world->state.now_ns + 1);
+}
+
+static void check_timeout(struct world *world, struct consumer *consumer,
+                          struct consumer_request *request)
+{
+    if (!request->to || !consumer_due(world, consumer, deadline_ns(consumer, request)))
+        return;
+    close_connection(world, consumer, request);
+    poll_soon(world, consumer);
+}
+
+/* Without a coordinator, updateAssignmentMetadataIfNeeded returns before it validates positions.
+ * Fetching continues, so only the partitions whose leader changes come to a stop. */
+static void poll_once(struct world *world, struct consumer *consumer)
+{
+    struct group_member *member = &consumer->member;
+    if (consumer->sources[RAFT_NONE].partitions ||
+        consumer_due(world, consumer, consumer->client.refresh.stale_ns))
+        refresh_want(world, &consumer->client);
+    member_poll(world, consumer);
+    check_timeout(world, consumer, &member->find);
+    check_timeout(world, consumer, &member->request);
+    for (uint32_t broker = 1; broker <= world->state.node_count; broker++) {
+        if (consumer->invalid > 0 && !consumer->blocked)
+            ask_leader(world, consumer, broker, API_VALIDATE);
+        if (member_has_joined(member))
+            ask_leader(world, consumer, broker, API_FETCH);
+        check_timeout(world, consumer, &consumer->sources[broker].validate);
+        check_timeout(world, consumer, &consumer->sources[broker].fetch);
+    }
+}
+
+/* ---- answers ---- */
+
+/* Only a refused fetch names the new leader (KIP-951). Returns true if that is news. */
+static bool on_not_leader(struct world *world, struct consumer *consumer,
+                          struct consumer_request *request, struct assigned_partition *assigned)
+{
+    bool fetch = request->api == API_FETCH;
+    refresh_want(world, &consumer->client);
+    if (fetch && assigned->reply.hint.epoch > assigned->known.epoch &&
+        learn(world, consumer, assigned, assigned->reply.hint))
+        return true;
+    request->retry_ns = world->state.now_ns + (fetch ? REFETCH_NS : RETRY_BACKOFF_NS);
+    return false;
+}
+
+/* A poll that returns records sends the next fetch before any other request. */
+static void take_partitions(struct world *world, struct consumer *consumer,
+                            struct consumer_request *request, uint32_t broker)
+{
+    bool moved = false, received = false;
+    for (struct assigned_partition *each = consumer->sources[broker].partitions; each;
+         each = each->next) {
+        if (each->request != request->number)
+            continue;
+        if (each->reply.answer == ANSWER_NOT_LEADER) {
+            moved |= on_not_leader(world, consumer, request, each);
+            continue;
+        }
+        each->position = each->reply.position;
+        set_valid(consumer, each, each->reply.answer == ANSWER_ACKED);
+        received |= each->reply.record != 0;
+        if (each->reply.record)
+            world_emit(world, (struct record){.kind = RECORD_CONSUMED,
+                                              .node = broker,
+                                              .index = consumer->client.number,
+                                              .value = each->reply.record});
+    }
+    if (moved)
+        group_by_leader(world, consumer);
+    if (received)
+        ask_leader(world, consumer, broker, API_FETCH);
+}
+
+static void on_answer(struct world *world, struct consumer *consumer,
+                      struct consumer_request *request)
+{
+    uint32_t broker = request->to;
+    world_emit(world, request_record(RECORD_DELIVERED, consumer, request, request->answer));
+    request_end(consumer, request);
+    if (request->api >= API_JOIN)
+        member_answered(world, consumer, request->answer);
+    else if (request->api == API_FIND_COORDINATOR)
+        member_found(world, consumer);
+    else if (member_has_joined(&consumer->member))
+        take_partitions(world, consumer, request, broker);
+}
+
+static void on_request_event(struct world *world, struct consumer *consumer,
+                             struct consumer_request *request, struct event *event)
+{
+    if (event->input == ANSWER_REQUEST || event->input == ANSWER_DUE) {
+        consumer_serve(world, consumer, request, event);
+    } else if (event->input == ANSWER_LOST) {
+        request->losses++;
+        request_carry(world, consumer, request,
+                      request->stage == STAGE_ANSWERED ? request->answer : ANSWER_REQUEST);
+    } else if (event->input == ANSWER_NOTHING) {
+        close_connection(world, consumer, request);
+        poll_once(world, consumer);
+    } else {
+        on_answer(world, consumer, request);
+        poll_once(world, consumer);
+    }
+}
+
+void consumer_event(struct world *world, struct event *event)
+{
+    struct consumer *consumer = consumer_of(world, (uint32_t)event->number);
+    uint64_t until_ns = consumer->client.plan->until_ns;
+    if (until_ns && world->state.now_ns >= until_ns)
+        return;
+    if (event->node) {
+        struct consumer_requests all = requests_for(consumer, event->node);
+        for (size_t i = 0; i < countof(all.items); i++)
+            if (all.items[i]->to && all.items[i]->number == event->number >> 32)
+                on_request_event(world, consumer, all.items[i], event);
+    } else if (consumer->timer_ns == world->state.now_ns) {
+        consumer->timer_ns = NS_MAX;
+        poll_once(world, consumer);
+    }
+}
+
+/* ---- hooks of the network client ---- */
+
+static void on_disconnected(struct world *world, uint32_t number, uint32_t broker)
+{
+    struct consumer *consumer = consumer_of(world, number);
+    struct consumer_requests all = requests_for(consumer, broker);
+    for (size_t i = 0; i < countof(all.items); i++) {
+        struct consumer_request *request = all.items[i];
+        if (request->to != broker || request->api >= API_JOIN)
+            continue;
+        request_end(consumer, request);
+        if (request->api != API_FETCH)
+            request->retry_ns = world->state.now_ns + RETRY_BACKOFF_NS;
+    }
+    poll_soon(world, consumer);
+}
+
+static bool take_listed(struct world *world, uint32_t number)
+{
+    struct consumer *consumer = consumer_of(world, number);
+    bool news = false;
+    for (uint32_t i = 0; i < consumer->client.topic->count; i++)
+        news |= learn(world, consumer, &consumer->partitions[i], consumer->client.listed[i]);
+    if (news)
+        group_by_leader(world, consumer);
+    poll_soon(world, consumer);
+    return news;
+}
+
+/* ---- a run's memory ---- */
+
+static void consumer_open(struct world *world, uint32_t number)
+{
+    static const struct client_hooks hooks = {on_disconnected, take_listed};
+    struct consumer *consumer = consumer_of(world, number);
+    struct arena *arena = &world->state.brokers->arena;
+    size_t sources = (size_t)world->state.node_count + 1;
+    network_client_open(world, &consumer->client, number, &hooks);
+    const struct metadata_topic *topic = consumer->client.topic;
+    if (!consumer->sources) {
+        consumer->sources = arena_take(arena, sources, sizeof *consumer->sources);
+        consumer->partitions = arena_take(arena, topic->count, sizeof *consumer->partitions);
+    }
+    *consumer = (struct consumer){.client = consumer->client,
+                                  .partitions = consumer->partitions,
+                                  .sources = consumer->sources,
+                                  .invalid = topic->count,
+                                  .timer_ns = NS_MAX,
+                                  .member = {.next_step = API_JOIN}};
+    memset(consumer->sources, 0, sources * sizeof *consumer->sources);
+    for (uint32_t i = 0; i < topic->count; i++)
+        consumer->partitions[i] = (struct assigned_partition){.partition = topic->first + i};
+    group_by_leader(world, consumer);
+    consumer_due(world, consumer,
+                 consumer->client.plan->from_ns + 1); /* after that instant's faults */
+}
+
+void consumers_open(struct world *world)
+{
+    const struct scenario *scenario = world->state.scenario;
+    struct brokers *brokers = world->state.brokers;
+    if (scenario->consumer_count == 0 || world->processes)
+        return;
+    if (!brokers->consumers)
+        brokers->consumers =
+            arena_take(&brokers->arena, scenario->client_count, sizeof *brokers->consumers);
+    for (uint32_t number = 1; number <= scenario->client_count; number++)
+        if (scenario->clients[number - 1].kind == CLIENT_CONSUMES)
+            consumer_open(world, number);
+    consumers_watch(world);
+}

@@ -1,0 +1,250 @@
+/* A broker answers a consumer: as the leader of its partitions (ReplicaManager, DelayedFetch), and
+ * as the coordinator of its group (GroupMetadataManager). */
+#include "sim/cluster/brokers/consumer.h"
+#include "sim/cluster/world/node.h"
+
+#define FETCH_WAIT_NS (500 * NS_PER_MS)   /* fetch.max.wait.ms */
+#define REBALANCE_DELAY_NS (3 * NS_PER_S) /* group.initial.rebalance.delay.ms */
+#define SESSION_NS (45 * NS_PER_S)        /* session.timeout.ms */
+#define WRITE_TIMEOUT_NS (5 * NS_PER_S)   /* offsets.commit.timeout.ms */
+
+static struct replica *led_replica(const struct world *world, uint32_t broker, uint32_t partition)
+{
+    struct replica *replica = broker_replica(&world->state, broker, partition);
+    return replica && replica->leads ? replica : NULL;
+}
+
+static void reply(struct world *world, struct consumer *consumer, struct consumer_request *request,
+                  enum produce_answer answer)
+{
+    request->stage = STAGE_ANSWERED;
+    request->answer = answer;
+    request_carry(world, consumer, request, answer);
+}
+
+/* Parks the request if it is new. Returns true once it has been parked for so long. */
+static bool has_waited(struct world *world, const struct consumer *consumer,
+                       struct consumer_request *request, uint64_t wait_ns)
+{
+    if (request->stage != STAGE_PARKED) {
+        request->stage = STAGE_PARKED;
+        request->parked_until_ns = world->state.now_ns + wait_ns;
+        queue_push(&world->queue, request->parked_until_ns,
+                   request_event(consumer, request, ANSWER_DUE));
+    }
+    return world->state.now_ns >= request->parked_until_ns;
+}
+
+static void wake(struct world *world, const struct consumer *consumer,
+                 const struct consumer_request *request, uint32_t broker)
+{
+    if (request->to == broker && (request->stage == STAGE_PARKED || request->stage == STAGE_QUEUED))
+        queue_push(&world->queue, world->state.now_ns,
+                   request_event(consumer, request, ANSWER_DUE));
+}
+
+/* A broker handles one request of a connection at a time, so a parked fetch delays the others. */
+static bool has_parked_fetch(const struct consumer *consumer, uint32_t broker)
+{
+    const struct consumer_request *fetch = &consumer->sources[broker].fetch;
+    return fetch->to && fetch->stage == STAGE_PARKED;
+}
+
+/* ---- the leader of partitions ---- */
+
+/* Fills in the partition's reply. Returns true if that has records or an error. */
+static bool read_partition(const struct world *world, struct consumer_request *request,
+                           struct assigned_partition *assigned)
+{
+    const struct replica *replica = led_replica(world, request->to, assigned->partition);
+    uint64_t from = assigned->position.offset, to = from;
+    assigned->reply.answer = ANSWER_ACKED;
+    assigned->reply.record = 0;
+    assigned->reply.position = assigned->position;
+    if (!replica ||
+        (world->state.brokers->rules->epochs && replica->epoch != assigned->known.epoch)) {
+        assigned->reply.answer = ANSWER_NOT_LEADER;
+        assigned->reply.hint = leader_told(world, request->to, assigned->partition);
+        return true;
+    }
+    if (request->api == API_VALIDATE) {
+        to = min_u64(from, replica_epoch_end(replica, assigned->position.epoch));
+    } else if (from > replica->end) {
+        assigned->reply.answer = ANSWER_REFUSED;
+        to = 0; /* auto.offset.reset=earliest */
+    } else if (from < replica->high_watermark) {
+        uint64_t count = replica->high_watermark - from;
+        request->bytes = (uint32_t)min_u64(
+            request->bytes + records_bytes(world, replica, from, &count), UINT32_MAX);
+        to += count;
+    }
+    /* Chronik's logs may hold empty records. */
+    for (uint64_t end = to; end > from && !assigned->reply.record; end--)
+        assigned->reply.record = replica_record_at(replica, end - 1)->record;
+    if (to != from)
+        assigned->reply.position = (struct log_position){to, replica_epoch_before(replica, to)};
+    return to != from;
+}
+
+static void serve_partitions(struct world *world, struct consumer *consumer,
+                             struct consumer_request *request)
+{
+    const struct consumer_source *source = &consumer->sources[request->to];
+    bool ready = request->api == API_VALIDATE;
+    for (struct assigned_partition *each = source->partitions; each; each = each->next)
+        if (each->request == request->number)
+            ready |= read_partition(world, request, each);
+    if (!ready && !has_waited(world, consumer, request, FETCH_WAIT_NS))
+        return;
+    reply(world, consumer, request, ANSWER_ACKED);
+    wake(world, consumer, &source->validate, request->to);
+    wake(world, consumer, &consumer->member.find, request->to);
+}
+
+/* ---- the coordinator ---- */
+
+static void expire_session(struct coordinated_group *group, uint64_t now_ns)
+{
+    group->has_member &= now_ns < group->session_ends_ns;
+}
+
+/* Assignments and commits are written with acks=all. A write that is refused or times out makes
+ * the member look for its coordinator again (COORDINATOR_NOT_AVAILABLE). */
+static void serve_write(struct world *world, struct consumer *consumer,
+                        struct consumer_request *request, struct replica *offsets)
+{
+    struct coordinated_group *group = &consumer->group;
+    if (request->stage != STAGE_PARKED)
+        group->written = replica_write_empty(world, &world->nodes[request->to], offsets);
+    if (group->written && offsets->high_watermark >= group->written)
+        reply(world, consumer, request, ANSWER_ACKED);
+    else if (!group->written || has_waited(world, consumer, request, WRITE_TIMEOUT_NS))
+        reply(world, consumer, request, ANSWER_NOT_LEADER);
+}
+
+/* Only brokers with leader epochs replicate a group's writes. */
+static void serve_group(struct world *world, struct consumer *consumer,
+                        struct consumer_request *request)
+{
+    struct coordinated_group *group = &consumer->group;
+    struct replica *offsets =
+        led_replica(world, request->to, consumer->client.plan->coordinator_partition);
+    if (!offsets) {
+        reply(world, consumer, request, ANSWER_NOT_LEADER);
+        return;
+    }
+    expire_session(group, world->state.now_ns);
+    group->session_ends_ns = world->state.now_ns + SESSION_NS;
+    if (request->api == API_JOIN && !group->has_member) {
+        if (!has_waited(world, consumer, request, REBALANCE_DELAY_NS))
+            return;
+        group->has_member = true;
+    }
+    bool writes = request->api == API_SYNC || request->api == API_COMMIT;
+    if (group->has_member && writes && world->state.brokers->rules->epochs)
+        serve_write(world, consumer, request, offsets);
+    else
+        reply(world, consumer, request, group->has_member ? ANSWER_ACKED : ANSWER_REFUSED);
+}
+
+/* ---- events ---- */
+
+/* Returns true if the broker reads the request now. A connection is ready only once the broker's
+ * process has answered ApiVersions, which a paused one does not. */
+static bool receive(struct world *world, struct consumer *consumer,
+                    const struct consumer_request *request, struct event *event)
+{
+    struct node *node = &world->nodes[request->to];
+    if (!node->state.running || broker_is_starting(world, &consumer->client, request->to)) {
+        struct record lost = request_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
+        lost.detail = LOSS_DOWN;
+        world_emit(world, lost);
+        request_carry(world, consumer, request, ANSWER_NOTHING);
+        return false;
+    }
+    if (node_defers(world, node, event))
+        return false;
+    if (request->api < API_JOIN)
+        link_accept(&consumer->client, request->to);
+    else
+        consumer->member.connected = true;
+    world_emit(world, request_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
+    return true;
+}
+
+void consumer_serve(struct world *world, struct consumer *consumer,
+                    struct consumer_request *request, struct event *event)
+{
+    bool arrives = event->input == ANSWER_REQUEST;
+    if (request->stage == STAGE_ANSWERED || arrives != (request->stage == STAGE_SENT))
+        return;
+    if (arrives ? !receive(world, consumer, request, event)
+                : node_defers(world, &world->nodes[request->to], event))
+        return;
+    world->state.events++;
+    if (request->api >= API_JOIN) {
+        serve_group(world, consumer, request);
+    } else if (arrives && has_parked_fetch(consumer, request->to)) {
+        request->stage = STAGE_QUEUED;
+    } else if (request->api == API_FIND_COORDINATOR) {
+        consumer->member.named =
+            leader_told(world, request->to, consumer->client.plan->coordinator_partition).leader;
+        reply(world, consumer, request, ANSWER_ACKED);
+    } else {
+        serve_partitions(world, consumer, request);
+    }
+}
+
+/* A session runs only while the group has a coordinator, and begins anew with the next one. */
+static void on_partition(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
+{
+    struct world *world = state;
+    for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
+        struct consumer *consumer = consumer_of(world, number);
+        if (!consumer->sources)
+            continue;
+        if (record->index - consumer->client.topic->first < consumer->client.topic->count)
+            wake(world, consumer, &consumer->sources[record->node].fetch, record->node);
+        if (record->index != consumer->client.plan->coordinator_partition)
+            continue;
+        wake(world, consumer, &consumer->member.request, record->node);
+        if (record->kind == RECORD_PARTITION_LEFT)
+            expire_session(&consumer->group, cluster->now_ns);
+        if (record->kind == RECORD_PARTITION_LED)
+            consumer->group.session_ends_ns = cluster->now_ns + SESSION_NS;
+    }
+}
+
+void consumers_watch(struct world *world)
+{
+    cluster_subscribe(&world->state,
+                      KINDS(RECORD_HIGH_WATERMARK, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT),
+                      (struct subscription){.observe = on_partition, .state = world});
+}
+
+/* An early heartbeat stands for the reset of an idle connection to the coordinator. */
+static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
+{
+    struct consumer_requests all = requests_for(consumer, broker);
+    refresh_reset(world, &consumer->client, broker);
+    for (size_t i = 0; i < countof(all.items); i++) {
+        if (all.items[i]->to != broker)
+            continue;
+        all.items[i]->stage = STAGE_SENT;
+        all.items[i]->bytes = 0;
+        request_carry(world, consumer, all.items[i], ANSWER_NOTHING);
+    }
+    if (consumer->member.coordinator == broker && world->nodes[broker].unpowered == 0) {
+        consumer->member.heartbeat_ns = world->state.now_ns + 1;
+        consumer_due(world, consumer, consumer->member.heartbeat_ns);
+    }
+}
+
+void consumers_reset(struct world *world, uint32_t broker)
+{
+    uint32_t count = world->state.brokers->consumers ? world->state.scenario->client_count : 0;
+    for (uint32_t number = 1; number <= count; number++)
+        if (consumer_of(world, number)->sources)
+            reset_connections(world, consumer_of(world, number), broker);
+}

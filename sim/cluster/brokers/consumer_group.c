@@ -1,0 +1,112 @@
+/* A consumer finds its coordinator, joins its group, and sends heartbeats and commits
+ * (AbstractCoordinator and ConsumerCoordinator of Kafka's clients). */
+#include "sim/cluster/brokers/consumer.h"
+
+#define HEARTBEAT_NS (3 * NS_PER_S) /* heartbeat.interval.ms */
+#define COMMIT_NS (5 * NS_PER_S)    /* auto.commit.interval.ms */
+
+static void emit_news(struct world *world, const struct consumer *consumer,
+                      enum coordinator_news news)
+{
+    const struct group_member *member = &consumer->member;
+    world_emit(world,
+               (struct record){.kind = RECORD_COORDINATOR,
+                               .detail = (uint8_t)news,
+                               .peer = member->coordinator ? member->coordinator : member->lost,
+                               .index = consumer->client.number});
+}
+
+static void find_coordinator(struct world *world, struct consumer *consumer)
+{
+    struct consumer_request *find = &consumer->member.find;
+    if (find->to || !consumer_due(world, consumer, find->retry_ns))
+        return;
+    uint32_t first = (uint32_t)(client_draw(&consumer->client) % world->state.node_count);
+    uint32_t broker = least_loaded_from(world, &consumer->client, first);
+    if (broker)
+        request_send(world, consumer, find, API_FIND_COORDINATOR, broker);
+    else
+        consumer_due(world, consumer, world->state.now_ns + RETRY_BACKOFF_NS);
+}
+
+/* The coordinator would handle its connection's requests in turn, so one is sent at a time. */
+static void ask_coordinator(struct world *world, struct consumer *consumer)
+{
+    struct group_member *member = &consumer->member;
+    enum consumer_api api = member->next_step;
+    if (!member_has_joined(member) || consumer_due(world, consumer, member->heartbeat_ns)) {
+        member->heartbeat_ns = world->state.now_ns + HEARTBEAT_NS;
+    } else if (consumer_due(world, consumer, member->commit_ns)) {
+        member->commit_ns = world->state.now_ns + COMMIT_NS;
+        api = API_COMMIT;
+    } else {
+        return;
+    }
+    request_send(world, consumer, &member->request, api, member->coordinator);
+}
+
+void member_poll(struct world *world, struct consumer *consumer)
+{
+    const struct group_member *member = &consumer->member;
+    if (!member->coordinator)
+        find_coordinator(world, consumer);
+    else if (!member->request.to)
+        ask_coordinator(world, consumer);
+    bool blocked = !member_has_joined(member) || (!member->coordinator && consumer->invalid > 0);
+    if (blocked != consumer->blocked)
+        emit_news(world, consumer, blocked ? COORDINATOR_BLOCKS : COORDINATOR_UNBLOCKS);
+    consumer->blocked = blocked;
+}
+
+/* The back-off between lookups does not grow, because each poll begins it anew. */
+void member_found(struct world *world, struct consumer *consumer)
+{
+    struct group_member *member = &consumer->member;
+    uint64_t now_ns = world->state.now_ns;
+    if (!member->named)
+        refresh_want(world, &consumer->client);
+    if (!member->named || (member->named == member->lost && now_ns < member->redial_ns)) {
+        member->find.retry_ns = now_ns + client_backoff_ns(&consumer->client, RETRY_BACKOFF_NS, 1);
+        return;
+    }
+    member->coordinator = member->named;
+    member->heartbeat_ns = now_ns;
+    emit_news(world, consumer, COORDINATOR_FOUND);
+}
+
+static void lose_coordinator(struct world *world, struct consumer *consumer)
+{
+    struct group_member *member = &consumer->member;
+    uint64_t now_ns = world->state.now_ns;
+    bool again = member->lost == member->coordinator && !member->connected;
+    member->failures = again ? member->failures + 1 : 1;
+    member->redial_ns =
+        now_ns + client_backoff_ns(&consumer->client, RECONNECT_BACKOFF_NS, member->failures);
+    member->lost = member->coordinator;
+    member->coordinator = RAFT_NONE;
+    member->connected = false;
+    if (member->request.api == API_COMMIT)
+        member->commit_ns = now_ns + RETRY_BACKOFF_NS;
+    if (member->request.api == API_SYNC)
+        member->next_step = API_JOIN;
+    emit_news(world, consumer, COORDINATOR_LOST);
+}
+
+/* A member that joins again keeps its positions. The real one would first read again what it had
+ * not committed, in the same fetch as the new records. */
+void member_answered(struct world *world, struct consumer *consumer, enum produce_answer answer)
+{
+    struct group_member *member = &consumer->member;
+    if (answer == ANSWER_NOTHING)
+        refresh_want(world, &consumer->client);
+    if (answer == ANSWER_NOTHING || answer == ANSWER_NOT_LEADER) {
+        lose_coordinator(world, consumer);
+    } else if (answer == ANSWER_REFUSED) {
+        member->next_step = API_JOIN;
+    } else if (member->request.api == API_JOIN) {
+        member->next_step = API_SYNC;
+    } else if (member->request.api == API_SYNC) {
+        member->next_step = API_HEARTBEAT;
+        member->commit_ns = world->state.now_ns + COMMIT_NS;
+    }
+}

@@ -1,0 +1,68 @@
+/* A consumer's timer, and its requests on their way (ConsumerNetworkClient). */
+#include "sim/cluster/brokers/consumer.h"
+
+bool consumer_due(struct world *world, struct consumer *consumer, uint64_t at_ns)
+{
+    if (at_ns <= world->state.now_ns)
+        return true;
+    client_arm(world, &consumer->timer_ns, at_ns,
+               (struct event){.kind = EVENT_CONSUME, .number = consumer->client.number});
+    return false;
+}
+
+struct event request_event(const struct consumer *consumer, const struct consumer_request *request,
+                           enum produce_answer what)
+{
+    return (struct event){.kind = EVENT_CONSUME,
+                          .input = (uint8_t)what,
+                          .node = request->to,
+                          .number = consumer->client.number | (uint64_t)request->number << 32};
+}
+
+struct record request_record(enum record_kind kind, const struct consumer *consumer,
+                             const struct consumer_request *request, enum produce_answer what)
+{
+    static const uint8_t messages[2][2] = {{RAFT_MSG_CONSUME, RAFT_MSG_CONSUME_REPLY},
+                                           {RAFT_MSG_GROUP, RAFT_MSG_GROUP_REPLY}};
+    bool reply = what != ANSWER_REQUEST, at_broker = reply != (kind == RECORD_DELIVERED);
+    return (struct record){.kind = (uint8_t)kind,
+                           .message = messages[request->api >= API_FIND_COORDINATOR][reply],
+                           .node = at_broker ? request->to : RAFT_NONE,
+                           .peer = at_broker ? RAFT_NONE : request->to,
+                           .reject = reply && what != ANSWER_ACKED,
+                           .index = consumer->client.number,
+                           .value = request->number};
+}
+
+void request_carry(struct world *world, struct consumer *consumer,
+                   const struct consumer_request *request, enum produce_answer what)
+{
+    struct record sent = request_record(RECORD_SENT, consumer, request, what);
+    struct client_message message = {.client = consumer->client.number,
+                                     .label = {.kind = sent.message,
+                                               .from = sent.node,
+                                               .to = sent.peer,
+                                               .bytes = request->bytes},
+                                     .arrives = request_event(consumer, request, what),
+                                     .fails = request_event(consumer, request, ANSWER_NOTHING)};
+    if (what != ANSWER_NOTHING) {
+        world_emit(world, sent);
+        message.lost = request_record(RECORD_LOST, consumer, request, what);
+    }
+    link_carry(world, &message, client_draw(&consumer->client), request->losses);
+}
+
+void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
+                  enum consumer_api api, uint32_t broker)
+{
+    *request = (struct consumer_request){
+        .to = broker, .number = ++consumer->requests, .api = api, .sent_ns = world->state.now_ns};
+    consumer->client.links[broker].requests += api < API_JOIN;
+    request_carry(world, consumer, request, ANSWER_REQUEST);
+}
+
+void request_end(struct consumer *consumer, struct consumer_request *request)
+{
+    consumer->client.links[request->to].requests -= request->api < API_JOIN;
+    request->to = RAFT_NONE;
+}
