@@ -172,7 +172,7 @@ static void keep_clients(const struct scenario *scenario, bool topics, cJSON *ro
         cJSON *client = cJSON_GetArrayItem(clients, i);
         proposes |= json_member(client, "propose") &&
                     distribution_median(&scenario->clients[i].every) <= QUIET_WRITE_GAP_NS;
-        if (!topics && json_member(client, "produce"))
+        if (!topics && (json_member(client, "produce") || json_member(client, "consume")))
             cJSON_DeleteItemFromArray(clients, i);
         else
             drop_times(scenario, client);

@@ -17,11 +17,10 @@ static bool has_same_load(const struct client_plan *first, const struct client_p
 static int similarity(const struct scenario *one, const struct client_plan *first,
                       const struct scenario *other, const struct client_plan *second)
 {
-    if ((first->kind == CLIENT_PRODUCES) != (second->kind == CLIENT_PRODUCES))
+    if ((client_uses_topic(first) || client_uses_topic(second)) && first->kind != second->kind)
         return -1;
-    bool same_topic =
-        first->kind != CLIENT_PRODUCES ||
-        strcmp(one->topic_names[first->topic], other->topic_names[second->topic]) == 0;
+    bool same_topic = !client_uses_topic(first) || strcmp(one->topic_names[first->topic],
+                                                          other->topic_names[second->topic]) == 0;
     /* Equal acks alone must not pair two producers, because they may have swapped them. */
     return SAME_TOPIC * same_topic + (has_same_load(first, second)
                                           ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)

@@ -96,7 +96,7 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after)
 {
     return !is_sum_over_partitions(metric) ||
-           (before->layout.partition_count == after->layout.partition_count &&
+           (data_partition_count(before) == data_partition_count(after) &&
             before->node_count >= after->node_count);
 }
 
@@ -104,11 +104,14 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
 static bool clients_are_comparable(const struct criterion *row, const struct scenario *one,
                                    const struct scenario *other)
 {
+    /* A consumer waits longer than its producer, so adding the first one is no regression. */
+    if (row->counts_consumers && !one->consumer_count != !other->consumer_count)
+        return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
     bool same_partitions = true;
     uint32_t *partners = clients_pair(one, other);
     for (uint32_t i = 0; i < one->client_count; i++) {
-        if (partners[i] == NO_PARTNER)
+        if (partners[i] == NO_PARTNER || one->clients[i].kind == CLIENT_CONSUMES)
             continue;
         const struct client_plan *first = &one->clients[i], *second = &other->clients[partners[i]];
         same_waits |= !sends_without_acks(first) && !sends_without_acks(second);
@@ -265,7 +268,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
     if (is_sum_over_partitions(row->metric))
-        tolerance.least_ms *= scenario->layout.partition_count;
+        tolerance.least_ms *= data_partition_count(scenario);
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
     tolerance.without_churn = !row->with_churn;
     if (tolerance.of_cold_start)

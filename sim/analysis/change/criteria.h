@@ -17,6 +17,7 @@ struct criterion {
     const char *results[2]; /* the printed results that it judges, by their paths in JSON */
     double least_ms;        /* smaller changes do not matter */
     bool of_topics;
+    bool counts_consumers;
     bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
     bool needs_same_partitions; /* the metric depends on how often each partition gets a record */
     enum episode_set episodes;  /* the metric is narrowed to their usual cause */

@@ -17,7 +17,7 @@ static uint64_t leaderless_in(const struct run *run, const struct service_wait *
 /* A client whose request fails waits for its next one, and then for a usual answer. */
 static bool is_unexplained(const struct run *run, const struct service_wait *wait)
 {
-    if (wait->flow.kind == FLOW_PARTITION)
+    if (!flow_is_of_client(wait->flow))
         return false;
     const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
     uint64_t usual_ns =

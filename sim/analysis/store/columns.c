@@ -14,6 +14,7 @@ static bool is_kept(const struct metric *metric, const struct family *family,
 {
     bool by_kind = strncmp(metric->name, "messages.", 9) == 0 && strchr(metric->name + 9, '.');
     return !by_kind && (scenario->layout.partition_count > 0 || !family->of_topics) &&
+           (scenario->consumer_count || !family->of_consumers) &&
            metric_is_measured(metric, scenario);
 }
 

@@ -259,6 +259,7 @@ void sweep_watched_table(const struct sweep *sweep, struct doc *doc)
         {"longest outage", "partition.longest_outage_ms"},
         {"produce p99", "produce.latency_p99_ms"},
         {"producer stall", "produce.stall_ms"},
+        {"consumer stall", "consume.stall_ms"},
         {"offline", "partition.offline_ms"},
         {"under min ISR", "partition.under_min_isr_ms"},
         {"under-replicated", "partition.under_replicated_ms"},

@@ -57,9 +57,21 @@ bool outages_are_many(const struct harm_view *view)
            all_ns > view->cluster->now_ns / 3;
 }
 
+static const struct client_plan *consumer_of(const struct scenario *scenario, struct flow_id id)
+{
+    for (const struct client_plan *plan = scenario->clients;; plan++) {
+        uint32_t flows = plan->kind == CLIENT_CONSUMES ? scenario->topics[plan->topic].count : 0;
+        if (id.number < flows)
+            return plan;
+        id.number -= flows;
+    }
+}
+
 /* The longest timeout of the clients that send the flow's requests and wait for answers. */
 static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
 {
+    if (id.kind == FLOW_CONSUMER)
+        return consumer_of(scenario, id)->timeout_ns;
     uint64_t longest_ns = 0;
     for (uint32_t number = 1; number <= scenario->client_count; number++) {
         const struct client_plan *plan = &scenario->clients[number - 1];
@@ -80,8 +92,7 @@ static uint64_t limit_without_timeout_ns(const struct harm_view *view, struct fl
     const struct scenario *scenario = view->cluster->scenario;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
     return max_u64(failover_ns, service_usual_ns(view->cluster)) +
-           (id.kind == FLOW_PARTITION ? 0
-                                      : flow_pause_ns(&scenario->clients[id.number - 1], id.kind));
+           (!flow_is_of_client(id) ? 0 : flow_pause_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
 uint64_t flow_limit_ns(const struct harm_view *view, struct flow_id id)
@@ -178,6 +189,8 @@ void flow_text(const struct scenario *scenario, struct flow_id id, struct text *
 {
     if (id.kind == FLOW_PARTITION)
         text_add(text, "%s", partition_name(scenario, id.number).text);
+    else if (id.kind == FLOW_CONSUMER)
+        text_add(text, "group %s", consumer_of(scenario, id)->group);
     else if (scenario->client_count == 1)
         text_add(text, "the client");
     else

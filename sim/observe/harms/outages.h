@@ -8,7 +8,7 @@
 /* The metrics that a wait of a client or partition adds to. */
 #define CLIENT_WAITS                                                                               \
     "client.outage_ms client.wait_ms client.unserved_ms produce.stall_ms commit_gap_ms "           \
-    "partition.longest_outage_ms"
+    "partition.longest_outage_ms consume.stall_ms"
 
 /* The metrics that a time without a leader adds to. */
 #define OUTAGE_TIMES                                                                               \
@@ -37,7 +37,7 @@ uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
 /* A flow as the subject of a harm's sign, which is never 0; and back. */
 uint32_t flow_subject(struct flow_id id);
 struct flow_id flow_of_subject(uint32_t subject);
-/* Adds "the client", "client 2" or the partition's name. */
+/* Adds "the client", "client 2", "group billing" or the partition's name. */
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text);
 
 #endif

@@ -78,6 +78,7 @@ bool measures_of_calls(const struct measures *measures)
 bool family_takes_part(const struct family *family, const struct measures *measures)
 {
     return (!family->of_topics || measures_of_topics(measures)) &&
+           (!family->of_consumers || measures->cluster->scenario->consumer_count) &&
            (!family->of_calls || measures_of_calls(measures));
 }
 
@@ -255,6 +256,13 @@ size_t measures_partition_gaps(const struct measures *measures, const struct par
     const struct partition_episodes *all = measures_state(measures, &family_partitions);
     *gaps = all->gaps;
     return measures_of_topics(measures) ? all->gap_count : 0;
+}
+
+uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t partition)
+{
+    const struct partition_episodes *all = measures_state(measures, &family_consume);
+    const struct partition_state *state = &all->states[partition];
+    return !state->leader ? 0 : state->gap ? all->gaps[state->gap - 1].since_ns : NS_MAX;
 }
 
 size_t measures_records_lost(const struct measures *measures, const struct records_lost **losses)

@@ -14,9 +14,10 @@ struct period {
 struct family {
     const struct metric *metrics;
     uint32_t count;
-    bool of_topics; /* a plan without topics has none of its metrics, and pays nothing for it */
-    bool of_calls;  /* the same of a plan in which no client waits for answers */
-    uint32_t needs; /* enum knowledge: without it, all its metrics are null */
+    bool of_topics;    /* a plan without topics has none of its metrics, and pays nothing for it */
+    bool of_calls;     /* the same of a plan in which no client waits for answers */
+    bool of_consumers; /* the same for a scenario without consumers */
+    uint32_t needs;    /* enum knowledge: without it, all its metrics are null */
     const uint32_t *row_needs; /* [count]: what single metrics need besides; or NULL */
     const uint8_t *kinds;      /* records that it wants to see */
     uint64_t messages;         /* of records of messages: only these kinds, a bit each; 0: all */

@@ -211,6 +211,8 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
 {
     uint32_t partition = (uint32_t)record->index;
     struct partition_state *state = &episodes->states[partition];
+    if (state->ignored)
+        return;
     episodes->tally.now[COUNT_ELECTIONS]++;
     episodes->tally.now[COUNT_UNCLEAN] += metadata_reason_unclean(record->detail);
     if (state->stopped) {
@@ -412,6 +414,8 @@ static void cluster_changed(struct partition_episodes *episodes,
 static void leader_changed(struct partition_episodes *episodes, const struct cluster_state *cluster,
                            const struct record *record)
 {
+    if (episodes->states[record->index].ignored)
+        return;
     if (record->kind == RECORD_PARTITION_CHANGED)
         changed(episodes, cluster, record);
     else if (record->kind == RECORD_PARTITION_LED)
@@ -482,12 +486,12 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     struct partition_episodes *episodes = state;
     uint32_t partitions = cluster->scenario->layout.partition_count;
     tally_open(&episodes->tally, PARTITION_COUNTS);
-    episodes->tally.now[COUNT_LEADERLESS] = partitions;
     episodes->states =
         make_room(episodes->states, &episodes->state_room, partitions, sizeof *episodes->states);
     episodes->items =
         make_room(episodes->items, &episodes->room, partitions, sizeof *episodes->items);
-    episodes->partition_count = episodes->count = partitions;
+    episodes->partition_count = partitions;
+    episodes->count = 0;
     episodes->queue_first = episodes->queue_count = 0;
     episodes->witness = RAFT_NONE;
     episodes->spurious = (struct spurious){0};
@@ -496,12 +500,15 @@ void partition_episodes_open(void *state, const struct cluster_state *cluster)
     partition_health_open(&episodes->health, cluster);
     episodes->under_replicated = episodes->under_min_isr = episodes->offline = 0;
     for (uint32_t partition = 0; partition < partitions; partition++) {
+        bool ignored = is_offsets_partition(cluster->scenario, partition) != episodes->of_offsets;
         episodes->states[partition] = (struct partition_state){.decided_ns = UINT64_MAX,
                                                                .spurious_ns = UINT64_MAX,
-                                                               .episode = partition,
+                                                               .ignored = ignored,
                                                                .stopped = true};
-        init(episodes, partition, PARTITION_LOST_START, 0);
+        if (!ignored)
+            begin(episodes, partition, PARTITION_LOST_START, 0);
     }
+    episodes->tally.now[COUNT_LEADERLESS] = episodes->count;
 }
 
 void partition_episodes_close(void *state)

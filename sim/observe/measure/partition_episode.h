@@ -122,6 +122,7 @@ struct partition_state {
     bool led;                           /* that broker has not left it */
     bool open, stopped;                 /* in an episode; it is not led */
     bool under_replicated, under_min_isr, offline;
+    bool ignored; /* see of_offsets; such a partition has no leader, episode or gap here */
 };
 
 /* Counted in all (tally). */
@@ -158,7 +159,8 @@ struct partition_episodes {
     uint32_t witness;           /* a broker that may lag behind the queue's first */
     struct partition_gap *gaps; /* in the order in which they began */
     size_t gap_count, gap_room;
-    bool any_led; /* some partition has had a leader */
+    bool of_offsets; /* follows only the offsets topic, instead of all other topics */
+    bool any_led;    /* some partition has had a leader */
     struct partition_health health;
     uint64_t under_replicated, under_min_isr, offline; /* partitions that are so now */
     struct tally tally;
@@ -173,6 +175,9 @@ void partition_episodes_close(void *episodes);
 
 /* Returns how many there are. */
 size_t measures_partition_gaps(const struct measures *measures, const struct partition_gap **gaps);
+
+/* Returns since when this offsets partition has been unable to store a commit, or NS_MAX. */
+uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t partition);
 
 /* The episode's change was applied somewhere now: waits until all running brokers have. */
 void partition_publish(struct partition_episodes *episodes, const struct cluster_state *cluster,

@@ -12,10 +12,16 @@ enum { FAILING_ONE_IN = 20 };
  * that the slow ones after a failover do not prolong it. Fewer slow successes may be chance. */
 enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
 
+/* A new group waits 3 s for more members (group.initial.rebalance.delay.ms). Finding the
+ * coordinator before that and the offsets after it may each take as long as any healthy request. */
+#define JOIN_NS (3 * NS_PER_S + 2 * LONG_WAIT_NS)
+
 static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
 static void observe_stored(void *state, const struct cluster_state *cluster,
                            const struct record *record);
+static void open_consumers(struct service *service);
+static void close_consumers(struct service *service);
 
 bool sends_without_acks(const struct client_plan *plan)
 {
@@ -55,6 +61,9 @@ void service_open(void *state, const struct cluster_state *cluster)
     service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
     service->backlog = (struct backlog){0};
     packed_clear(&service->owners);
+    close_consumers(service);
+    if (scenario->consumer_count)
+        open_consumers(service);
     if (any_sends_without_acks(scenario) && cluster_knows(cluster, KNOWS_REPLICAS))
         cluster_subscribe(cluster, KINDS(RECORD_APPENDED),
                           (struct subscription){.observe = observe_stored, .state = service});
@@ -63,6 +72,7 @@ void service_open(void *state, const struct cluster_state *cluster)
 void service_close(void *state)
 {
     struct service *service = state;
+    close_consumers(service);
     free(service->clients);
     free(service->partitions);
     free(service->waits);
@@ -315,6 +325,114 @@ static void on_outcome(struct service *service, const struct produced *produced,
     client_answered(service, client, produced->sequence, produced->first_ns);
 }
 
+/* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
+
+/* A group's first join is no wait, unless it takes longer than usual. */
+static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produced_ns)
+{
+    return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
+}
+
+static void on_consumed(struct service *service, uint32_t number, uint32_t record)
+{
+    const struct cluster_state *cluster = service->cluster;
+    struct consumer_flow *flow = &service->consumers[number];
+    struct client_flow *client = &service->clients[flow->client - 1][FLOW_COMMANDS];
+    struct interval wait = {wait_start_ns(flow, lag_receive(&flow->lag, cluster, record)),
+                            cluster->now_ns};
+    if (flow->served)
+        measure_wait(service, FLOW_CONSUMER, wait);
+    if (wait.from_ns < wait.to_ns)
+        list_wait(service,
+                  (struct service_wait){
+                      wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
+    flow->received_ns = cluster->now_ns;
+    flow->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
+    if (cluster->scenario->offsets->replication_factor == 1) /* its commits are records too */
+        client->risk = ACK_UNREPLICATED;
+}
+
+static void observe_consumers(void *state, const struct cluster_state *cluster,
+                              const struct record *record)
+{
+    struct service *service = state;
+    uint32_t number = (uint32_t)record->value;
+    if (record->kind == RECORD_APPENDED)
+        number = replica_record_at(broker_replica(cluster, record->node, (uint32_t)record->index),
+                                   record->value)
+                     ->record;
+    const struct produced produced = *produced_at(cluster->brokers, number);
+    bool stored = record->kind != RECORD_PRODUCED ||
+                  (produced.acks == ACKS_NONE && !cluster_knows(cluster, KNOWS_REPLICAS));
+    for (uint32_t link = service->partitions[produced.partition].consumers; link;
+         link = service->consumers[link - 1].next) {
+        struct consumer_flow *flow = &service->consumers[link - 1];
+        if (cluster->now_ns > cluster->scenario->clients[flow->client - 1].until_ns)
+            continue;
+        if (stored && flow->joined_ns == NS_MAX)
+            flow->joined_ns = max_u64(flow->received_ns, cluster->now_ns) + JOIN_NS;
+        if (record->kind == RECORD_PRODUCED)
+            lag_add(&flow->lag, number, produced.first_ns);
+        else if (record->kind == RECORD_APPENDED)
+            lag_store(&flow->lag, number, record->value);
+        else if (record->kind == RECORD_CONSUMED && record->index == flow->client)
+            on_consumed(service, link - 1, number);
+    }
+}
+
+static void open_consumers(struct service *service)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    size_t room = 0;
+    for (uint32_t client = 1; client <= scenario->client_count; client++) {
+        const struct client_plan *plan = &scenario->clients[client - 1];
+        const struct metadata_topic *topic = &scenario->topics[plan->topic];
+        if (plan->kind != CLIENT_CONSUMES)
+            continue;
+        service->consumers =
+            make_room(service->consumers, &room, service->consumer_flows + topic->count,
+                      sizeof *service->consumers);
+        for (uint32_t i = topic->first; i < topic->first + topic->count; i++) {
+            service->consumers[service->consumer_flows++] =
+                (struct consumer_flow){.lag.partition = i,
+                                       .received_ns = plan->from_ns,
+                                       .joined_ns = NS_MAX,
+                                       .client = client,
+                                       .next = service->partitions[i].consumers};
+            service->partitions[i].consumers = service->consumer_flows;
+        }
+    }
+    cluster_subscribe(service->cluster,
+                      KINDS(RECORD_PRODUCED, RECORD_APPENDED, RECORD_ACKED, RECORD_CONSUMED),
+                      (struct subscription){.observe = observe_consumers, .state = service});
+}
+
+static void finish_consumer(struct service *service, uint32_t number)
+{
+    const struct cluster_state *cluster = service->cluster;
+    const struct consumer_flow *flow = &service->consumers[number];
+    struct interval wait = {
+        wait_start_ns(flow, lag_oldest_ns(&flow->lag, cluster)),
+        min_u64(cluster->now_ns, cluster->scenario->clients[flow->client - 1].until_ns)};
+    if (wait.from_ns >= wait.to_ns)
+        return;
+    service->any[FLOW_CONSUMER] = true;
+    measure_wait(service, FLOW_CONSUMER, wait);
+    list_wait(service,
+              (struct service_wait){wait.from_ns,
+                                    wait.to_ns,
+                                    {number, FLOW_CONSUMER},
+                                    .open = consumer_waits_since_ns(service, number) != NS_MAX});
+}
+
+static void close_consumers(struct service *service)
+{
+    while (service->consumer_flows)
+        free(service->consumers[--service->consumer_flows].lag.items);
+    free(service->consumers);
+    service->consumers = NULL;
+}
+
 /* ---- commands and reads ---- */
 
 static void on_answered(struct service *service, const struct call *call, bool ok)
@@ -418,7 +536,9 @@ void service_finish(void *state, const struct cluster_state *cluster)
         if (service->partitions[number].flow.pending)
             end_partition_wait(service, number, false);
     }
-    if (pending && cluster->scenario->client_count > 1)
+    for (uint32_t number = 0; number < service->consumer_flows; number++)
+        finish_consumer(service, number);
+    if (pending && cluster->scenario->client_count - cluster->scenario->consumer_count > 1)
         measure_pending_records(service, pending);
 }
 
@@ -451,6 +571,65 @@ uint64_t client_stops_ns(const struct client_plan *plan)
 {
     return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
+}
+
+size_t flow_numbers(const struct service *service)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    return max_u64(max_u64(scenario->client_count + 1U, scenario->layout.partition_count),
+                   service->consumer_flows);
+}
+
+uint32_t flow_partition(const struct service *service, struct flow_id id)
+{
+    return id.kind == FLOW_CONSUMER ? service->consumers[id.number].lag.partition : id.number;
+}
+
+uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
+                            const struct period *period)
+{
+    bool *stalled = allocate(service->cluster->scenario->layout.partition_count, sizeof *stalled);
+    uint32_t count = 0;
+    for (size_t i = 0; i < service->wait_count; i++) {
+        const struct service_wait *wait = &service->waits[i];
+        if (wait->flow.kind != kind || wait->first ||
+            max_u64(wait->from_ns, period->from_ns) + LONG_WAIT_NS >
+                min_u64(wait->to_ns, period->to_ns))
+            continue;
+        uint32_t partition = flow_partition(service, wait->flow);
+        count += !stalled[partition];
+        stalled[partition] = true;
+    }
+    free(stalled);
+    return count;
+}
+
+uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow)
+{
+    const struct consumer_flow *own = &service->consumers[flow];
+    if (client_was_served(service, own->client) &&
+        flow_has_stopped(service->cluster, (struct flow_id){own->client, FLOW_COMMANDS}))
+        return NS_MAX;
+    uint64_t since_ns = max_u64(own->received_ns, lag_oldest_ns(&own->lag, service->cluster));
+    return since_ns <= service->cluster->now_ns ? since_ns : NS_MAX;
+}
+
+struct stopped_groups stopped_groups(const struct service *service)
+{
+    struct stopped_groups groups = {0};
+    uint64_t now_ns = service->cluster->now_ns;
+    for (uint32_t i = 0, counted = 0; i < service->consumer_flows; i++) {
+        const struct consumer_flow *flow = &service->consumers[i];
+        uint64_t since_ns = consumer_waits_since_ns(service, i);
+        if (now_ns - min_u64(now_ns, wait_start_ns(flow, since_ns)) < LONG_WAIT_NS)
+            continue;
+        if (!groups.count || since_ns < groups.longest.from_ns)
+            groups.longest =
+                (struct service_wait){since_ns, now_ns, {i, FLOW_CONSUMER}, .open = true};
+        groups.count += flow->client != counted;
+        counted = flow->client;
+    }
+    return groups;
 }
 
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)

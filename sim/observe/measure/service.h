@@ -5,6 +5,7 @@
 #define SIM_OBSERVE_MEASURE_SERVICE_H
 
 #include "sim/base/packed.h"
+#include "sim/observe/measure/consumer_lag.h"
 #include "sim/observe/measure/metric.h"
 
 /* A healthy request takes less: Kafka's followers fetch at least every half second. */
@@ -18,11 +19,12 @@ enum flow_kind {
     FLOW_COMMANDS = CALL_COMMAND, /* of one client: its commands, or its records */
     FLOW_READS = CALL_READ,       /* of one client */
     FLOW_PARTITION,               /* the records of all producers for one partition */
+    FLOW_CONSUMER,                /* the records of one partition for one consumer */
     FLOW_KINDS
 };
 
 struct flow_id {
-    uint32_t number; /* of the client, from 1; or of the partition, from 0 */
+    uint32_t number; /* of the client, from 1; or of the partition or consumer_flow, from 0 */
     uint32_t kind;   /* enum flow_kind */
 };
 
@@ -57,6 +59,16 @@ struct flow {
 struct partition_flow {
     struct flow flow;
     struct interval longest; /* of its waits, except the one that its first acknowledgement ended */
+    uint32_t consumers;      /* 1 + the number of one of its consumer flows; 0: none */
+};
+
+struct consumer_flow {
+    struct consumer_lag lag;
+    uint64_t received_ns; /* its last receipt, or else when the consumer starts */
+    uint64_t joined_ns; /* when a healthy group would have joined; NS_MAX: nothing is stored yet */
+    uint32_t client;
+    uint32_t next; /* 1 + the number of the partition's next consumer flow; 0: none */
+    bool served;
 };
 
 /* The protection that a record had when its producer considered it written, safest first. */
@@ -89,6 +101,8 @@ struct service {
     const struct cluster_state *cluster;
     struct client_flow (*clients)[2]; /* [client - 1][FLOW_COMMANDS or FLOW_READS] */
     struct partition_flow *partitions;
+    struct consumer_flow *consumers; /* by client, then by partition */
+    uint32_t consumer_flows;
     struct service_wait *waits; /* those of LONG_WAIT_NS or more, in the order of their ends */
     uint64_t (*longest_ns)[FLOW_KINDS]; /* of waits: [0] in the run, [1 + window] */
     size_t wait_count, wait_room, client_room, partition_room, window_room;
@@ -138,6 +152,29 @@ static inline bool client_was_served(const struct service *service, uint32_t cli
     return service->clients[client - 1][FLOW_COMMANDS].flow.served ||
            service->clients[client - 1][FLOW_READS].flow.served;
 }
+
+static inline bool flow_is_of_client(struct flow_id id)
+{
+    return id.kind < FLOW_PARTITION;
+}
+
+/* Returns a bound on the numbers of flows of all kinds. */
+size_t flow_numbers(const struct service *service);
+/* Returns the partition of a FLOW_PARTITION or FLOW_CONSUMER. */
+uint32_t flow_partition(const struct service *service, struct flow_id id);
+/* Counts the partitions with a long wait of that kind, other than a first wait. */
+uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
+                            const struct period *period);
+/* Returns since when the flow has waited for a stored record, or NS_MAX. A consumer that has
+ * stopped still waits if it never received anything. */
+uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow);
+
+/* The groups that are in a long wait now, and the longest of these waits. */
+struct stopped_groups {
+    uint32_t count;
+    struct service_wait longest;
+};
+struct stopped_groups stopped_groups(const struct service *service);
 
 /* Empty if the partition has had no wait. */
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition);

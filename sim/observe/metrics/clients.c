@@ -11,7 +11,8 @@ static const struct metric metrics[] = {
                 "longest time that any one client sent commands or records without a success",
                 UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [WAIT] = {"client.wait_ms",
-              "longest time that a client or producer waited after the cold start. This is the "
+              "longest time that a client, producer or consumer waited after the cold start. This "
+              "is the "
               "longest period without a successful request, or the slowest successful request if "
               "that took longer",
               UNIT_MS, METRIC_RUN, WORSE_HIGHER},
@@ -80,7 +81,7 @@ static struct split_waits split_waits(const struct service *service,
     split.retry_ns = LONG_WAIT_NS;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
-        if (wait->first && wait->flow.kind == FLOW_PARTITION)
+        if (wait->first && !flow_is_of_client(wait->flow))
             split_first_wait(&split, (struct interval){wait->from_ns, wait->to_ns}, true);
     return split;
 }
@@ -94,14 +95,12 @@ static uint64_t part_in(const struct period *period, uint64_t from_ns, uint64_t 
 static uint64_t most_unserved_ns(const struct service *service, const struct measures *measures,
                                  const struct period *period)
 {
-    const struct scenario *scenario = service->cluster->scenario;
     const struct partition_gap *gaps;
     size_t gap_count = measures_partition_gaps(measures, &gaps);
     if (!gap_count && !service->wait_count)
         return 0;
     /* By client or partition: the sums of each kind of flow, and that of the gaps. */
-    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(
-        max_u64(scenario->client_count + 1u, scenario->layout.partition_count), sizeof *sums_ns);
+    uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_numbers(service), sizeof *sums_ns);
     uint64_t most_ns = 0;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
@@ -148,7 +147,7 @@ static struct value value(const void *state, const struct measures *measures, ui
         return value_ms(most_unserved_ns(service, measures, period));
     if (row == WAIT && any && period->window > 0)
         return value_ms(max_u64(max_u64(longest_ns[FLOW_COMMANDS], longest_ns[FLOW_READS]),
-                                longest_ns[FLOW_PARTITION]));
+                                max_u64(longest_ns[FLOW_PARTITION], longest_ns[FLOW_CONSUMER])));
     if (!any || period->window > 0)
         return none;
     if (row == FAILED)

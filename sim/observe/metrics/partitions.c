@@ -200,7 +200,7 @@ static struct value longest_outage(const struct partition_episodes *all,
 {
     uint64_t longest_ns = 0;
     for (uint32_t partition = 0; partition < all->partition_count; partition++)
-        if (!all->states[partition].leader)
+        if (!all->states[partition].leader && !all->states[partition].ignored)
             return value_ms(period->to_ns - period->from_ns);
     for (size_t i = 0; i < all->gap_count; i++)
         longest_ns =

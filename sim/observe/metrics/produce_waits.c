@@ -7,7 +7,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/measure/service.h"
 
-enum row { LATENCY_P99, STALL, ROWS };
+enum row { LATENCY_P99, STALL, STALLED, ROWS };
 
 static const struct metric metrics[] = {
     [LATENCY_P99] = {"produce.latency_p99_ms",
@@ -19,6 +19,10 @@ static const struct metric metrics[] = {
                "longest time that a partition had records waiting but acknowledged nothing, "
                "excluding the wait for its first leader",
                UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [STALLED] = {"produce.stalled_partitions",
+                 "partitions for which a producer waited 1 s or more, excluding the wait for their "
+                 "first leaders",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
 /* From first sent to acknowledged or given up. [0] of the run, [1 + window] of the records that
@@ -101,6 +105,8 @@ static struct value value(const void *state, const struct measures *measures, ui
     const struct service *service = measures_service(measures);
     if (row == LATENCY_P99)
         return latency_p99(waits, period);
+    if (row == STALLED && service->any[FLOW_PARTITION])
+        return value_of(stalled_partitions(service, FLOW_PARTITION, period));
     return service->any[FLOW_PARTITION]
                ? value_ms(service->longest_ns[period->window][FLOW_PARTITION])
                : (struct value){0};

@@ -28,6 +28,8 @@ const char *objective_obstacle(const struct scenario *scenario, const struct exp
         return "the scenario has no topics";
     if (harm_lists("produce.* produce_ms acked_ms", name) && !has_producer(scenario))
         return "the scenario has no producer";
+    if (family_at(ref->family)->of_consumers && !scenario->consumer_count)
+        return "the scenario has no consumer";
     if (harm_lists("read.*", name) && !scenario->any_reads)
         return "no client reads";
     if (harm_lists("client.* clients.* command.* commit_gap_ms", name) && !scenario->client_count)

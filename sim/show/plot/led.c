@@ -32,6 +32,8 @@ static struct moves read_moves(const struct run *run, const struct isr_history *
 {
     struct moves moves = {.count = 0};
     for (uint32_t partition = 0; partition < run->scenario->layout.partition_count; partition++) {
+        if (is_offsets_partition(run->scenario, partition))
+            continue;
         const struct isr_change *change = isr_at(history, partition, run->simulated_ns), *before;
         for (; change; change = before) {
             before = isr_before(history, change);

@@ -22,8 +22,9 @@ static uint32_t harms_of(const struct run *run)
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
-        return max_u64(metric_ns(run, "produce.stall_ms"),
-                       metric_ns(run, "partition.longest_outage_ms"));
+        return max_u64(
+            max_u64(metric_ns(run, "produce.stall_ms"), metric_ns(run, "consume.stall_ms")),
+            metric_ns(run, "partition.longest_outage_ms"));
     const struct episode *start;
     measures_episodes(run->measures, &start);
     bool ordinary =

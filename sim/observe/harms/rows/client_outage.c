@@ -3,6 +3,7 @@
 
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/harms/series.h"
+#include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
 /* The time in which a partition could not acknowledge is judged like a flow, beside its records. */
@@ -86,7 +87,7 @@ static void judge_waits(struct search *search, const struct service *service)
     const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++) {
-        bool lasts = wait->open && (wait->flow.kind == FLOW_PARTITION ||
+        bool lasts = wait->open && (!flow_is_of_client(wait->flow) ||
                                     flow_waits_since_ns(view, wait->flow) != NS_MAX);
         uint64_t limit_ns = wait_limit_ns(view, wait);
         if (lasts && wait_length_ns(wait) > limit_ns)
@@ -115,15 +116,13 @@ static void judge_gaps(struct search *search, const struct partition_gap *gaps, 
 /* The count is 1 for one long outage. Otherwise the length is that of so many together. */
 static struct harm_sign find(const struct harm_view *view)
 {
-    const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     const struct partition_gap *gaps;
     size_t gap_count = measures_partition_gaps(view->measures, &gaps);
     if (!gap_count && !service->wait_count)
         return (struct harm_sign){0};
     struct search search = {view, long_outages(view), outages_are_many(view), NULL, {0}};
-    search.series = allocate(max_u64(scenario->client_count + 1u, scenario->layout.partition_count),
-                             sizeof *search.series);
+    search.series = allocate(flow_numbers(service), sizeof *search.series);
     judge_waits(&search, service);
     judge_gaps(&search, gaps, gap_count);
     free(search.series);
@@ -135,10 +134,17 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
 {
     static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
                                                   [FLOW_READS] = "could not read",
-                                                  [FLOW_PARTITION] = "acknowledged no writes"};
+                                                  [FLOW_PARTITION] = "acknowledged no writes",
+                                                  [FLOW_CONSUMER] = "received nothing from "};
     struct flow_id flow = flow_of_subject(sign->subject);
     flow_text(view->cluster->scenario, flow, text);
-    text_add(text, " %s for %s", verbs[flow.kind], short_span(sign->length_ns).text);
+    text_add(text, " %s", verbs[flow.kind]);
+    if (flow.kind == FLOW_CONSUMER)
+        text_add(text, "%s",
+                 partition_name(view->cluster->scenario,
+                                flow_partition(measures_service(view->measures), flow))
+                     .text);
+    text_add(text, " for %s", short_span(sign->length_ns).text);
     if (sign->count > 1)
         text_add(text, " across %s outages", short_count(sign->count).text);
 }

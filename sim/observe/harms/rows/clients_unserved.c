@@ -1,5 +1,6 @@
 /* Waits of clients and partitions that have not ended. client-outage has those that have. */
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
 /* A shorter wait is a request in flight, however fast the network is. */
@@ -40,6 +41,29 @@ static void find_partitions(const struct harm_view *view, struct search *search)
         }
 }
 
+/* An offsets partition counts even if no group of the scenario uses it, because a real cluster has
+ * other groups. */
+static void find_consumers(const struct harm_view *view, struct search *search)
+{
+    const struct service *service = measures_service(view->measures);
+    const struct metadata_topic *offsets = view->cluster->scenario->offsets;
+    for (struct flow_id id = {0, FLOW_CONSUMER}; id.number < service->consumer_flows; id.number++) {
+        uint64_t since_ns = consumer_waits_since_ns(service, id.number);
+        if (since_ns == NS_MAX)
+            continue;
+        note_wait(search, id, since_ns, flow_limit_ns(view, id));
+        if (!client_was_served(service, service->consumers[id.number].client))
+            search->sign.ordinary_ns = 0;
+    }
+    search->sign.count += stopped_groups(service).count;
+    for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
+        uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
+        if (since_ns != NS_MAX)
+            note_wait(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
+                      harm_failover_ns(view, true));
+    }
+}
+
 /* The length is that of the longest wait, and the limit its length when any wait becomes a harm. */
 static struct harm_sign find(const struct harm_view *view)
 {
@@ -63,6 +87,8 @@ static struct harm_sign find(const struct harm_view *view)
         search.sign.count += waits_long;
     }
     find_partitions(view, &search);
+    if (cluster->scenario->consumer_count)
+        find_consumers(view, &search);
     if (!search.sign.subject)
         return search.sign;
     search.sign.count = max_u64(search.sign.count, 1);
@@ -73,12 +99,64 @@ static struct harm_sign find(const struct harm_view *view)
     return search.sign;
 }
 
+static void say_consumer(const struct service *service, struct flow_id id, struct text *text)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    const struct consumer_flow *flow = &service->consumers[id.number];
+    uint64_t since_ns = consumer_waits_since_ns(service, id.number);
+    uint32_t stopped = stopped_groups(service).count;
+    flow_text(scenario, id, text);
+    if (client_was_served(service, flow->client))
+        text_add(text, " received nothing from %s for the last %s",
+                 partition_name(scenario, flow->lag.partition).text,
+                 short_span(service->cluster->now_ns - since_ns).text);
+    else
+        text_add(text, " never received a record");
+    if (stopped > 1)
+        text_add(text, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
+}
+
+/* Names the worst effect that the offsets topic has on the scenario's own groups. */
+static void say_offsets(const struct harm_view *view, const struct harm_sign *sign,
+                        struct text *text)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    const struct service *service = measures_service(view->measures);
+    const struct stopped_groups stopped = stopped_groups(service);
+    if (stopped.count) {
+        say_consumer(service, stopped.longest.flow, text);
+        return;
+    }
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *plan = &scenario->clients[i];
+        uint64_t since_ns =
+            plan->group ? coordinator_down_since_ns(view->measures, plan->coordinator_partition)
+                        : NS_MAX;
+        if (since_ns >= plan->until_ns)
+            continue;
+        text_add(text, "group %s could not commit offsets for the last %s", plan->group,
+                 short_span(view->cluster->now_ns - since_ns).text);
+        return;
+    }
+    text_add(text, "%s could not store any group's offsets for the last %s",
+             partition_name(scenario, flow_of_subject(sign->subject).number).text,
+             short_span(sign->length_ns).text);
+}
+
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct service *service = measures_service(view->measures);
     struct short_text length = short_span(sign->length_ns);
     struct flow_id flow = flow_of_subject(sign->subject);
+    if (flow.kind == FLOW_CONSUMER) {
+        say_consumer(service, flow, text);
+        return;
+    }
+    if (flow.kind == FLOW_PARTITION && is_offsets_partition(scenario, flow.number)) {
+        say_offsets(view, sign, text);
+        return;
+    }
     flow_text(scenario, flow, text);
     if (flow.kind == FLOW_PARTITION) {
         text_add(text, " %s writes for the last %s",
@@ -106,14 +184,15 @@ const struct harm harm_clients_unserved = {
     .name = "clients-unserved",
     .title = "clients not served",
     .predicate = "ended with clients still waiting for service",
-    .help = "the run ends with a client whose commands or reads all fail, or with a partition that "
+    .help = "the run ends with a client whose commands or reads all fail, a consumer that has "
+            "stopped receiving, or a partition that "
             "cannot acknowledge writes",
     .metric = "clients.unserved",
     .kind = HARM_STATE,
     .implies = CLIENT_TROUBLE,
     .counts_in = CLIENT_WAITS " partition.acked_ms",
     .admitted_by = {.zero = "command.acked produce.acked read.count entries.applied",
-                    .high = "clients.unserved " CLIENT_WAITS},
+                    .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
     .find = find,
     .text = say,
 };

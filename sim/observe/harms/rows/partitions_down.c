@@ -7,7 +7,7 @@
 static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t partition)
 {
     const struct partition_state *state = &all->states[partition];
-    if (!state->leader)
+    if (!state->leader && !state->ignored)
         return 0;
     const struct partition_gap *gap = state->gap ? &all->gaps[state->gap - 1] : NULL;
     return gap && !gap->waits ? gap->from_ns : NS_MAX;
@@ -40,7 +40,7 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
         text_add(text, "%s had no working leader", name.text);
     else
         text_add(text, "%s of %s partitions had no working leader, including %s",
-                 short_count(sign->count).text, short_count(scenario->layout.partition_count).text,
+                 short_count(sign->count).text, short_count(data_partition_count(scenario)).text,
                  name.text);
     text_add(text, " %s %s",
              sign->length_ns == view->cluster->now_ns ? "for the entire" : "for the last",

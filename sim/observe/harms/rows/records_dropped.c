@@ -13,7 +13,9 @@ static struct harm_sign find(const struct harm_view *view)
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
     text_add(text, "%s gave up on %s",
-             view->cluster->scenario->client_count == 1 ? "the producer" : "producers",
+             view->cluster->scenario->client_count - view->cluster->scenario->consumer_count == 1
+                 ? "the producer"
+                 : "producers",
              short_counted(sign->count, "record").text);
 }
 

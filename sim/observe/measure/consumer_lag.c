@@ -1,0 +1,100 @@
+#include "sim/observe/measure/consumer_lag.h"
+
+#include <string.h>
+
+#include "sim/cluster/brokers/state.h"
+
+void lag_add(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns)
+{
+    if (lag->first > lag->end / 2) {
+        lag->end -= lag->first;
+        memmove(lag->items, lag->items + lag->first, lag->end * sizeof *lag->items);
+        lag->first = 0;
+    }
+    lag->items = make_room(lag->items, &lag->room, lag->end + 1, sizeof *lag->items);
+    lag->items[lag->end++] =
+        (struct unread_record){.produced_ns = produced_ns, .number = number, .reach = number};
+}
+
+static size_t position_after(const struct consumer_lag *lag, uint32_t number)
+{
+    size_t low = lag->first, high = lag->end;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (lag->items[middle].number <= number)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static struct unread_record *find(const struct consumer_lag *lag, uint32_t number)
+{
+    size_t after = position_after(lag, number);
+    return after > lag->first && lag->items[after - 1].number == number ? &lag->items[after - 1]
+                                                                        : NULL;
+}
+
+void lag_store(struct consumer_lag *lag, uint32_t number, uint64_t offset)
+{
+    lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);
+    /* A record that was received may be stored again, and may then be the last of a batch. */
+    if (!find(lag, number)) {
+        lag_add(lag, UINT32_MAX, NS_MAX);
+        size_t at = position_after(lag, number);
+        memmove(lag->items + at + 1, lag->items + at, (lag->end - 1 - at) * sizeof *lag->items);
+        lag->items[at] = (struct unread_record){.produced_ns = NS_MAX, .number = number};
+    }
+    struct unread_record *record = find(lag, number);
+    record->end = offset + 1;
+    record->reach = lag->highest_stored;
+}
+
+/* The logs of a live cluster are hidden, so there an acknowledgement is the evidence. */
+static bool is_stored(const struct consumer_lag *lag, const struct cluster_state *cluster,
+                      const struct unread_record *record)
+{
+    if (!cluster_knows(cluster, KNOWS_REPLICAS))
+        return produced_at(cluster->brokers, record->number)->outcome == PRODUCE_ACKED;
+    uint32_t leader = partition_leader(cluster, lag->partition);
+    if (!record->end || !leader)
+        return record->end != 0;
+    const struct replica *log = broker_replica(cluster, leader, lag->partition);
+    return record->end <= log->end &&
+           replica_record_at(log, record->end - 1)->record == record->number;
+}
+
+uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *cluster, uint32_t number)
+{
+    const struct unread_record *found = find(lag, number);
+    if (!found)
+        return NS_MAX;
+    const struct unread_record last = *found;
+    uint32_t producer = produced_at(cluster->brokers, number)->client;
+    uint64_t oldest_ns = last.produced_ns;
+    size_t kept = position_after(lag, last.reach);
+    for (size_t i = kept; i-- > lag->first;) {
+        const struct unread_record *record = &lag->items[i];
+        bool stored = is_stored(lag, cluster, record);
+        /* Without an offset, only the order of one producer's records is known. */
+        bool passed = stored && record->end
+                          ? record->end <= last.end
+                          : record->number <= number &&
+                                produced_at(cluster->brokers, record->number)->client == producer;
+        if (!passed)
+            lag->items[--kept] = *record;
+        else if (stored)
+            oldest_ns = min_u64(oldest_ns, record->produced_ns);
+    }
+    lag->first = kept;
+    return oldest_ns;
+}
+
+uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
+{
+    for (size_t i = lag->first; i < lag->end; i++)
+        if (lag->items[i].produced_ns != NS_MAX && is_stored(lag, cluster, &lag->items[i]))
+            return lag->items[i].produced_ns;
+    return NS_MAX;
+}

@@ -1,0 +1,52 @@
+/* How long consumers waited. The family's state follows the leaders of the offsets topic, which
+ * the figures of partitions leave out. */
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/service.h"
+
+enum row { STALL, STALLED, STOPPED, ROWS };
+
+static const struct metric metrics[] = {
+    [STALL] = {"consume.stall_ms",
+               "longest time that a consumer received nothing from a partition although a record "
+               "had been produced for it, excluding the wait for its first record",
+               UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [STALLED] = {"consume.stalled_partitions", "partitions for which a consumer waited 1 s or more",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+    [STOPPED] = {"consume.stopped_groups",
+                 "consumer groups that had been waiting for a stored record for 1 s or more when "
+                 "the run ended",
+                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
+};
+
+static void open(void *state, const struct cluster_state *cluster)
+{
+    ((struct partition_episodes *)state)->of_offsets = true;
+    partition_episodes_open(state, cluster);
+}
+
+static struct value value(const void *state, const struct measures *measures, uint32_t row,
+                          const struct period *period)
+{
+    const struct service *service = measures_service(measures);
+    (void)state;
+    if (!service->any[FLOW_CONSUMER] || (row == STOPPED && period->window))
+        return (struct value){0};
+    if (row == STALL)
+        return value_ms(service->longest_ns[period->window][FLOW_CONSUMER]);
+    return value_of(row == STALLED ? stalled_partitions(service, FLOW_CONSUMER, period)
+                                   : stopped_groups(service).count);
+}
+
+const struct family family_consume = {
+    .metrics = metrics,
+    .count = ROWS,
+    .of_topics = true,
+    .of_consumers = true,
+    .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
+                   RECORD_PARTITION_LEFT, PARTITION_HEALTH_RECORDS),
+    .state_size = sizeof(struct partition_episodes),
+    .open = open,
+    .observe = partition_episodes_observe,
+    .value = value,
+    .close = partition_episodes_close,
+};
