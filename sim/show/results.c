@@ -258,7 +258,7 @@ static void cause_lines(const struct results *results, const struct leader_resul
 
 static void add_waits(const struct results *results, struct text *text)
 {
-    const char *who = results->topics ? "producer" : "client";
+    const char *who = results->producers ? "producer" : "client";
     if (results->waits.count == 1) {
         text_add(text, "%ss waited %s%s", who, results->waits.longest.at_least ? "" : "up to ",
                  result_time_text(results->waits.longest).text);
@@ -447,7 +447,7 @@ static void failover_caption(const struct results *results, struct text *text)
 
 const char *results_wait_name(const struct results *results)
 {
-    return results->topics ? "Producer wait" : "Client wait";
+    return results->producers ? "Producer wait" : "Client wait";
 }
 
 void results_wait_caption(const struct results *results, struct text *text)

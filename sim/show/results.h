@@ -67,6 +67,7 @@ struct first_terms {
 /* A plain value: it owns no memory. {0} has no runs. */
 struct results {
     uint64_t runs;
+    bool producers;  /* the waits are of producers only */
     bool topics;     /* `partitions` has results, which come first */
     bool controller; /* the Raft leader is called so */
     bool epochs;     /* terms are called so */

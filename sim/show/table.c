@@ -77,7 +77,9 @@ struct table_row *table_add(struct results_table *table, const struct results *r
 {
     table->rows = make_room(table->rows, &table->room, table->count + 1, sizeof *table->rows);
     struct table_row *row = &table->rows[table->count++];
-    *row = (struct table_row){.runs = results->runs, .of_partitions = results->topics};
+    *row = (struct table_row){.runs = results->runs,
+                              .of_producers = results->producers,
+                              .of_partitions = results->topics};
     if (!results->runs)
         return row;
     struct result_count churn = results->topics ? results->partitions.changes : results->terms;

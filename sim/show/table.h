@@ -49,6 +49,7 @@ struct table_row {
     struct text link;    /* to the picture of that run */
     uint64_t runs, unconverged;
     const char *cause;  /* of the failovers; NULL: there were none */
+    bool of_producers;  /* the waits are of producers only */
     bool of_partitions; /* they are failovers of partitions, and churn counts their new leaders */
     struct table_figure figures[QUANTITIES][TABLE_FIGURES];
 };

@@ -64,6 +64,7 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     bool topics = scenario->layout.partition_count > 0;
     tally->scenario = scenario;
     tally->results = (struct results){.topics = topics,
+                                      .producers = topics && !scenario->consumer_count,
                                       .controller = topics && scenario->elector->controller,
                                       .epochs = scenario_is_kraft(scenario)};
     tally->whole_runs = !scenario->until.given && !scenario->until_failover &&

@@ -189,7 +189,8 @@ static void print_beside(const struct compare_report *report, struct doc *doc)
     }
     if (table.sides[0]->waits.count + table.sides[1]->waits.count == 0)
         return;
-    begin_row(&table, has_topics(&table) ? "producers waited" : "clients waited");
+    begin_row(&table, table.sides[0]->producers && table.sides[1]->producers ? "producers waited"
+                                                                             : "clients waited");
     for (int side = 0; side < 2; side++)
         times_cell(&table.sides[side]->waits, doc);
 }

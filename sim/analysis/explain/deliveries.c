@@ -143,6 +143,8 @@ static void see_lookup(void *state, const struct cluster_state *cluster,
 {
     enum { BACKOFF_MAX_S = 2 };
     struct deliveries *all = state;
+    if (cluster->scenario->clients[record->index - 1].kind != CLIENT_PRODUCES)
+        return;
     struct leader_lookup last = all->lookups[record->index - 1];
     if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_METADATA_REPLY)
         all->lookups[record->index - 1].broker = 0;

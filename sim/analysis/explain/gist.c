@@ -5,6 +5,7 @@
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
+#include "sim/analysis/explain/consumers.h"
 #include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/harms.h"
 #include "sim/analysis/explain/partitions.h"
@@ -390,6 +391,7 @@ void gist_text(const struct explain *explain, struct text *text)
         broken_text(explain, text);
         return;
     }
+    consumers_gist(explain, text);
     gravest_harm_gist(explain, text);
     const struct service_wait *wait = run_long_wait(run);
     if (wait)

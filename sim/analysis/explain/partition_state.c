@@ -50,8 +50,10 @@ struct troubled partitions_troubled(const struct cluster_state *cluster)
         return troubled;
     const struct metadata_partition *partitions = newest_metadata(cluster);
     if (!partitions)
-        return (struct troubled){.leaderless = cluster->brokers->layout->partition_count};
+        return (struct troubled){.leaderless = data_partition_count(cluster->scenario)};
     for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
+        if (is_offsets_partition(cluster->scenario, i))
+            continue;
         if (!partitions[i].leader || obstacle_of(cluster, i, partitions[i].leader)) {
             troubled.leaderless++;
             name_troubled(&troubled, i);
@@ -69,7 +71,7 @@ void troubled_text(const struct cluster_state *cluster, const struct troubled *t
                    struct text *text)
 {
     text_add(text, "The cluster has %s: %u leaderless and %u under-replicated.",
-             short_counted(cluster->brokers->layout->partition_count, "partition").text,
+             short_counted(data_partition_count(cluster->scenario), "partition").text,
              troubled->leaderless, troubled->under_replicated);
 }
 

@@ -25,6 +25,7 @@ void watch_free(struct watch *watch)
     free(watch->losses);
     free(watch->no_quorums);
     free(watch->memberships);
+    free(watch->blocks);
     free(watch->seen);
     evidence_free(watch->evidence);
     brokers_seen_close(&watch->brokers);
@@ -515,6 +516,18 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         watch_timer(watch, cluster, record);
 }
 
+static void observe_coordinator(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
+{
+    struct watch *watch = state;
+    (void)cluster;
+    if (record->detail != COORDINATOR_BLOCKS && record->detail != COORDINATOR_UNBLOCKS)
+        return;
+    watch->blocks =
+        make_room(watch->blocks, &watch->block_room, watch->block_count + 1, sizeof *record);
+    watch->blocks[watch->block_count++] = *record;
+}
+
 static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct watch *watch = context;
@@ -527,6 +540,9 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     evidence_open(watch->evidence, cluster);
     brokers_seen_open(&watch->brokers, cluster);
     waits_open(&watch->waits, cluster);
+    watch->block_count = 0;
+    cluster_subscribe(cluster, KINDS(RECORD_COORDINATOR),
+                      (struct subscription){.observe = observe_coordinator, .state = watch});
     cluster_subscribe(cluster, record_all_kinds,
                       (struct subscription){.observe = observe, .state = watch});
     if (watch->more)

@@ -184,6 +184,8 @@ struct watch {
     struct evidence *evidence;
     struct brokers_seen brokers;
     struct waits waits;
+    struct record *blocks; /* a consumer began or ended a wait for its coordinator */
+    size_t block_count, block_room;
     struct flights flights;
 };
 

@@ -31,7 +31,7 @@ static void add_quantity(struct matrix *matrix, enum quantity quantity, enum cou
     for (uint32_t i = 0; i < matrix->course_count; i++)
         if (matrix->courses[i].key == quantity_key(quantity))
             return;
-    bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_partitions;
+    bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_producers;
     struct course *course = open_course(
         matrix, of_producers ? "producer wait" : quantity_title(quantity), source, index);
     course->key = quantity_key(quantity);

@@ -17,6 +17,10 @@ static const char *choose_measure(const struct sweep *sweep, const char **label)
                "0), "
                "simulated_ms)";
     }
+    if (sweep->worst[0].with_consumers) {
+        *label = "longest outage or client wait";
+        return "max(coalesce(\"partition.longest_outage_ms\", 0), coalesce(\"client.wait_ms\", 0))";
+    }
     if (sweep->worst[0].of_partition) {
         *label = "longest outage or producer wait";
         return "max(coalesce(\"partition.longest_outage_ms\", 0), coalesce(\"produce.stall_ms\", "

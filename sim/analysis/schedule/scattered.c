@@ -238,7 +238,8 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
 {
     cJSON *clients = json_member(plan, "clients");
     for (cJSON *client = clients ? clients->child : NULL; client; client = client->next)
-        cJSON_ReplaceItemInObjectCaseSensitive(client->child, "until", time_value(until_ns));
+        if (!json_member(client, "consume"))
+            cJSON_ReplaceItemInObjectCaseSensitive(client->child, "until", time_value(until_ns));
 }
 
 static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct scenario *cluster,

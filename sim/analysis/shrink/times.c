@@ -77,6 +77,7 @@ static void end_clients(cJSON *plan, uint64_t end_ns)
         next = client->next;
         cJSON *what = json_member(client, "propose");
         what = what ? what : json_member(client, "produce");
+        what = what ? what : json_member(client, "consume");
         drop_late(what, "until", end_ns);
         if (is_from(what, end_ns))
             cJSON_Delete(cJSON_DetachItemViaPointer(clients, client));

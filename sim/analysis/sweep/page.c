@@ -338,7 +338,8 @@ void sweep_worst_text(const struct worst *worst, struct text *text)
 {
     text_add(text, "%s%s", worst->open ? "at least " : "", short_span_ms(worst->ms).text);
     if (worst->of_partition)
-        text_add(text, " of partition outage or producer wait");
+        text_add(text, " of partition outage or %s wait",
+                 worst->with_consumers ? "client" : "producer");
     else if (!worst->open)
         text_add(text, ", %u term%s", worst->terms, worst->terms == 1 ? "" : "s");
 }

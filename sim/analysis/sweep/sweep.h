@@ -73,9 +73,10 @@ struct later_rule {
 struct worst {
     uint64_t seed;
     double ms;
-    uint32_t terms;    /* that it took to elect the next leader */
-    bool open;         /* there was none to the end of the run */
-    bool of_partition; /* in which it could not acknowledge, or its producer waited; no terms */
+    uint32_t terms;      /* that it took to elect the next leader */
+    bool open;           /* there was none to the end of the run */
+    bool of_partition;   /* in which it could not acknowledge, or its producer waited; no terms */
+    bool with_consumers; /* the time may be a consumer's wait */
 };
 enum { WORST_MAX = 2 };
 

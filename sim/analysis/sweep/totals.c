@@ -38,7 +38,9 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     totals->at.unplanned = pools_find(&pools[METRIC_RUN], "elections.unplanned");
     totals->at.steps = pools_find(&pools[METRIC_RUN], "steps.unfinished");
     totals->at.wrong_model = pools_find(&pools[METRIC_RUN], "topics.wrong_model");
-    totals->at.stall = pools_find(&pools[METRIC_RUN], "produce.stall_ms");
+    totals->at.stall =
+        pools_find(&pools[METRIC_RUN],
+                   columns->scenario->consumer_count ? "client.wait_ms" : "produce.stall_ms");
     totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
     totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
     packed_results_open(&totals->results, columns);
@@ -158,7 +160,8 @@ static void add_run(struct totals *totals, const struct result *run)
         bool open = pools->columns[totals->at.partition_longest].grows_in & run->open;
         sweep->partition_outages++;
         rank(&totals->worst_partitions, ms,
-             (struct worst){run->seed, ms, .open = open, .of_partition = true});
+             (struct worst){run->seed, ms, .open = open, .of_partition = true,
+                            .with_consumers = sweep->scenario->consumer_count > 0});
     }
 }
 

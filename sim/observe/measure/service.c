@@ -523,6 +523,12 @@ static void measure_pending_records(struct service *service, uint64_t pending)
     }
 }
 
+static int ends_earlier(const void *a, const void *b)
+{
+    return compare_numbers(&((const struct service_wait *)a)->to_ns,
+                           &((const struct service_wait *)b)->to_ns);
+}
+
 void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -538,6 +544,8 @@ void service_finish(void *state, const struct cluster_state *cluster)
     }
     for (uint32_t number = 0; number < service->consumer_flows; number++)
         finish_consumer(service, number);
+    if (service->consumer_flows) /* a consumer's last wait ends when it stops */
+        stable_sort(service->waits, service->wait_count, sizeof *service->waits, ends_earlier);
     if (pending && cluster->scenario->client_count - cluster->scenario->consumer_count > 1)
         measure_pending_records(service, pending);
 }

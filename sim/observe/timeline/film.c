@@ -12,10 +12,11 @@
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
 /* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
-static const uint8_t *const quiet_kinds = KINDS(
-    RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED, RECORD_METADATA_APPLIED,
-    RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED, RECORD_ACKED, RECORD_SERVED,
-    RECORD_MACHINE_STARTED, RECORD_MACHINE_APPLIED, RECORD_APPLIED_BACK, RECORD_WRONG_VOTER);
+static const uint8_t *const quiet_kinds =
+    KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED,
+          RECORD_METADATA_APPLIED, RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED,
+          RECORD_ACKED, RECORD_SERVED, RECORD_MACHINE_STARTED, RECORD_MACHINE_APPLIED,
+          RECORD_APPLIED_BACK, RECORD_WRONG_VOTER, RECORD_CONSUMED);
 static const uint8_t *const unseen_kinds =
     KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END);
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
@@ -210,7 +211,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         film->event++;
     film->popped = cluster->popped;
     film->seen++;
-    if (kinds_have(move_kinds, record->kind))
+    if (kinds_have(move_kinds, record->kind) &&
+        !is_offsets_partition(cluster->scenario, (uint32_t)record->index))
         note_move(film, cluster, record);
     if (film->count == film->full) {
         find_causes_and_arrows(film);

@@ -190,16 +190,16 @@ static void add_step(struct steps *steps, struct step step)
 }
 
 static void add_changes(struct steps *steps, const struct isr_history *history,
-                        const struct metadata_layout *layout)
+                        const struct scenario *scenario)
 {
     uint32_t *gauges = allocate(history->partition_count + 1u, sizeof *gauges);
     bool *begun = allocate(history->partition_count + 1u, sizeof *begun);
     for (size_t i = 0; i < history->count; i++) {
         const struct isr_change *change = &history->changes[i];
         begun[change->partition] |= change->leader != 0;
-        if (!begun[change->partition])
+        if (!begun[change->partition] || is_offsets_partition(scenario, change->partition))
             continue;
-        uint32_t is = gauges_of(change, layout);
+        uint32_t is = gauges_of(change, &scenario->layout);
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             if ((is ^ gauges[change->partition]) >> gauge & 1)
                 add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});
@@ -228,17 +228,40 @@ static void add_outages(struct steps *steps, const struct measures *measures)
     }
 }
 
+/* A partition counts once, however many groups wait for it. The waits are in the order of their
+ * ends, so each adds only the time before the later ones began. */
+static void add_consumers(struct steps *steps, const struct service *service)
+{
+    uint32_t partitions = service->cluster->scenario->layout.partition_count;
+    uint64_t *covered_from_ns = allocate(partitions + 1U, sizeof *covered_from_ns);
+    for (uint32_t i = 0; i < partitions; i++)
+        covered_from_ns[i] = NS_MAX;
+    for (size_t i = service->wait_count; i-- > 0;) {
+        const struct service_wait *wait = &service->waits[i];
+        if (wait->flow.kind != FLOW_CONSUMER)
+            continue;
+        uint64_t *from_ns = &covered_from_ns[flow_partition(service, wait->flow)];
+        if (wait->from_ns >= *from_ns)
+            continue;
+        add_step(steps, (struct step){wait->from_ns, GAUGE_UNREAD, true});
+        add_step(steps, (struct step){min_u64(wait->to_ns, *from_ns), GAUGE_UNREAD, false});
+        *from_ns = wait->from_ns;
+    }
+    free(covered_from_ns);
+}
+
 static int earlier(const void *a, const void *b)
 {
     uint64_t x = ((const struct step *)a)->at_ns, y = ((const struct step *)b)->at_ns;
     return (x > y) - (x < y);
 }
 
-size_t isr_readings(const struct isr_history *history, const struct metadata_layout *layout,
+size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings)
 {
     struct steps steps = {0};
-    add_changes(&steps, history, layout);
+    add_changes(&steps, history, scenario);
+    add_consumers(&steps, measures_service(measures));
     add_outages(&steps, measures);
     stable_sort(steps.items, steps.count, sizeof *steps.items, earlier);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);

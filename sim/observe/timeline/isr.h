@@ -42,7 +42,8 @@ const struct isr_change *isr_before(const struct isr_history *history,
     X(WAITING, "producer waits")                                                                   \
     X(NO_LEADER, "without a leader")                                                               \
     X(UNDER_MIN_ISR, "under min ISR")                                                              \
-    X(UNDER_REPLICATED, "under-replicated")
+    X(UNDER_REPLICATED, "under-replicated")                                                        \
+    X(UNREAD, "consumer waits")
 
 enum isr_gauge {
 #define X(id, words) GAUGE_##id,
@@ -60,7 +61,7 @@ struct isr_reading {
 
 /* The gauges wherever one of them changes, oldest first. A partition counts from its first leader
  * on. The caller frees *readings. */
-size_t isr_readings(const struct isr_history *history, const struct metadata_layout *layout,
+size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings);
 
 #endif

@@ -169,9 +169,8 @@ static void sum_up(struct plot *plot, size_t count)
 
 static void read_gauges(struct plot *plot)
 {
-    plot->reading_count =
-        isr_readings(strip_isr(plot->report->strip), &plot->report->run->scenario->layout,
-                     plot->report->run->measures, &plot->readings);
+    plot->reading_count = isr_readings(strip_isr(plot->report->strip), plot->report->run->scenario,
+                                       plot->report->run->measures, &plot->readings);
     for (size_t i = 0; i < plot->reading_count; i++)
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             if (plot->readings[i].counts[gauge] > plot->most[gauge])

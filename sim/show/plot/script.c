@@ -238,11 +238,10 @@ static void lanes(const struct sheet *sheet)
 /* How many partitions lacked a leader or replicas: a panel for each kind that occurred. */
 static void gauges(const struct sheet *sheet)
 {
-    static const char *const colours[ISR_GAUGE_COUNT] = {[GAUGE_NO_ACKS] = "#d55e00",
-                                                         [GAUGE_WAITING] = "#0072b2",
-                                                         [GAUGE_NO_LEADER] = "#000000",
-                                                         [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
-                                                         [GAUGE_UNDER_REPLICATED] = "#e69f00"};
+    static const char *const colours[ISR_GAUGE_COUNT] = {
+        [GAUGE_NO_ACKS] = "#d55e00",          [GAUGE_WAITING] = "#0072b2",
+        [GAUGE_NO_LEADER] = "#000000",        [GAUGE_UNDER_MIN_ISR] = "#cc79a7",
+        [GAUGE_UNDER_REPLICATED] = "#e69f00", [GAUGE_UNREAD] = "#009e73"};
     uint32_t y = sheet->gauges;
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = sheet->plot->most[gauge];

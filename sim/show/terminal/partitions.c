@@ -93,7 +93,7 @@ static void causes_row(const struct partitions_page *table)
 static void watched_row(const struct page *page)
 {
     struct isr_reading *readings;
-    size_t count = isr_readings(strip_isr(page->report->strip), &page->scenario->layout,
+    size_t count = isr_readings(strip_isr(page->report->strip), page->scenario,
                                 page->report->run->measures, &readings);
     for (enum isr_gauge gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++) {
         uint32_t most = 0;
@@ -104,7 +104,7 @@ static void watched_row(const struct page *page)
             most = readings[i].counts[gauge] > most ? readings[i].counts[gauge] : most;
             any_ns += readings[i].counts[gauge] ? to_ns - readings[i].at_ns : 0;
         }
-        if (most && gauge != GAUGE_WAITING) /* PRODUCE has the waits */
+        if (most && gauge != GAUGE_WAITING && gauge != GAUGE_UNREAD) /* these have their own rows */
             text_add(doc_paragraph(page->doc, "", 2), "%s: %s (%s%s)", isr_gauge_words(gauge),
                      short_span(any_ns).text, most > 1 ? "up to " : "",
                      short_counted(most, "partition").text);
@@ -330,6 +330,16 @@ static void produce_row(const struct page *page)
     add_waits(page, doc_paragraph(page->doc, "", 2));
 }
 
+static void consume_row(const struct page *page)
+{
+    doc_heading(page->doc, "CONSUME");
+    text_add(doc_paragraph(page->doc, "  ", 0), "longest stall %s; %s stalled; %s of %s stopped",
+             short_span_ms(metric(page, "consume.stall_ms").number).text,
+             short_counted(count_of(page, "consume.stalled_partitions"), "partition").text,
+             short_count(count_of(page, "consume.stopped_groups")).text,
+             short_counted(page->scenario->consumer_count, "group").text);
+}
+
 static bool produces(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
@@ -388,5 +398,7 @@ bool page_partitions(const struct page *page)
         (all || count_of(page, "produce.lost") || count_of(page, "produce.conflicting") ||
          count_of(page, "produce.unknown")))
         produce_row(page);
+    if (all && metric(page, "consume.stall_ms").known)
+        consume_row(page);
     return has_table;
 }

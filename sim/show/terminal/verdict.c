@@ -79,6 +79,17 @@ static void add_partitions(const struct run *run, bool loss_is_told, struct text
                  short_span(gap_ns).text);
 }
 
+/* Consumers are named only if they waited clearly longer than producers. */
+static void add_consumers(const struct run *run, struct text *text)
+{
+    double wait_ms = run_metric(run, "consume.stall_ms");
+    if (!(run->account.harms & (HARM_BIT(clients_unserved) | HARM_BIT(client_outage))) &&
+        wait_ms >= run_metric(run, "produce.stall_ms") + value_ms(LONG_WAIT_NS).number)
+        text_add(text, "%sa consumer waited %s%s", text->count ? ", " : "",
+                 run_metric(run, "consume.stopped_groups") > 0 ? "at least " : "",
+                 short_span_ms(wait_ms).text);
+}
+
 static void add_outages(const struct run *run, struct text *text)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
@@ -88,6 +99,8 @@ static void add_outages(const struct run *run, struct text *text)
     bool of_partition = long_outage && run->account.signs[HARM_long_outage].subject;
     if (run->scenario->elector)
         add_partitions(run, of_partition || harms_have(told, HARM_partitions_down), text);
+    if (run->scenario->consumer_count)
+        add_consumers(run, text);
     if (!harms_have(told, HARM_no_leader) && (!long_outage || of_partition))
         harm_leaderless_text(&view, &leaderless);
     if (leaderless.count)

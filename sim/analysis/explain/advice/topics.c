@@ -167,6 +167,31 @@ static int stepped(const struct metadata_topic *topic, enum topic_key key, int s
     return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
 }
 
+/* Only the availability of the offsets topic matters. Its first three replicas are a separate cure.
+ */
+static bool applies_to_offsets(const struct topic_row *row, int value)
+{
+    return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
+}
+
+static void add_offsets_replicas(struct cures *cures)
+{
+    static const struct cure_kind kind = {
+        EFFORT_SETTING, 0,
+        "Give the offsets topic more replicas: another broker can then coordinate its groups",
+        "too few replicas of the offsets topic",
+        "the setting applies only when the topic is created; reassign an existing one with "
+        "kafka-reassign-partitions.sh"};
+    const struct scenario *scenario = cures->scenario;
+    uint32_t replicas = (uint32_t)min_u64(3, raft_set_count(&scenario->brokers));
+    if (!scenario->offsets || scenario->offsets->replication_factor >= replicas)
+        return;
+    struct cure *cure = cure_add(cures, &kind);
+    cure_set(cure, "topics[%u].replication_factor=%u",
+             (uint32_t)(scenario->offsets - scenario->topics), replicas);
+    cure_say(cure, own, "offsets.topic.replication.factor = %u", replicas);
+}
+
 static void add_topic_row(struct cures *cures, const struct topic_row *row, int step)
 {
     static const char *const keys[] = {"replication_factor", "min_insync_replicas",
@@ -180,7 +205,7 @@ static void add_topic_row(struct cures *cures, const struct topic_row *row, int 
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
         int value = stepped(topic, row->key, step);
-        if (value < 0)
+        if (value < 0 || (topic == scenario->offsets && !applies_to_offsets(row, value)))
             continue;
         const struct short_text number = short_count((uint64_t)value);
         const char *word = value ? "true" : "false";
@@ -222,6 +247,7 @@ void cures_of_topics(struct cures *cures)
     if (!cures->scenario->elector)
         return;
     add_rules(cures);
+    add_offsets_replicas(cures);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
         if (row->key == REPLICAS) /* from one replica, three is preferred to two */
             add_topic_row(cures, row, 2);

@@ -86,7 +86,8 @@ static const char *amount_name(const struct aim *aim)
         return "the measured latency";
     if (aim->gauge == GAUGE_LEADERLESS || aim->harm == HARM_no_leader)
         return "the time without a leader";
-    return aim->of_partitions ? "the longest write stall" : "the longest client outage";
+    return aim->of_partitions && !aim->with_consumers ? "the longest write stall"
+                                                      : "the longest client outage";
 }
 
 static const char *change_words(const struct cure *cure)

@@ -23,7 +23,8 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
 {
     if (measures_of_topics(run->measures))
         return max_u64(
-            max_u64(metric_ns(run, "produce.stall_ms"), metric_ns(run, "consume.stall_ms")),
+            max_u64(metric_ns(run, "produce.stall_ms"),
+                    run->scenario->consumer_count ? metric_ns(run, "client.wait_ms") : 0),
             metric_ns(run, "partition.longest_outage_ms"));
     const struct episode *start;
     measures_episodes(run->measures, &start);
@@ -192,6 +193,7 @@ struct aim aim_of(const struct run *run)
     aim.with_start = count == 1 ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
                                       aim.harm == HARM_long_outage
                                 : lasted_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
+    aim.with_consumers = run->scenario->consumer_count > 0;
     aim.of_partitions = measures_of_topics(run->measures);
     const struct score score = score_of(run, &aim);
     if (catch_up &&

@@ -23,6 +23,7 @@ struct aim {
     enum gauge gauge;
     bool with_start; /* the time until the first leader counts */
     bool of_partitions;
+    bool with_consumers;
     uint32_t finding; /* GAUGE_LATENCY: position in the run's findings */
 };
 

@@ -20,7 +20,7 @@ static uint32_t find_others(const struct study *study, struct curve *others)
     if (!results_main_failover(results))
         return 0;
     if (results->waits.count && !results->waits.unended)
-        others[count++] = (struct curve){results->topics ? "producer wait" : "client wait",
+        others[count++] = (struct curve){results->producers ? "producer wait" : "client wait",
                                          source_samples(&study->own, RESULTS_WAIT)};
     if (results->partitions.cause_count && raft->cause_count)
         others[count++] = (struct curve){results->controller ? "controller" : "Raft leader",

@@ -222,10 +222,11 @@ static bool *choose(const struct facts *facts)
         if (is_loss(&items[i]) && length_of(run, &items[i]) > *most)
             *most = length_of(run, &items[i]);
     }
-    for (uint32_t row = 0; row < ROWS_MAX && row < count; row++) {
+    for (uint32_t row = 0; row < ROWS_MAX && row < data_partition_count(run->scenario); row++) {
         uint32_t best = UINT32_MAX;
         for (uint32_t i = 0; i < count; i++)
-            if (!chosen[i] && (best == UINT32_MAX || worth[i] > worth[best]))
+            if (!chosen[i] && !is_offsets_partition(run->scenario, i) &&
+                (best == UINT32_MAX || worth[i] > worth[best]))
                 best = i;
         chosen[best] = true;
     }
@@ -287,7 +288,7 @@ void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
         return;
     add_groups(facts, outages);
     cJSON *partitions = cJSON_AddObjectToObject(tree, "partitions");
-    tree_add_count(partitions, "count", count);
+    tree_add_count(partitions, "count", data_partition_count(facts->report->run->scenario));
     cJSON_AddBoolToObject(partitions, "controller",
                           facts->report->run->scenario->elector->controller);
     cJSON_AddItemToObject(partitions, "told", told_partitions(&told));

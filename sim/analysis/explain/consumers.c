@@ -1,0 +1,91 @@
+#include "sim/analysis/explain/consumers.h"
+
+#include "sim/observe/judge/promise.h"
+#include "sim/observe/measure/service.h"
+
+static const struct service_wait *longest_wait(const struct service *service)
+{
+    const struct service_wait *longest = NULL;
+    for (size_t i = 0; i < service->wait_count; i++) {
+        const struct service_wait *wait = &service->waits[i];
+        if (wait->flow.kind == FLOW_CONSUMER &&
+            (!longest || wait_length_ns(wait) > wait_length_ns(longest)))
+            longest = wait;
+    }
+    return longest;
+}
+
+/* Returns for how much of the wait the coordinator blocked the consumer. */
+static uint64_t blocked_ns(const struct watch *watch, uint32_t client,
+                           const struct service_wait *wait)
+{
+    struct intervals blocked = {0};
+    for (size_t i = 0; i < watch->block_count; i++)
+        if (watch->blocks[i].index == client)
+            intervals_set(&blocked, watch->blocks[i].detail == COORDINATOR_BLOCKS,
+                          watch->blocks[i].at_ns);
+    uint64_t total_ns = intervals_sum(&blocked, wait->from_ns, wait->to_ns);
+    intervals_close(&blocked);
+    return total_ns;
+}
+
+static void replicas_text(const struct explain *explain, uint32_t partition, struct text *text)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct metadata_topic *offsets = scenario->offsets;
+    if (offsets->replication_factor == 1)
+        text_add(text, ", whose only replica was on %s",
+                 name_of(explain, metadata_replica(&scenario->layout, partition, 0)));
+    else if (offsets->min_insync >= offsets->replication_factor)
+        text_add(text, ", which needs all %u replicas in sync", offsets->replication_factor);
+    text_add(text, ". ");
+}
+
+static void group_text(const struct explain *explain, const struct service_wait *wait,
+                       struct text *text)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct consumer_flow *flow =
+        &measures_service(explain->run->measures)->consumers[wait->flow.number];
+    const struct client_plan *plan = &scenario->clients[flow->client - 1];
+    const struct stall writes = partition_longest_wait(explain->run->measures, flow->lag.partition);
+    uint64_t coordinator_ns = blocked_ns(explain->watch, flow->client, wait);
+    if (coordinator_ns < LONG_WAIT_NS &&
+        wait_length_ns(wait) < writes.to_ns - writes.from_ns + LONG_WAIT_NS)
+        return;
+    text_add(text, "Group %s received nothing from %s ", plan->group,
+             partition_name(scenario, flow->lag.partition).text);
+    if (wait->first || !flow->served)
+        text_add(text, "until %s. ", wait->open ? "the end" : short_at(wait->to_ns).text);
+    else
+        text_add(text, "between %s and %s. ", short_at(wait->from_ns).text,
+                 wait->open ? "the end" : short_at(wait->to_ns).text);
+    if (coordinator_ns < LONG_WAIT_NS)
+        return;
+    text_add(text, "It waited %s for its coordinator, the leader of %s",
+             short_span(coordinator_ns).text,
+             partition_name(scenario, plan->coordinator_partition).text);
+    replicas_text(explain, plan->coordinator_partition, text);
+}
+
+/* A group can go on reading from unchanged leaders while it has no coordinator. */
+static void offsets_text(const struct explain *explain, struct text *text)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct metadata_topic *offsets = scenario->offsets;
+    uint32_t down = 0;
+    for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++)
+        down += coordinator_down_since_ns(explain->run->measures, i) != NS_MAX;
+    if (down && harms_have(explain->run->account.harms, HARM_clients_unserved))
+        text_add(text, "At the end, %u of %s had no working coordinator. ", down,
+                 short_counted(offsets->count, "offsets partition").text);
+}
+
+void consumers_gist(const struct explain *explain, struct text *text)
+{
+    const struct service_wait *wait = longest_wait(measures_service(explain->run->measures));
+    if (wait)
+        group_text(explain, wait, text);
+    if (explain->page.scenario->offsets)
+        offsets_text(explain, text);
+}

@@ -1,0 +1,11 @@
+/* Why a consumer waited. */
+#ifndef SIM_ANALYSIS_EXPLAIN_CONSUMERS_H
+#define SIM_ANALYSIS_EXPLAIN_CONSUMERS_H
+
+#include "sim/analysis/explain/words.h"
+
+/* Describes the longest wait of a consumer, if its coordinator caused it or producers waited much
+ * less. The text ends with a space. */
+void consumers_gist(const struct explain *explain, struct text *text);
+
+#endif
