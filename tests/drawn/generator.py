@@ -355,7 +355,7 @@ class Draw:
     def a_client(self):
         kinds = self.chance.choice([["propose"], ["propose"], ["read"], ["propose", "read"]]
                                    + [["produce"]] * (6 if self.topics else 0))
-        given: dict = dict.fromkeys(["propose", "read", "produce"])
+        given: dict = dict.fromkeys(["propose", "read", "produce", "consume"])
         if kinds == ["produce"]:
             timeout, give_up = self.a_range() if self.maybe(0.5) else (None, None)
             given |= {"produce": self.requests("produce", timeout=timeout, give_up=give_up), "timeout": None}
@@ -365,7 +365,11 @@ class Draw:
         return self.members("client", given | ({} if "read" in kinds else {"keys": None}))
 
     def a_clients(self):
-        return [self.a_client() for _ in range(self.count("clients", [0, 1, 1, 1, 2, 4]))]
+        clients = [self.a_client() for _ in range(self.count("clients", [0, 1, 1, 1, 2, 4]))]
+        produced = [client["produce"]["topic"] for client in clients if "produce" in client]
+        if produced and len(self.brokers) >= 3 and self.maybe(0.5):
+            clients.append({"consume": {"topic": produced[0], "group": "g"}})
+        return clients
 
     # ---- actions ----
 

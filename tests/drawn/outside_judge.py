@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 CLEAR, VISIBLE = 1.1, 0.9
+JOIN = 5
 # The longest election timeout of each preset. KRaft's is the fetch timeout. A hashicorp follower checks
 # every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
 RAFT = {"paper": 0.3, "logcabin": 1.0, "etcd-3.4": 1.9, "etcd-3.6": 1.9, "hashicorp": 3.0, "raft-rs-0.7": 3.9}
@@ -27,7 +28,7 @@ SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 
 SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
             "requests-failed": {"failures"}, "backlog": {"backlog"}}
 LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
-CLIENT_RECORD = re.compile(r'^.*?"record":"(?:called|answered|produced|acked|produce_given_up)".*', re.MULTILINE)
+CLIENT_RECORD = re.compile(r'^.*?"record":"(?:called|answered|produced|acked|produce_given_up|consumed)".*', re.MULTILINE)
 
 Json = dict[str, Any]
 
@@ -98,6 +99,9 @@ def draw(seed: int) -> Json:
         scenario["chaos"] = [{"every": {"exponential": text(unit * chance.uniform(0.3, 1.5))}, "from": text(unit),
                               "until": text(duration), "for": text(unit * chance.uniform(0.1, 0.6)),
                               **draw_fault(chance, scenario)}]
+    if kafka and acks == "all" and chance.random() < 0.5:
+        scenario["clients"].append({"consume": {"topic": "t0", "group": "g"}})
+        scenario["topics"].append({"name": "__consumer_offsets", "partitions": 1, "replication_factor": chance.choice([1, 3, 3])})
     return scenario
 
 
@@ -127,11 +131,33 @@ class Stream:
             self.waits.append((self.since, now))
 
 
+def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[str, Stream]:
+    """The waits of the consumer of t0. Only an acknowledgement or a receipt shows that a record was stored."""
+    streams = {}
+    for partition in range(scenario["topics"][0]["partitions"]):
+        stream = streams[f"the consumer of partition {partition}"] = Stream(limit)
+        produced = {each["produced"]: each["at_ns"] / 1e9 for each in records
+                    if each["record"] == "produced" and each["partition"] == partition}
+        own = [each for each in records if each.get("produced") in produced and each["record"] in ("acked", "consumed")]
+        unread = {each["produced"] for each in own}
+        receipts = [(each["at_ns"] / 1e9, each["produced"]) for each in own if each["record"] == "consumed"]
+        previous = own[0]["at_ns"] / 1e9 + JOIN if own else 0
+        for now, last in [*receipts, (seconds(scenario["duration"]), 0)]:
+            if unread:
+                stream.waits.append((max(previous, produced[min(unread)]), now))
+            previous, unread = now, {number for number in unread if number > last}
+    return streams
+
+
 def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
     failover = max(timeouts(scenario)[1], 1)
     streams: dict[str, Stream] = {}
     partitions: list[list[Stream]] = []  # for each partition, its own stream and its producer's
+    records = [json.loads(line) for line in CLIENT_RECORD.findall(trace)]
     for number, client in enumerate(scenario["clients"], 1):
+        if "consume" in client:
+            streams |= consumer_streams(scenario, records, failover + 30)
+            continue
         sends = client.get("produce") or client["propose"]
         every = seconds(sends["every"])
         limit = failover + every + min(seconds(sends.get("timeout") or client["timeout"]), 30 if "produce" in client else 10)
@@ -141,7 +167,7 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
             partition = streams[f"partition {len(partitions)}"] = Stream(limit, True, every * count)
             partitions.append([partition, streams[f"records of client {number}"]])
     calls: dict[int, Stream] = {}
-    for record in map(json.loads, CLIENT_RECORD.findall(trace)):
+    for record in records:
         now, kind = record["at_ns"] / 1e9, record["record"]
         if kind == "called":
             calls[record["call"]] = streams[f"{record['kind']}s of client {record['client']}"]
@@ -151,7 +177,7 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
         elif kind == "produced":
             for each in partitions[record["partition"]]:
                 each.request(now, record["produced"])
-        else:
+        elif kind != "consumed":
             for each in partitions[record["partition"]]:
                 each.reply(now, record["produced"], kind == "acked")
     for each in streams.values():
@@ -240,7 +266,8 @@ def check(program: str, folder: Path, seed: int, counts: Counter[str], problems:
     counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
                   [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))
     found = [("missed", "", f"green, but {details}") for details in clear.values() if result["light"] == "green"]
-    unseen = [name for name in SYMPTOMS if name in harms and not SYMPTOMS[name] & visible.keys()]
+    # The judge does not read offset commits, so it cannot see that they fail.
+    unseen = [name for name in SYMPTOMS if name in harms and "offsets" not in harms[name] and not SYMPTOMS[name] & visible.keys()]
     if unseen and result.get("ran_on_ms"):  # the trace lacks the extra time, so repeat the run with it
         counts["extended"] += 1
         extended = scenario | {"duration": text(duration + result["ran_on_ms"] / 1000)}

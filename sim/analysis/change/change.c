@@ -110,6 +110,7 @@ static void weigh_acks(struct change_verdict *verdict)
 {
     static const char *const words[] = {
         [ACK_BY_LAST_REPLICA] = "acknowledged with only one replica in sync",
+        [ACK_OFFSETS_UNREPLICATED] = "consumed by groups whose offsets are on only one broker",
         [ACK_BY_LEADER] = "acknowledged without waiting for a follower",
         [ACK_UNREPLICATED] = "stored on only one broker",
         [ACK_NEVER] = "sent without any acknowledgement"};

@@ -1,5 +1,6 @@
 #include "sim/analysis/explain/consumers.h"
 
+#include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"
 
@@ -41,6 +42,19 @@ static void replicas_text(const struct explain *explain, uint32_t partition, str
     text_add(text, ". ");
 }
 
+/* A deposed leader that does not know it answers fetches without an error. */
+static void stale_leader_text(const struct explain *explain, const struct consumer_flow *flow,
+                              struct text *text)
+{
+    const struct cluster_state *cluster = explain->cluster;
+    uint32_t leader = partition_leader(cluster, flow->lag.partition);
+    if (flow->broker && flow->broker != leader && node_runs(cluster, flow->broker) &&
+        broker_replica(cluster, flow->broker, flow->lag.partition)->leads)
+        text_add(text,
+                 "It last read from %s, which still acted as leader although %s had replaced it. ",
+                 name_of(explain, flow->broker), name_of(explain, leader));
+}
+
 static void group_text(const struct explain *explain, const struct service_wait *wait,
                        struct text *text)
 {
@@ -60,6 +74,8 @@ static void group_text(const struct explain *explain, const struct service_wait 
     else
         text_add(text, "between %s and %s. ", short_at(wait->from_ns).text,
                  wait->open ? "the end" : short_at(wait->to_ns).text);
+    if (wait->open)
+        stale_leader_text(explain, flow, text);
     if (coordinator_ns < LONG_WAIT_NS)
         return;
     text_add(text, "It waited %s for its coordinator, the leader of %s",
@@ -77,8 +93,8 @@ static void offsets_text(const struct explain *explain, struct text *text)
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++)
         down += coordinator_down_since_ns(explain->run->measures, i) != NS_MAX;
     if (down && harms_have(explain->run->account.harms, HARM_clients_unserved))
-        text_add(text, "At the end, %u of %s had no working coordinator. ", down,
-                 short_counted(offsets->count, "offsets partition").text);
+        text_add(text, "At the end, %u of %u offsets partitions had no working coordinator. ", down,
+                 offsets->count);
 }
 
 void consumers_gist(const struct explain *explain, struct text *text)

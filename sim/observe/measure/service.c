@@ -333,13 +333,14 @@ static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produce
     return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
 }
 
-static void on_consumed(struct service *service, uint32_t number, uint32_t record)
+static void on_consumed(struct service *service, uint32_t number, const struct record *record)
 {
     const struct cluster_state *cluster = service->cluster;
     struct consumer_flow *flow = &service->consumers[number];
     struct client_flow *client = &service->clients[flow->client - 1][FLOW_COMMANDS];
-    struct interval wait = {wait_start_ns(flow, lag_receive(&flow->lag, cluster, record)),
-                            cluster->now_ns};
+    struct interval wait = {
+        wait_start_ns(flow, lag_receive(&flow->lag, cluster, (uint32_t)record->value)),
+        cluster->now_ns};
     if (flow->served)
         measure_wait(service, FLOW_CONSUMER, wait);
     if (wait.from_ns < wait.to_ns)
@@ -347,9 +348,10 @@ static void on_consumed(struct service *service, uint32_t number, uint32_t recor
                   (struct service_wait){
                       wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
     flow->received_ns = cluster->now_ns;
+    flow->broker = record->node;
     flow->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
-    if (cluster->scenario->offsets->replication_factor == 1) /* its commits are records too */
-        client->risk = ACK_UNREPLICATED;
+    if (cluster->scenario->offsets->replication_factor == 1)
+        client->risk = ACK_OFFSETS_UNREPLICATED;
 }
 
 static void observe_consumers(void *state, const struct cluster_state *cluster,
@@ -376,7 +378,7 @@ static void observe_consumers(void *state, const struct cluster_state *cluster,
         else if (record->kind == RECORD_APPENDED)
             lag_store(&flow->lag, number, record->value);
         else if (record->kind == RECORD_CONSUMED && record->index == flow->client)
-            on_consumed(service, link - 1, number);
+            on_consumed(service, link - 1, record);
     }
 }
 

@@ -67,15 +67,23 @@ struct consumer_flow {
     uint64_t received_ns; /* its last receipt, or else when the consumer starts */
     uint64_t joined_ns; /* when a healthy group would have joined; NS_MAX: nothing is stored yet */
     uint32_t client;
-    uint32_t next; /* 1 + the number of the partition's next consumer flow; 0: none */
+    uint32_t broker; /* sent its last record; 0: unknown */
+    uint32_t next;   /* 1 + the number of the partition's next consumer flow; 0: none */
     bool served;
 };
 
 /* The protection that a record had when its producer considered it written, safest first. */
-enum ack_risk { ACK_REPLICATED, ACK_BY_LAST_REPLICA, ACK_BY_LEADER, ACK_UNREPLICATED, ACK_NEVER };
+enum ack_risk {
+    ACK_REPLICATED,
+    ACK_BY_LAST_REPLICA,
+    ACK_OFFSETS_UNREPLICATED,
+    ACK_BY_LEADER,
+    ACK_UNREPLICATED,
+    ACK_NEVER
+};
 
 struct client_flow {
-    enum ack_risk risk; /* the highest of a producer's records */
+    enum ack_risk risk; /* the highest of a producer's records or a consumer's commits */
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* its last request, and its last failure */
     uint64_t succeeded, failed;

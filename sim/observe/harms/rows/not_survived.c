@@ -132,14 +132,16 @@ static void find_of_leader(const struct harm_view *view, struct harm_sign *sign)
     }
 }
 
-static void find_of_partitions(const struct harm_view *view, struct harm_sign *sign)
+static void find_of_partitions(const struct harm_view *view, const struct family *family,
+                               struct harm_sign *sign)
 {
-    const struct partition_gap *gaps;
-    for (size_t i = 0, count = measures_partition_gaps(view->measures, &gaps); i < count; i++) {
+    const struct partition_episodes *all = measures_state(view->measures, family);
+    const struct partition_gap *gaps = all->gaps;
+    for (size_t i = 0; i < all->gap_count; i++) {
         uint32_t flow = flow_subject((struct flow_id){gaps[i].partition, FLOW_PARTITION});
         uint64_t to_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns);
         note(sign, TOO_FEW_REPLICAS, flow, stopwatch_ns(&gaps[i].too_few, to_ns));
-        if (gaps[i].ended_with_fault)
+        if (gaps[i].ended_with_fault && !all->of_offsets) /* consumers show their own stalls */
             note(sign, FLOW_STUCK, flow, to_ns - gaps[i].from_ns);
     }
 }
@@ -162,7 +164,9 @@ static struct harm_sign find(const struct harm_view *view)
     struct harm_sign sign = {0};
     find_of_leader(view, &sign);
     if (view->cluster->brokers)
-        find_of_partitions(view, &sign);
+        find_of_partitions(view, &family_partitions, &sign);
+    if (view->cluster->scenario->consumer_count)
+        find_of_partitions(view, &family_consume, &sign);
     if (view->cluster->scenario->client_count)
         find_of_clients(view, &sign);
     return sign;
@@ -178,6 +182,9 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     } else if (reason == LEADER_STUCK) {
         text_add(text, "%s stayed %s although it was stuck", node_name(view->cluster, who),
                  harm_office(view));
+    } else if (reason == TOO_FEW_REPLICAS &&
+               is_offsets_partition(view->cluster->scenario, flow_of_subject(who).number)) {
+        text_add(text, "the offsets topic had too few replicas to coordinate all groups");
     } else {
         flow_text(view->cluster->scenario, flow_of_subject(who), text);
         text_add(text, reason == FLOW_STUCK ? " was stalled, without a failover,"

@@ -1,0 +1,64 @@
+# Consumers in scenarios, verdicts, gates and explanations. n2 coordinates g2, but not g0.
+. tests/cli/lib/claims.sh
+
+plan groups '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kafka"}},
+  "network": {"latency": "1ms"}, "topics": [{"name": "orders", "partitions": 6}],
+  "clients": [{"produce": {"topic": "orders", "every": "200ms"}},
+    {"consume": {"topic": "orders", "group": "g0"}}, {"consume": {"topic": "orders", "group": "g2"}}],
+  "timeline": [{"at": "10s", "do": "crash", "node": "n2"}]}'
+file=$folder/groups.json
+one=offsets.topic.replication.factor=1
+
+run_has() # claim, Python about the light, the harms and the metrics `m`, changes ...
+{
+    local change flags=()
+    for change in "${@:3}"; do flags+=(--set "$change"); done
+    "$program" run "$file" "${flags[@]}" --format json >"$folder/out" 2>"$folder/err"
+    holds "$1" python3 -c "import json
+run = json.load(open('$folder/out'))
+light, m, harms = run['light'], run['metrics'], {harm['name']: harm['text'] for harm in run['harms']}
+assert ($2), (light, harms, {name: m[name] for name in m if name.startswith(('consume', 'client'))})"
+}
+
+refused "a group has one member" 'duplicate group "g0"' run "$file" --set 'clients[2].consume.group=g0'
+refused "a consumer needs a producer" "nothing to read" run "$file" --set 'clients[0]=null'
+refused "the offsets topic needs enough brokers" "3 replicas on 2 brokers" run "$file" --set cluster.nodes=2
+refused "clients cannot use the offsets topic" "internal topic" \
+    run "$file" --set 'clients[1].consume.topic=__consumer_offsets'
+refused "an offsets setting needs a consumer" "affects only consumers" run "$file" --set 'clients=[]' --set "$one"
+
+printf 'offsets.topic.replication.factor=2\noffsets.topic.num.partitions=5\nmin.insync.replicas=2\n' \
+    >"$folder/server.properties"
+expect "a settings file is read" 0 "$program" run "$file" -v --settings "$folder/server.properties"
+tells "only min.insync.replicas applies to both topics" "orders (6 partitions, RF 3, min ISR 2)" \
+    "__consumer_offsets (5 partitions, RF 2, min ISR 2)"
+
+run_has "the first join is no outage" 'light == "green" and m["consume.stall_ms"] < 100' timeline=null
+run_has "a late consumer has not waited for earlier records" 'light == "green" and m["client.wait_ms"] < 2000' \
+    timeline=null 'clients[1].consume.from=30s'
+run_has "a consumer that has left does not wait" 'light == "green" and m["consume.stall_ms"] < 100' \
+    timeline=null 'clients[1].consume.until=8s'
+run_has "records of two producers may be stored out of order" 'light == "green" and m["consume.stall_ms"] < 1000' \
+    timeline=null 'network.latency={"uniform": ["1ms", "40ms"]}' 'clients[0].produce.until=20s' \
+    'clients[3]={"produce": {"topic": "orders", "every": "200ms", "until": "20s"}}'
+run_has "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0' \
+    'timeline[0]={"at": "10s", "do": "drop", "kinds": ["produce"]}'
+run_has "a group that never reads is unserved" '"group g0 never" in harms["clients-unserved"]' \
+    timeline=null 'clients[1].consume.until=3s'
+run_has "three offsets replicas survive the crash, and add nothing to the partitions' figures" \
+    'light == "green" and m["consume.stopped_groups"] == 0 and m["partition.leader_changes"] == 2 and
+    m["consume.stalled_partitions"] == m["produce.stalled_partitions"] == 6'
+run_has "with one offsets replica, the dead coordinator's group stops reading the moved partitions" \
+    '"group g2 received nothing" in harms["clients-unserved"] and m["consume.stopped_groups"] == 1 and
+    m["client.wait_ms"] == m["consume.stall_ms"] > 28000' "$one"
+run_has "a group that still reads without its coordinator is not green" \
+    '"group g2 could not commit" in harms["clients-unserved"]' "$one" 'topics[0].partitions=1'
+run_has "an only offsets replica that returns has not survived the crash" '"offsets topic" in harms["not-survived"]' \
+    "$one" 'timeline[0].for=15s'
+
+expect "one offsets replica fails the comparison" 1 "$program" compare "$file" --set "$one" --strict --runs 12
+expect "a baseline is saved" 0 "$program" baseline save "$file" --runs 12
+expect "one offsets replica fails the test" 1 "$program" test "$file" --set "$one" --runs 12
+expect "the stopped group is explained" 0 "$program" explain "$file" --set "$one"
+tells "the explanation names the coordinator" "for its coordinator" "whose only replica was on n2"
+holds "the advice is to replicate the offsets" advised 1 "offsets.topic.replication.factor = 3"
