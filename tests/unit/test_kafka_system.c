@@ -335,7 +335,24 @@ START_TEST(topics_and_producers_are_as_the_scenario_has_them)
     text_clear(&text);
     kafka_client_settings(&text, &scenario, &scenario.clients[0]);
     HAS(&text, "bootstrap.servers=10.77.0.1:9092,10.77.0.2:9092,10.77.0.3:9092", "acks=1",
-        "request.timeout.ms=2000", "delivery.timeout.ms=2005");
+        "request.timeout.ms=2000", "delivery.timeout.ms=2005", "buffer.memory=33554432");
+    text_close(&text);
+    scenario_close(&scenario);
+}
+END_TEST
+
+START_TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
+{
+    struct scenario scenario;
+    struct text text = {0};
+    parse(&scenario,
+          BROKERS("") ", \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
+                      "\"1s\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g\"}}]");
+    kafka_topics(&text, &scenario);
+    ck_assert_ptr_nonnull(strstr(text_of(&text), "\n__consumer_offsets min.insync.replicas=1,"));
+    text_clear(&text);
+    kafka_client_settings(&text, &scenario, &scenario.clients[1]);
+    HAS(&text, "group.id=g", "request.timeout.ms=30000");
     text_close(&text);
     scenario_close(&scenario);
 }
@@ -473,6 +490,7 @@ Suite *suite_kafka_system(void)
     tcase_add_test(claims, a_line_that_is_cut_or_names_a_stranger_tells_nothing);
     tcase_add_test(claims, a_node_has_its_roles_and_the_timeouts_of_the_scenario);
     tcase_add_test(claims, topics_and_producers_are_as_the_scenario_has_them);
+    tcase_add_test(claims, a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name);
     tcase_add_test(claims, what_kafka_cannot_be_set_to_is_refused_with_its_key);
     tcase_add_test(claims, a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk);
     suite_add_tcase(suite, claims);

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,8 +21,13 @@
 
 /* The load is measured for this long before a further run begins. */
 #define LOOK_NS (400 * NS_PER_MS)
+/* The runs of a batch begin this far apart, so that their faults do not coincide. */
+#define STAGGER_NS NS_PER_S
+/* A batch takes no more clusters after this time: a server's own periodic tasks would come due. */
+#define GATHER_NS (120 * NS_PER_S)
 
-/* What a run sends back. Its text follows, then its row as a sweep has it, then its samples. */
+/* What a run sends back, after one byte that says that its cluster is warm. Its text follows, then
+ * its row as a sweep has it, then its samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
@@ -36,8 +42,9 @@ struct run_summary {
 
 struct child {
     pid_t pid;
-    int pipe;
+    int socket;
     uint64_t seed, number; /* runs are numbered as they begin */
+    bool warm, released;
     struct bytes sent;
 };
 
@@ -51,6 +58,7 @@ struct pool {
     struct live_pace pace;
     uint64_t *seeds; /* by a run's number: all that were asked for, then those to repeat */
     uint64_t seed_count, looked_ns;
+    uint64_t gathers_until_ns, released_ns; /* of the present batch */
     struct system_load load;
     struct objective_tally objectives; /* of the runs that are not spoiled */
     enum live_end end;
@@ -87,6 +95,21 @@ static void pack(const struct live_study *study, struct live_trial *trial, enum 
     free(row.data);
 }
 
+struct start_gate {
+    int socket;
+    bool announced;
+};
+
+/* Tells the parent once that the cluster is warm. Any answer lets the run begin. */
+static bool may_begin(void *context)
+{
+    struct start_gate *gate = context;
+    char byte = 0;
+    gate->announced = gate->announced || write(gate->socket, &byte, 1) == 1;
+    return poll(&(struct pollfd){.fd = gate->socket, .events = POLLIN}, 1, 0) > 0 &&
+           read(gate->socket, &byte, 1) >= 0;
+}
+
 static _Noreturn void run_child(const struct live_study *study, uint64_t seed, uint64_t number,
                                 int out)
 {
@@ -99,7 +122,13 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
         text_add(&folder, "-repeat-%" PRIu64, number - study->runs + 1);
     struct live_trial trial = {
         .plan = study->plan, .scenario = study->scenario, .seed = seed, .folder = folder.data};
-    pack(study, &trial, live_trial_run(&trial), &packed);
+    struct start_gate gate = {.socket = out};
+    trial.plan.may_begin = study->plan.server->system->starts_slowly ? may_begin : NULL;
+    trial.plan.gate = &gate;
+    enum live_end end = live_trial_run(&trial);
+    if (!gate.announced)
+        bytes_add(&packed, "", 1);
+    pack(study, &trial, end, &packed);
     for (size_t at = 0; at < packed.size;) {
         ssize_t count = write(out, packed.data + at, packed.size - at);
         if (count < 0 && errno != EINTR)
@@ -126,7 +155,7 @@ static void begin_run(struct pool *pool)
     uint64_t seed = pool->seeds[pool->pace.begun];
     int ends[2] = {-1, -1};
     fflush(NULL);
-    pid_t pid = pipe(ends) == 0 ? fork() : -1;
+    pid_t pid = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
     if (pid == 0)
         run_child(study, seed, pool->pace.begun, ends[1]);
     if (pid < 0) {
@@ -135,8 +164,8 @@ static void begin_run(struct pool *pool)
         stop_all(pool, LIVE_FAILED);
         close(ends[0]);
     } else {
-        pool->children[pool->count++] =
-            (struct child){.pid = pid, .pipe = ends[0], .seed = seed, .number = pool->pace.begun++};
+        pool->children[pool->count++] = (struct child){
+            .pid = pid, .socket = ends[0], .seed = seed, .number = pool->pace.begun++};
     }
     close(ends[1]);
     if (pool->count > study->most_at_once)
@@ -151,6 +180,32 @@ static bool has_room(struct pool *pool)
     pool->load = system_load();
     pool->looked_ns = wall_ns();
     return pool->count == 0 || live_pace_admits(&pool->pace, pool->count, before, pool->load);
+}
+
+/* The clusters of a batch all start before any of them is measured. */
+static void advance_batch(struct pool *pool)
+{
+    struct child *next = NULL;
+    uint32_t cold = 0;
+    for (uint32_t i = pool->count; i-- > 0;) {
+        cold += !pool->children[i].warm;
+        next = pool->children[i].released ? next : &pool->children[i];
+    }
+    if (pool->count == 0)
+        pool->gathers_until_ns = wall_ns() + GATHER_NS;
+    else if (wall_ns() < pool->looked_ns + LOOK_NS)
+        return;
+    if (wall_ns() < pool->gathers_until_ns && pool->pace.begun < pool->seed_count &&
+        has_room(pool)) {
+        begin_run(pool);
+    } else if (cold > 0) {
+        pool->released_ns = wall_ns(); /* the load is measured again once all are warm */
+    } else if (next && wall_ns() >= pool->released_ns + STAGGER_NS) {
+        send(next->socket, "", 1, MSG_NOSIGNAL);
+        next->released = true;
+        pool->released_ns = wall_ns();
+        pool->gathers_until_ns = 0;
+    }
 }
 
 /* Was the noise in this run large enough to matter to a client? That only lowers the number of runs
@@ -228,13 +283,14 @@ static void read_child(struct pool *pool, uint32_t at)
 {
     unsigned char bytes[4096];
     struct child child = pool->children[at];
-    ssize_t count = read(child.pipe, bytes, sizeof bytes);
+    ssize_t count = read(child.socket, bytes, child.warm ? sizeof bytes : 1);
     int status = 0;
-    if (count > 0)
+    pool->children[at].warm |= count > 0;
+    if (count > 0 && child.warm)
         bytes_add(&pool->children[at].sent, bytes, (size_t)count);
     if (count > 0 || (count < 0 && errno == EINTR))
         return;
-    close(child.pipe);
+    close(child.socket);
     while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR)
         ;
     pool->children[at] = pool->children[--pool->count];
@@ -245,7 +301,7 @@ static void read_child(struct pool *pool, uint32_t at)
 static void wait_for_children(struct pool *pool)
 {
     for (uint32_t i = 0; i < pool->count; i++)
-        pool->polled[i] = (struct pollfd){.fd = pool->children[i].pipe, .events = POLLIN};
+        pool->polled[i] = (struct pollfd){.fd = pool->children[i].socket, .events = POLLIN};
     if (poll(pool->polled, pool->count, 100) <= 0)
         return;
     for (uint32_t i = pool->count; i-- > 0;)
@@ -274,7 +330,9 @@ enum live_end live_study_run_real(struct live_study *study)
     while (pool.count > 0 || (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count)) {
         if (interrupt_signal())
             stop_all(&pool, LIVE_INTERRUPTED);
-        if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && has_room(&pool))
+        if (pool.end == LIVE_RAN && study->plan.server->system->starts_slowly)
+            advance_batch(&pool);
+        else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && has_room(&pool))
             begin_run(&pool);
         progress_show(&progress, study->done, pool.seed_count);
         wait_for_children(&pool);

@@ -182,7 +182,6 @@ static bool accepts_cluster(const struct check *check)
 static bool accepts_client(const struct check *check, const struct client_plan *client,
                            const cJSON *value)
 {
-    bool produces = client->kind == CLIENT_PRODUCES;
     if (client->read.given)
         return refuse_key(check, value, "read",
                           "live clients only write: remove the reads, or use `raftsim run`");
@@ -194,7 +193,7 @@ static bool accepts_client(const struct check *check, const struct client_plan *
         return refuse_key(
             check, value, "size",
             "built-in nodes do not support command sizes: remove this setting, or use --server");
-    return produces == check->plan->server->system->has_topics ||
+    return client_uses_topic(client) == check->plan->server->system->has_topics ||
            refuse_key(check, value, "propose",
                       "Kafka's clients produce to a topic: use \"produce\"");
 }

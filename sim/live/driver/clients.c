@@ -129,6 +129,8 @@ void clients_take_line(struct live *live, uint32_t client, const char *line)
         [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
     if (strcmp(line, "ready") == 0)
         live_host_started(live, live->world->state.node_count + client);
+    if (starts_with(line, "consumed "))
+        partitions_consumed(live, line + strlen("consumed "));
     if (starts_with(line, "denied ")) {
         char *why;
         uint64_t id = strtoull(line + strlen("denied "), &why, 10);

@@ -8,6 +8,7 @@
 /* Shares of the shortest election timeout by which the machine may be late: in one wake of a
  * hundred, and once. */
 enum { OFTEN_LATE = 50, ONCE_LATE = 4 };
+#define ASK_AGAIN_NS (50 * NS_PER_MS)
 
 struct live *live_new(const struct live_plan *plan)
 {
@@ -35,8 +36,9 @@ static uint32_t count_hosts(const struct server *server, const struct scenario *
 {
     if (server_reports_steps(server))
         return scenario->node_count;
-    bool extra = scenario->layout.partition_count > 0 || !server->system->shows_commits;
-    return scenario->node_count + scenario->client_count + extra;
+    if (server->system->has_topics)
+        return scenario->node_count + (scenario->layout.partition_count > 0);
+    return scenario->node_count + scenario->client_count + !server->system->shows_commits;
 }
 
 static bool has_delays(const struct scenario *scenario)
@@ -106,6 +108,20 @@ static void begin_run(void *self)
 
 /* ---- steps ---- */
 
+/* Output is still read while the run waits for its turn. */
+static void begin_when_allowed(struct live *live)
+{
+    if (live->plan.may_begin && !live->plan.may_begin(live->plan.gate)) {
+        struct lab_event event = lab_wait(live->lab, wall_ns() + ASK_AGAIN_NS);
+        processes_take(live, &event);
+        return;
+    }
+    live->zero_ns = wall_ns();
+    live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
+    lab_lateness(live->lab);
+    partitions_begin(live);
+}
+
 /* Real servers need seconds to start, which no scenario allows for. So time 0 lasts until every
  * process that starts then is ready. */
 static void warm_up(struct live *live)
@@ -113,9 +129,7 @@ static void warm_up(struct live *live)
     uint32_t awaited = processes_awaited(live);
     const struct system *system = live->plan.server->system;
     if (!awaited && (!system->is_warm || system->is_warm(&live->deployment))) {
-        live->zero_ns = wall_ns();
-        live->facts.warm_up_ns = live->zero_ns - live->opened_ns;
-        lab_lateness(live->lab);
+        begin_when_allowed(live);
         return;
     }
     uint64_t limit_ns = system->start_ns;

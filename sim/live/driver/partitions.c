@@ -1,5 +1,10 @@
 /* The partitions of real brokers and the records of real producers, kept where observers look for
  * the simulated ones. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/cluster/brokers/broker.h"
 #include "sim/live/driver/parts.h"
 
@@ -61,6 +66,29 @@ void partitions_answered(struct live *live, uint64_t number, enum call_outcome o
                                .value = number});
 }
 
+void partitions_consumed(struct live *live, const char *words)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    char *rest;
+    uint64_t number = strtoull(words, &rest, 10), client = strtoull(rest, NULL, 10);
+    if (client >= 1 && client <= cluster->scenario->client_count &&
+        cluster->scenario->clients[client - 1].kind == CLIENT_CONSUMES && number >= 1 &&
+        number <= cluster->brokers->records.count)
+        world_emit(live->world,
+                   (struct record){.kind = RECORD_CONSUMED, .index = client, .value = number});
+}
+
+static bool tell_clients(struct live *live, const char *line)
+{
+    return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
+}
+
+void partitions_begin(struct live *live)
+{
+    if (live->world->state.brokers)
+        tell_clients(live, "begin\n");
+}
+
 /* ---- hooks ---- */
 
 /* A producer's next record is due. It takes the partitions of its topic in turn. */
@@ -71,6 +99,8 @@ static void produce(struct world *world, struct event *event)
     uint32_t client = (uint32_t)event->number,
              sequence = (uint32_t)world->clients[client - 1].ticks;
     const struct client_plan *plan = &world->state.scenario->clients[client - 1];
+    if (plan->kind != CLIENT_PRODUCES)
+        return; /* A real consumer keeps its own time. */
     const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
     uint32_t partition = topic->first + sequence % topic->count;
     uint32_t number = produced_add(
@@ -88,7 +118,10 @@ static void produce(struct world *world, struct event *event)
                                       .message = RAFT_MSG_PRODUCE,
                                       .index = partition,
                                       .value = number});
-    if (!live_send_write(live, client, number, partition))
+    char line[80];
+    snprintf(line, sizeof line, "write %u %u %" PRIu64 " %u\n", number, partition, plan->bytes,
+             client);
+    if (!tell_clients(live, line))
         partitions_answered(live, number, CALL_REFUSED);
 }
 

@@ -86,6 +86,10 @@ void mirror_forget_writes(struct mirror *mirror);
 
 /* The simulator's brokers keep the state; none of them acts. */
 struct broker_hooks partitions_hooks(void);
+/* `words` are the record and the client of a "consumed" line. */
+void partitions_consumed(struct live *live, const char *words);
+/* Tells the clients that it is time 0. */
+void partitions_begin(struct live *live);
 void partitions_take(struct live *live, struct record record);
 void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome);
 

@@ -11,6 +11,9 @@ struct live_plan {
     /* Gets each line that a node prints; or NULL. */
     void (*line)(void *context, uint32_t id, const char *line);
     void *context;
+    /* Once the cluster is warm, time 0 waits until this returns true; or NULL. */
+    bool (*may_begin)(void *gate);
+    void *gate;
 };
 
 #endif

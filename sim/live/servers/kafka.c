@@ -228,7 +228,9 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
 {
     static const char *const options[] = {
         /* Many JVMs share few processors, and run for a minute. */
-        "-Xms32m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+        /* A smaller heap or metaspace would grow by full collections, which pause the process. */
+        "-Xms128m", "-XX:MetaspaceSize=128m",
         /* No files outside the host's folder, and no questions to a name server. */
         "-XX:-UsePerfData", "-Djava.io.tmpdir=.", "-Djdk.net.hosts.file=hosts",
         "-Djava.net.preferIPv4Stack=true",
@@ -257,7 +259,7 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
-    static const char *const arguments[] = {"kafka.Kafka", "server.properties", NULL};
+    static const char *const arguments[] = {"-Xmx512m", "kafka.Kafka", "server.properties", NULL};
     const char *folder = lab_folder(deployment->lab, id);
     struct text settings = {0};
     kafka_member_settings(&settings, deployment->scenario, id, options);
@@ -266,33 +268,45 @@ static bool start_member(struct deployment *deployment, uint32_t id,
            start_java(deployment, id, arguments, error);
 }
 
-static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
+static void add_client(struct arguments *arguments, const struct scenario *scenario,
+                       const struct client_plan *plan)
+{
+    struct short_text topic = kafka_topic_name(scenario, plan->topic);
+    if (plan->kind == CLIENT_PRODUCES)
+        arguments_add(arguments, "produce %s %" PRIu32, topic.text,
+                      scenario->topics[plan->topic].first);
+    else
+        arguments_add(arguments, "consume %s %" PRIu64 " %" PRIu64, topic.text,
+                      plan->from_ns / NS_PER_MS, plan->until_ns / NS_PER_MS);
+}
+
+static bool start_clients(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct scenario *scenario = deployment->scenario;
-    const struct client_plan *plan =
-        number <= scenario->client_count ? &scenario->clients[number - 1] : NULL;
     uint32_t host = scenario->node_count + number;
     const char *folder = lab_folder(deployment->lab, host);
     struct text text = {0};
-    kafka_client_settings(&text, scenario, plan);
-    if (!write_text(folder, "client.properties", &text, error) ||
-        !write_logging(deployment, folder, "ERROR", error) ||
-        !program_write_file(folder, "Client.java", kafka_client_source, error))
-        return false;
-    if (!plan) {
-        const char *elr = scenario->elector_options.elr ? "true" : "false";
-        const char *arguments[] = {"Client.java", "create", "client.properties",
-                                   "topics",      elr,      NULL};
-        kafka_topics(&text, scenario);
-        return write_text(folder, "topics", &text, error) &&
-               start_java(deployment, host, arguments, error);
+    struct arguments arguments = {0};
+    /* The producers' buffers share the heap, which grows only as they fill. */
+    arguments_add(&arguments, "-XX:MaxRAMPercentage=50");
+    arguments_add(&arguments, "Client.java");
+    arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
+    kafka_topics(&text, scenario);
+    bool ok = write_text(folder, "topics", &text, error) &&
+              write_logging(deployment, folder, "ERROR", error) &&
+              program_write_file(folder, "Client.java", kafka_client_source, error);
+    for (uint32_t client = 0; ok && client <= scenario->client_count; client++) {
+        const struct client_plan *plan = client ? &scenario->clients[client - 1] : NULL;
+        struct short_text name;
+        snprintf(name.text, sizeof name.text, "%" PRIu32 ".properties", client);
+        kafka_client_settings(&text, scenario, plan);
+        ok = write_text(folder, name.text, &text, error);
+        if (plan)
+            add_client(&arguments, scenario, plan);
     }
-    struct short_text topic, first;
-    snprintf(topic.text, sizeof topic.text, "t%" PRIu32, plan->topic);
-    snprintf(first.text, sizeof first.text, "%" PRIu32, scenario->topics[plan->topic].first);
-    const char *arguments[] = {"Client.java", "produce",  "client.properties",
-                               topic.text,    first.text, NULL};
-    return start_java(deployment, host, arguments, error);
+    ok = ok && start_java(deployment, host, (const char *const *)arguments.items, error);
+    arguments_close(&arguments);
+    return ok;
 }
 
 static void read_line(struct deployment *deployment, uint32_t id, const char *line)
@@ -312,8 +326,7 @@ static void close_kafka(struct deployment *deployment)
 
 const struct system system_kafka = {
     .name = "kafka",
-    .help =
-        "Apache Kafka 3.9 or later: controllers, plus brokers and a producer if there are topics",
+    .help = "Apache Kafka 3.9 or later: controllers, plus brokers and clients if there are topics",
     .state_size = sizeof(struct kafka),
     .start_ns = 240 * NS_PER_S,
     .has_topics = true,
@@ -321,10 +334,11 @@ const struct system system_kafka = {
     /* As simulated controllers do. One that started after the first election would win the next:
      * its peers would have to dial it, and its JVM has never served a request. */
     .starts_together = true,
+    .starts_slowly = true,
     .find = find,
     .accepts = accepts,
     .start_member = start_member,
-    .start_client = start_client,
+    .start_client = start_clients,
     .read = read_line,
     .close = close_kafka,
 };

@@ -5,6 +5,7 @@
 
 #include "sim/base/paths.h"
 #include "sim/logs/kafka_line.h"
+#include "sim/scenario/groups.h"
 
 /* A position in the metadata log. */
 struct position {
@@ -67,12 +68,17 @@ static void add_change(struct kafka_changes *changes, const struct kafka_change 
 static bool read_partition(const struct deployment *deployment, const char *text,
                            uint64_t *partition)
 {
-    const struct metadata_layout *layout = &deployment->scenario->layout;
-    uint64_t topic, within;
-    if (!text || *text != 't' || !kafka_number(text, "t", &topic) || topic >= layout->topic_count ||
-        !kafka_number(text, "-", &within) || within >= layout->topics[topic].count)
+    const struct scenario *scenario = deployment->scenario;
+    const struct metadata_topic *topic = NULL;
+    uint64_t number, within;
+    if (text && starts_with(text, OFFSETS_TOPIC "-"))
+        topic = scenario->offsets;
+    else if (text && *text == 't' && kafka_number(text, "t", &number) &&
+             number < scenario->layout.topic_count)
+        topic = &scenario->layout.topics[number];
+    if (!topic || !kafka_number(text, "-", &within) || within >= topic->count)
         return false;
-    *partition = layout->topics[topic].first + within;
+    *partition = topic->first + within;
     return true;
 }
 

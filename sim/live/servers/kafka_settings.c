@@ -1,10 +1,12 @@
 #include "sim/live/servers/kafka_settings.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/live/servers/possible.h"
 #include "sim/live/servers/program.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/system_settings.h"
 
 #define FETCH_TIMEOUT "controller.quorum.fetch.timeout.ms"
@@ -102,8 +104,8 @@ static bool can_lead_partitions(const struct server *server, const struct scenar
 static bool can_serve(const struct client_plan *client, const char **key, struct error *error)
 {
     *key = "clients";
-    if (client->kind != CLIENT_PRODUCES)
-        return refuse(error, "Kafka's clients can only produce: add \"topics\" and use "
+    if (!client_uses_topic(client))
+        return refuse(error, "Kafka's clients need a topic: add \"topics\" and use "
                              "\"produce\", or remove the client");
     return client->bytes <= RECORD_BYTES_MAX ||
            refuse(error, "Kafka takes records of at most 1 MB: give a smaller \"size\"");
@@ -168,6 +170,8 @@ void kafka_member_settings(struct text *text, const struct scenario *scenario, u
     add_quorum(text, &scenario->members.voters, &options->raft);
     if (topics)
         add_elector(text, &scenario->elector_options);
+    if (scenario->offsets)
+        text_add(text, "offsets.topic.num.partitions=%" PRIu32 "\n", scenario->offsets->count);
     /* A broker that finds no controller would exit after a minute; a scenario's nodes do not. */
     text_add(text, "initial.broker.registration.timeout.ms=%d\n", TIMEOUT_MAX_MS);
     text_add(text, "log.dirs=" KAFKA_DATA "\n"
@@ -193,12 +197,24 @@ void kafka_client_settings(struct text *text, const struct scenario *scenario,
     if (!plan)
         return;
     uint64_t request_ms = whole_ms(plan->timeout_ns), give_up_ms = whole_ms(plan->give_up_ns);
-    text_add(text, "acks=%s\n", acks[plan->acks]);
     text_add(text, "request.timeout.ms=%" PRIu64 "\n", request_ms);
+    if (plan->kind == CLIENT_CONSUMES) {
+        text_add(text, "group.id=%s\n", plan->group);
+        return;
+    }
+    text_add(text, "acks=%s\n", acks[plan->acks]);
     /* The producer refuses a delivery timeout that leaves no time for one request. */
     text_add(text, "delivery.timeout.ms=%" PRIu64 "\n",
              max_u64(give_up_ms, request_ms + LINGER_MS));
-    text_add(text, "max.block.ms=%" PRIu64 "\n", give_up_ms);
+    text_add(text, "buffer.memory=%" PRIu64 "\n", plan->buffer_bytes);
+}
+
+struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t topic)
+{
+    struct short_text name = {OFFSETS_TOPIC};
+    if (&scenario->topics[topic] != scenario->offsets)
+        snprintf(name.text, sizeof name.text, "t%" PRIu32, topic);
+    return name;
 }
 
 void kafka_topics(struct text *text, const struct scenario *scenario)
@@ -206,10 +222,9 @@ void kafka_topics(struct text *text, const struct scenario *scenario)
     const struct metadata_layout *layout = &scenario->layout;
     for (uint32_t number = 0; number < layout->topic_count; number++) {
         const struct metadata_topic *topic = &layout->topics[number];
-        text_add(text,
-                 "t%" PRIu32 " min.insync.replicas=%" PRIu32 ",unclean.leader.election.enable=%s%s",
-                 number, topic->min_insync, topic->unclean ? "true" : "false",
-                 topic->flushes ? ",flush.messages=1" : "");
+        text_add(text, "%s min.insync.replicas=%" PRIu32 ",unclean.leader.election.enable=%s%s",
+                 kafka_topic_name(scenario, number).text, topic->min_insync,
+                 topic->unclean ? "true" : "false", topic->flushes ? ",flush.messages=1" : "");
         for (size_t partition = topic->first; partition < topic->first + topic->count; partition++)
             for (uint32_t i = 0; i < topic->replication_factor; i++)
                 text_add(text, "%c%d", i ? ',' : ' ',

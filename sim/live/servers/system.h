@@ -41,7 +41,10 @@ struct deployment {
  * order: "write ID TARGET BYTES" with "ok ID", "refused ID" (surely not applied) or "unknown ID".
  * TARGET is a node, or for a producer a partition as the scenario counts them. It first prints
  * "ready", and "denied NODE WHY" if a node refuses a request of `operate`. Other lines are its log.
- */
+ *
+ * With topics, the process of client 1 creates them and runs all clients. It reads "begin" at time
+ * 0, and "write ID TARGET BYTES CLIENT". It prints "consumed ID CLIENT" for the last record of each
+ * partition that a consumer receives. */
 struct system {
     const char *name, *help;
     size_t state_size;
@@ -52,7 +55,8 @@ struct system {
     bool shows_commits;   /* otherwise a write to each new leader shows when it commits */
     /* In the warm-up. Otherwise a member starts when the one before it runs. */
     bool starts_together;
-    uint32_t inputs; /* of actions, that its members can be given: see struct action */
+    bool starts_slowly; /* a start takes so much CPU time that it would disturb other runs */
+    uint32_t inputs;    /* of actions, that its members can be given: see struct action */
     /* Fills in path, version and preset. `path` is the user's, or NULL. */
     bool (*find)(struct server *server, const char *path, struct error *error);
     /* Can this version be set up like this? If not, `*key` is the option of cluster.raft, or the
@@ -62,8 +66,7 @@ struct system {
     /* Writes the member's settings into its folder and starts it. Must not wait for it. */
     bool (*start_member)(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error);
-    /* Client client_count + 1 is not the scenario's: it probes new leaders, or creates the topics
-     * before it is ready. */
+    /* Client client_count + 1 is not the scenario's: it probes new leaders. */
     bool (*start_client)(struct deployment *deployment, uint32_t number, struct error *error);
     /* One line that the member printed, without its end. NULL, like start_client: members report
      * their steps and take orders (sim/live/member/report.h). */
