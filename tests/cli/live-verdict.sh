@@ -55,6 +55,10 @@ chmod +x "$folder/kafka/bin/java"
 on_preset controllers kraft-4.3 '"until": {"record": "started", "count": 3}'
 JAVA_HOME="$folder/kafka" "$program" live "$folder/controllers.json" --server "kafka=$folder/kafka" >"$folder/out"
 holds "Kafka's controllers start together, as simulated ones do" [ "$(xargs <"$folder/kafka/bin/java.seen")" = "3 3 3" ]
+JAVA_HOME="$folder/kafka" "$program" live "$folder/controllers.json" --server "kafka=$folder/kafka" \
+    --set until=null --set duration=100ms --runs 2 --format json >"$folder/out"
+holds "each cluster of a batch gets its turn" \
+    python3 -c "import json; assert json.load(open('$folder/out'))['runs']['real'] >= 2"
 
 # ---- a process that does not do what the scenario says ----
 

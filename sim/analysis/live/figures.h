@@ -40,7 +40,7 @@ struct figure {
     void (*pack)(const struct figure_source *source);
 };
 
-enum { FIGURES = 23 };
+enum { FIGURES = 27 };
 const struct figure *figure_at(size_t index);
 size_t figure_named(const char *name);
 
