@@ -47,7 +47,7 @@ cat >"$folder/slow.json" <<'PLAN'
  "cluster": {"nodes": ["b1", "b2", "b3", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.0"}},
  "topics": [{"name": "orders", "partitions": 1, "min_insync_replicas": 2}],
  "clients": [{"produce": {"topic": "orders", "every": "20ms", "acks": "all", "from": "5s"}}],
- "timeline": [{"at": "20s", "do": "disk-slow", "node": "b3", "fsync": "400ms", "for": "20s"}]}
+ "timeline": [{"at": "20s", "do": "disk-slow", "node": "b3", "fsync": "120ms", "for": "20s"}]}
 PLAN
 "$program" explain -v "$folder/slow.json" >"$folder/out"
 holds "a follower that is slow but in sync is named first" \
@@ -57,7 +57,7 @@ holds "with the fault behind it" \
 sed 's/"node": "b3"/"node": "b1"/' "$folder/slow.json" >"$folder/leader.json"
 holds "so is a leader with a slow disk" \
     eval '"$program" explain -v "$folder/leader.json" | head -n 1 | grep -qF "records waited for b1"'
-sed 's/"do": "disk-slow", "node": "b3", "fsync": "400ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
+sed 's/"do": "disk-slow", "node": "b3", "fsync": "120ms"/"do": "partition", "sides": [["b1"], ["c1"]]/
     s/"60s"/"90s"/; s/"for": "20s"/"for": "40s"/' "$folder/slow.json" >"$folder/cut.json"
 "$program" explain -v "$folder/cut.json" >"$folder/out"
 holds "clients of a leader that only the controller cannot reach need a shorter timeout" \
@@ -181,4 +181,4 @@ holds "replicas are said to be down only until one restarts" \
     eval 'says "were down until b2 restarted" && says "but that broker was no longer in the ISR"'
 
 "$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
-holds "overlapping stalls count each of the 9 partitions at most once" says_like "clicks/1 and [1-8] more: 44.8 s"
+holds "overlapping stalls count each of the 9 partitions at most once" says_like "orders/1 and [1-8] more: 54.9 s"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/base/map.h"
-#include "sim/cluster/brokers/parts.h"
+#include "sim/cluster/brokers/producer.h"
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 
@@ -47,6 +47,35 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
+/* The broker is handling a record of the partition `ahead`. If that waits for a follower that is
+ * also in this partition's ISR, the follower is the reason and the order of requests is not. */
+static void wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
+                           uint32_t ahead)
+{
+    const struct metadata_layout *layout = &cluster->scenario->layout;
+    const struct replica *own = broker_replica(cluster, now->broker, now->partition);
+    uint16_t behind = followers_behind(cluster, now->broker, ahead);
+    uint32_t follower = RAFT_NONE;
+    if (ahead == now->partition)
+        now->behind = behind;
+    for (uint16_t set = behind; set; set &= (uint16_t)(set - 1)) {
+        follower = metadata_replica(layout, ahead, (uint32_t)__builtin_ctz(set));
+        if (own && own->leads)
+            now->behind |= own->leadership->isr & metadata_bit(layout, now->partition, follower);
+    }
+    if (now->behind) {
+        now->stage = DELIVERY_REPLICATING;
+    } else if (!behind && cluster->brokers->items[now->broker].disk.count) {
+        now->stage = DELIVERY_STORING;
+    } else if (ahead == now->partition) {
+        now->stage = DELIVERY_RECEIVED;
+    } else {
+        now->stage = DELIVERY_QUEUED;
+        now->ahead = ahead;
+        now->follower = follower;
+    }
+}
+
 static struct delivery delivery_now(struct deliveries *all, const struct cluster_state *cluster,
                                     uint32_t partition)
 {
@@ -59,13 +88,20 @@ static struct delivery delivery_now(struct deliveries *all, const struct cluster
     now.sent_ns = record->sent_ns;
     now.broker = record->broker;
     now.stage = record->stage;
-    if (now.stage != DELIVERY_RECEIVED || !cluster->nodes[now.broker]->running)
+    struct blockage blockage = producer_blockage(world_of(cluster), oldest);
+    if (blockage.buffer_full)
+        now.stage = DELIVERY_BLOCKED;
+    if (!blockage.request)
         return now;
-    now.behind = followers_behind(cluster, now.broker, partition);
-    if (now.behind)
-        now.stage = DELIVERY_REPLICATING;
-    else if (cluster->brokers->items[now.broker].disk.count)
-        now.stage = DELIVERY_STORING;
+    now.broker = (uint16_t)blockage.broker;
+    now.sent_ns = blockage.request->sent_ns;
+    if (blockage.request->stage != REQUEST_HANDLED)
+        now.stage = blockage.request->stage < REQUEST_HANDLED ? DELIVERY_SENT : DELIVERY_REPLIED;
+    else if (!cluster->nodes[now.broker]->running)
+        now.stage = DELIVERY_RECEIVED;
+    else
+        wait_at_broker(cluster, &now,
+                       produced_at(cluster->brokers, blockage.request->awaited)->partition);
     return now;
 }
 

@@ -8,6 +8,8 @@
 enum delivery_stage {
     DELIVERY_NONE,        /* no record waits */
     DELIVERY_UNSENT,      /* the producer has not sent it */
+    DELIVERY_BLOCKED,     /* the producer's buffer has no room for it */
+    DELIVERY_QUEUED,      /* it waits for another partition on the same connection */
     DELIVERY_SENT,        /* the broker has not received it */
     DELIVERY_RECEIVED,    /* the broker has not replied, for neither of the next two reasons */
     DELIVERY_STORING,     /* it waits for the broker's disk */
@@ -22,14 +24,16 @@ struct delivery {
     uint64_t sent_ns; /* of the latest try */
     uint32_t partition, client;
     uint16_t broker;
-    uint16_t behind; /* REPLICATING: bits of the replicas that have not confirmed the record */
+    uint16_t behind;   /* REPLICATING: bits of the replicas that have not confirmed the record */
+    uint32_t ahead;    /* QUEUED: the other partition */
+    uint32_t follower; /* QUEUED: a broker that the other partition waits for; 0: none */
     enum delivery_stage stage;
 };
 
 static inline bool deliveries_alike(const struct delivery *a, const struct delivery *b)
 {
     return a->partition == b->partition && a->stage == b->stage && a->broker == b->broker &&
-           a->behind == b->behind;
+           a->behind == b->behind && a->follower == b->follower;
 }
 
 /* A producer's request for metadata. */

@@ -599,6 +599,10 @@ static struct node_fault fault_of_messages(const struct loss *loss, const struct
         .to_ns = stuck->to_ns};
     if (stuck->broker)
         fault = fault_of_client(explain, stuck->client, exchange);
+    if (stuck->follower)
+        fault = node_fault_heavier(
+            fault, fault_of(explain, replication_between(stuck->follower, stuck->broker,
+                                                         timespan(stuck->from_ns, stuck->to_ns))));
     if (stuck->broker == held->leader) {
         for (uint16_t set = stuck->behind; set; set &= (uint16_t)(set - 1))
             fault = node_fault_heavier(
@@ -641,7 +645,8 @@ static struct held held_by(const struct loss *loss, uint64_t from_ns, uint64_t t
     const struct delivery *stuck = &held.delivery;
     held.too_few = stuck->broker == held.leader && has_too_few(loss, held.change) &&
                    loss->explain->page.scenario->clients[stuck->client - 1].acks == ACKS_ALL &&
-                   (stuck->stage == DELIVERY_REFUSED || stuck->stage == DELIVERY_RECEIVED);
+                   (stuck->stage == DELIVERY_REFUSED || stuck->stage == DELIVERY_RECEIVED ||
+                    stuck->stage == DELIVERY_QUEUED);
     if (held.too_few || !stuck->stage) {
         held.length_ns = to_ns - from_ns;
         return held;
@@ -682,6 +687,7 @@ static void held_text(const struct loss *loss, const struct held *held, uint64_t
     static const char *const words[] = {
         [DELIVERY_NONE] = "no record was acknowledged",
         [DELIVERY_UNSENT] = "the producer did not send its records",
+        [DELIVERY_BLOCKED] = "the producer's buffer was full of records for other partitions",
         [DELIVERY_SENT] = "the producer's requests did not reach it",
         [DELIVERY_RECEIVED] = "it did not reply to the producer",
         [DELIVERY_STORING] = "it could not store records",
@@ -710,6 +716,11 @@ static void held_text(const struct loss *loss, const struct held *held, uint64_t
         text_add(text, "%s", held->leader_state);
     } else if (stuck->broker && stuck->broker != held->leader) {
         stale_leader_text(explain, stuck, text);
+    } else if (stuck->stage == DELIVERY_QUEUED) {
+        text_add(text, "the producer's connection to it was held up by %s",
+                 partition_name(explain->page.scenario, stuck->ahead).text);
+        if (stuck->follower)
+            text_add(text, ", which waited for %s", name_of(explain, stuck->follower));
     } else if (stuck->behind) {
         text_add(text, "it waited for ");
         set_text(loss, stuck->behind, text);
@@ -766,6 +777,30 @@ static void lookup_text(const struct loss *loss, const struct held *held, struct
              setting_name(explain, "request.timeout.ms", "produce.timeout"));
 }
 
+/* Names one partition that, for most of the stretch, only waited behind others. */
+static void bystander_text(const struct loss *loss, const struct held *held, struct text *text)
+{
+    const struct scenario *scenario = loss->explain->page.scenario;
+    const struct deliveries *all = &loss->explain->watch->brokers.deliveries;
+    for (size_t i = 0; loss->outage->alike && i < all->count; i++) {
+        const struct delivery *one = &all->items[i];
+        if ((one->stage != DELIVERY_QUEUED && one->stage != DELIVERY_BLOCKED) ||
+            one->stage == held->delivery.stage || one->partition == loss->outage->partition ||
+            min_u64(one->to_ns, held->to_ns) <=
+                max_u64(one->from_ns, held->from_ns) + (held->to_ns - held->from_ns) / 2)
+            continue;
+        text_add(text, " Meanwhile %s waited ", partition_name(scenario, one->partition).text);
+        if (one->stage == DELIVERY_BLOCKED)
+            text_add(text, "because the producer's buffer was full (%s).",
+                     setting_name(loss->explain, "buffer.memory", "produce.buffer"));
+        else
+            text_add(text, "behind %s on the producer's connection to %s.",
+                     partition_name(scenario, one->ahead).text,
+                     name_of(loss->explain, one->broker));
+        return;
+    }
+}
+
 static void stretch_line(struct loss *loss, const struct held *held, struct lines *lines)
 {
     struct text *text = lines_add(lines, short_at(held->from_ns).text);
@@ -785,6 +820,7 @@ static void stretch_line(struct loss *loss, const struct held *held, struct line
         fault_text(loss, fault_of(loss->explain, fetches_of(loss, held, position)), text);
         left_text(loss, position, held->to_ns, text);
     }
+    bystander_text(loss, held, text);
 }
 
 /* Shorter stretches are left out. */

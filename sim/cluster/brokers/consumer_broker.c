@@ -165,7 +165,7 @@ static bool receive(struct world *world, struct consumer *consumer,
     if (node_defers(world, node, event))
         return false;
     if (request->api < API_JOIN)
-        link_accept(&consumer->client, request->to);
+        link_greet(&consumer->client, request->to);
     else
         consumer->member.connected = true;
     world_emit(world, request_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));

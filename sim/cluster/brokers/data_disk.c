@@ -54,6 +54,7 @@ static void end_write(struct world *world, struct node *node)
             replica_produce(world, node, held.record);
         }
     }
+    fetch_wake(world, node);
     disk->count -= disk->batch;
     memmove(disk->items, disk->items + disk->batch, disk->count * sizeof *disk->items);
     begin_write(world, node);
@@ -82,6 +83,10 @@ __attribute__((noinline)) static bool hold(struct world *world, struct node *nod
         disk_fail(world, node);
         return true;
     }
+    /* The records of one request are written together. */
+    uint32_t last =
+        disk->count && disk->batch == disk->count ? disk->items[disk->count - 1].record : 0;
+    disk->batch += record && last && produced_at(world->state.brokers, last)->with == record;
     disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
     disk->items[disk->count++] = (struct held_write){
         packet ? packet_new(world, &packet->label, packet->body) : NULL, record};

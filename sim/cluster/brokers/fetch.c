@@ -427,10 +427,21 @@ void fetch_tell(struct world *world, struct node *node, const struct replica *re
         if (!follower->known)
             continue;
         struct fetch_session *session = &sessions[ids[position]];
+        if (records && session->parked && !session->due)
+            world->state.brokers->woken[world->state.brokers->woken_count++] = ids[position];
         add_news(session, (struct news){replica, follower}, records);
-        if (records && session->parked)
-            answer(world, node, ids[position], session, NULL);
     }
+}
+
+void fetch_wake(struct world *world, struct node *node)
+{
+    struct brokers *brokers = world->state.brokers;
+    for (uint32_t i = 0; i < brokers->woken_count; i++) {
+        struct fetch_session *session = session_of(world, node, brokers->woken[i]);
+        if (session->parked)
+            answer(world, node, brokers->woken[i], session, NULL);
+    }
+    brokers->woken_count = 0;
 }
 
 /* Does the leader's log hold the follower's last record in the same epoch? Most often it does. */

@@ -86,6 +86,12 @@ void link_accept(struct network_client *client, uint32_t broker)
     client->links[broker].failures = 0;
 }
 
+void link_greet(struct network_client *client, uint32_t broker)
+{
+    link_accept(client, broker);
+    client->links[broker].greeted = true;
+}
+
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -101,7 +107,8 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
             now_ns + client_backoff_ns(client, RETRY_BACKOFF_NS, ++refresh->failures);
     }
     client->hooks->disconnected(world, client->number, broker);
-    link->connected = false;
+    link->connected = link->greeted = false;
+    link->sent = link->answered = 0;
     refresh_want(world, client);
 }
 
@@ -186,12 +193,22 @@ static void serve(struct world *world, struct network_client *client, struct eve
         return;
     }
     link_accept(client, event->node);
-    if (node_defers(world, node, event))
+    client->refresh.queued = client->links[event->node].answered < client->refresh.turn;
+    if (client->refresh.queued || node_defers(world, node, event))
         return;
+    link_greet(client, event->node);
     world_emit(world, message_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
     list_leaders(world, client, event->node);
     carry(world, client, ANSWER_ACKED);
+}
+
+void link_answered(struct world *world, struct network_client *client, uint32_t broker)
+{
+    struct refresh *refresh = &client->refresh;
+    if (++client->links[broker].answered == refresh->turn && refresh->to == broker &&
+        refresh->queued)
+        queue_push(&world->queue, world->state.now_ns, refresh_event_of(client, ANSWER_REQUEST));
 }
 
 void refresh_reset(struct world *world, struct network_client *client, uint32_t broker)
@@ -206,8 +223,10 @@ void refresh_reset(struct world *world, struct network_client *client, uint32_t 
  * dialed longest ago (leastLoadedNode). UINT64_MAX: it can take no request now. */
 static uint64_t load_of(const struct broker_link *link, uint64_t now_ns)
 {
+    if (link->connected && link->requests >= REQUESTS_MAX)
+        return UINT64_MAX;
     if (link->connected)
-        return link->requests < REQUESTS_MAX ? link->requests : UINT64_MAX;
+        return link->greeted ? link->requests : REQUESTS_MAX;
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
@@ -258,14 +277,29 @@ static void ask(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
     refresh->to = least_loaded(world, client);
+    refresh->crowded_out = !refresh->to;
     if (!refresh->to) {
         refresh->retry_ns = world->state.now_ns + RECONNECT_BACKOFF_NS;
         return;
     }
     refresh->number++;
+    refresh->turn = client->links[refresh->to].sent;
+    refresh->queued = false;
     refresh->losses = 0;
     refresh->sent_ns = world->state.now_ns;
     carry(world, client, ANSWER_REQUEST);
+}
+
+/* A refresh is not bound to a broker that is still being dialed (DefaultMetadataUpdater). */
+void refresh_take_room(struct world *world, struct network_client *client)
+{
+    const struct refresh *refresh = &client->refresh;
+    bool waits = refresh->to ? !client->links[refresh->to].greeted
+                             : refresh->crowded_out || refresh->retry_ns <= world->state.now_ns;
+    if (!waits || !client->links[least_loaded(world, client)].greeted)
+        return;
+    ask(world, client);
+    refresh_arm(world, client);
 }
 
 static void on_due(struct world *world, struct network_client *client)

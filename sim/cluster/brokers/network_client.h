@@ -19,17 +19,22 @@ struct leader_news {
 
 /* A client's connection to one broker. */
 struct broker_link {
-    bool connected;         /* a request has reached the broker since the last disconnect */
-    uint32_t requests;      /* in flight, of all partitions */
-    uint32_t failures;      /* disconnects since it was connected */
-    uint64_t closed_ns;     /* the last of them */
-    uint64_t retry_ns;      /* it is not dialed before */
-    uint64_t arrives_ns[2]; /* the latest request, the latest answer: no message overtakes them */
+    bool connected;          /* a request has reached the broker since the last disconnect */
+    bool greeted;            /* its process has read one, so it has answered ApiVersions */
+    uint32_t sent, answered; /* counts of the requests that a refresh has to wait for */
+    uint32_t requests;       /* in flight, of all partitions */
+    uint32_t failures;       /* disconnects since it was connected */
+    uint64_t closed_ns;      /* the last of them */
+    uint64_t retry_ns;       /* it is not dialed before */
+    uint64_t arrives_ns[2];  /* the latest request, the latest answer: no message overtakes them */
 };
 
 /* A client's requests for metadata: one is in flight at a time. */
 struct refresh {
     bool wanted;
+    bool crowded_out;           /* it is due, but no connection had room for it */
+    bool queued;                /* it has arrived, and waits for the requests before it */
+    uint32_t turn;              /* the broker reads it when broker_link.answered reaches this */
     uint32_t number;            /* of the latest request */
     uint32_t to;                /* the broker that has it; 0: none is in flight */
     uint32_t failures, repeats; /* requests in a row that failed; that brought no news */
@@ -90,12 +95,18 @@ void link_carry(struct world *world, struct client_message *message, uint64_t bi
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns);
 /* A request has reached the broker's port. */
 void link_accept(struct network_client *client, uint32_t broker);
+/* The broker's process has read a request. */
+void link_greet(struct network_client *client, uint32_t broker);
+/* The broker has answered a request that broker_link.sent counts, and reads the next one. */
+void link_answered(struct world *world, struct network_client *client, uint32_t broker);
 /* The connection broke, or a request on it timed out. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker);
 /* What the broker tells clients of a partition. */
 struct leader_news leader_told(const struct world *world, uint32_t broker, uint32_t partition);
 /* The client's metadata may be stale: it asks a broker as soon as its back-off allows. */
 void refresh_want(struct world *world, struct network_client *client);
+/* An answer has made room on a connection. A refresh that still lacks one goes first. */
+void refresh_take_room(struct world *world, struct network_client *client);
 /* The broker has stopped: a request that it has is answered by a reset. */
 void refresh_reset(struct world *world, struct network_client *client, uint32_t broker);
 /* EVENT_METADATA. */

@@ -148,7 +148,7 @@ void replica_set_isr(struct world *world, struct node *node, uint32_t partition,
 void replica_resign(struct world *world, struct node *node, uint32_t partition);
 /* Moves a leader's high watermark as far as its replicas allow, and answers who waited for it. */
 void replica_advance(struct world *world, struct node *node, struct replica *replica);
-/* A client's record: stored, refused, or left to wait. */
+/* A client's record: stored, refused, or left to wait. Call fetch_wake after the last one. */
 void replica_produce(struct world *world, struct node *node, uint32_t record);
 /* Appends and replicates a record that no client produced. Returns the log's new end, or 0 if too
  * few replicas are in sync. */
@@ -162,9 +162,11 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition);
 void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew);
 /* Fetches what it was told to follow, where no fetch is under way. */
 void fetch_begin(struct world *world, struct node *node);
-/* The next answer to each follower includes this partition; with records it is sent at once. */
+/* The next answer to each follower includes this partition; with records, fetch_wake sends it. */
 void fetch_tell(struct world *world, struct node *node, const struct replica *replica,
                 bool records);
+/* The broker has stored a whole request: it answers the parked fetches that now have records. */
+void fetch_wake(struct world *world, struct node *node);
 /* A fetch, or its answer, has arrived. */
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet);
 void fetch_answered(struct world *world, struct node *node, const struct packet *packet);

@@ -4,8 +4,10 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/brokers/data_disk.h"
-#include "sim/cluster/world/node.h"
+#define BLOCK_MAX_NS (60 * NS_PER_S) /* max.block.ms */
+#define BLOCKED_TIMER UINT32_MAX     /* in an event, in place of a backlog's index */
+
+enum { REQUEST_BYTES_MAX = 1 << 20 }; /* max.request.size */
 
 static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker);
 static bool backlogs_take_listed(struct world *world, uint32_t number);
@@ -16,10 +18,18 @@ static void producer_open(struct world *world, uint32_t number)
     struct producer *producer = producer_of(world, number);
     network_client_open(world, &producer->client, number, &hooks);
     const struct metadata_topic *topic = producer->client.topic;
-    if (!producer->backlogs)
-        producer->backlogs =
-            arena_take(&world->state.brokers->arena, topic->count, sizeof *producer->backlogs);
+    const struct client_plan *plan = producer->client.plan;
+    struct arena *arena = &world->state.brokers->arena;
+    size_t pipelines = (size_t)world->state.node_count + 1;
+    if (!producer->backlogs) {
+        producer->backlogs = arena_take(arena, topic->count, sizeof *producer->backlogs);
+        producer->pipelines = arena_take(arena, pipelines, sizeof *producer->pipelines);
+    }
     producer->sequence = 0;
+    producer->free_batches = (uint32_t)max_u64(1, plan->buffer_bytes / batch_buffer_bytes(plan));
+    producer->blocked = (struct blocked_records){.timer_ns = NS_MAX};
+    for (size_t i = 0; i < pipelines; i++)
+        producer->pipelines[i] = (struct pipeline){.timer_ns = NS_MAX};
     for (uint32_t i = 0; i < topic->count; i++)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
@@ -57,16 +67,6 @@ void producers_free(struct world *world)
     free(world->state.brokers->producers);
 }
 
-static struct produced *record_of(const struct world *world, uint32_t record)
-{
-    return produced_at(world->state.brokers, record);
-}
-
-static struct record_queue *backlog_of(const struct producer *producer, uint32_t partition)
-{
-    return &producer->backlogs[partition - producer->client.topic->first];
-}
-
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
                        uint64_t *count)
 {
@@ -87,104 +87,22 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     return bytes;
 }
 
-/* ---- a record and its answer on their way ---- */
-
-/* Sends the record (ANSWER_REQUEST) or the broker's answer to its latest try. */
-static void carry(struct world *world, uint32_t record, uint32_t broker, enum produce_answer what)
+/* A timer belongs to a broker's pipeline, or else to a backlog or to the blocked records. */
+static struct event timer_event(const struct producer *producer, uint32_t broker, uint64_t backlog)
 {
-    const struct produced *produced = record_of(world, record);
-    const struct producer *producer = producer_of(world, produced->client);
-    bool request = what == ANSWER_REQUEST;
-    struct raft_message label = {.kind = request ? RAFT_MSG_PRODUCE : RAFT_MSG_PRODUCE_REPLY,
-                                 .from = request ? RAFT_NONE : broker,
-                                 .to = request ? broker : RAFT_NONE};
-    struct event event = {.kind = EVENT_PRODUCE,
-                          .input = (uint8_t)what,
+    return (struct event){.kind = EVENT_PRODUCE,
+                          .input = ANSWER_DUE,
                           .node = broker,
-                          .number = record | (uint64_t)produced->tries << 32};
-    struct client_message message = {
-        .client = produced->client, .label = label, .arrives = event, .fails = event};
-    message.fails.input = ANSWER_NOTHING;
-    if (what != ANSWER_NOTHING) {
-        message.lost = (struct record){.kind = RECORD_SENT,
-                                       .message = label.kind,
-                                       .node = label.from,
-                                       .peer = label.to,
-                                       .reject = !request && what != ANSWER_ACKED,
-                                       .index = produced->partition,
-                                       .value = record};
-        world_emit(world, message.lost);
-        message.lost.kind = RECORD_LOST;
-    }
-    uint64_t key = chance_draw(producer->client.key, produced->sequence);
-    link_carry(world, &message, chance_draw(key, (uint64_t)produced->tries * 2 + request),
-               backlog_of(producer, produced->partition)->losses);
-}
-
-static void arrive(struct world *world, struct event *event)
-{
-    struct node *node = &world->nodes[event->node];
-    uint32_t record = (uint32_t)event->number;
-    const struct produced *produced = record_of(world, record);
-    struct record message = {
-        .message = RAFT_MSG_PRODUCE, .index = produced->partition, .value = record};
-    if (!node->state.running) {
-        message.kind = RECORD_LOST;
-        message.peer = node->state.id;
-        message.detail = LOSS_DOWN;
-        world_emit(world, message);
-        producer_answer(world, record, node->state.id, ANSWER_NOTHING);
-        return;
-    }
-    link_accept(network_client_of(world, produced->client), event->node);
-    if (node_defers(world, node, event))
-        return;
-    message.kind = RECORD_DELIVERED;
-    message.node = node->state.id;
-    world_emit(world, message);
-    world->state.events++;
-    if (!data_disk_holds(world, node, record, NULL))
-        replica_produce(world, node, record);
-}
-
-/* With acks 0 a broker answers nothing, and closes the connection if it refuses a record. */
-void producer_answer(struct world *world, uint32_t record, uint32_t broker,
-                     enum produce_answer answer)
-{
-    const struct produced *produced = record_of(world, record);
-    if (produced->acks == ACKS_NONE && answer == ANSWER_ACKED)
-        return;
-    if (answer == ANSWER_NOT_LEADER)
-        backlog_of(producer_of(world, produced->client), produced->partition)->hinted =
-            leader_told(world, broker, produced->partition);
-    carry(world, record, broker, produced->acks == ACKS_NONE ? ANSWER_NOTHING : answer);
-}
-
-void producers_reset(struct world *world, uint32_t broker)
-{
-    for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {
-        struct producer *producer = producer_of(world, number);
-        if (!producer->client.links || !producer->client.links[broker].connected)
-            continue;
-        refresh_reset(world, &producer->client, broker);
-        for (uint32_t i = 0; i < producer->client.topic->count; i++)
-            if (producer->backlogs[i].to == broker && producer->backlogs[i].request_count > 0)
-                carry(world, producer->backlogs[i].sent, broker, ANSWER_NOTHING);
-    }
+                          .number = producer->client.number | backlog << 32};
 }
 
 /* ---- the backlog of a partition ---- */
 
-/* The oldest record leaves the backlog. */
-static void finish(struct world *world, struct record_queue *backlog, enum produce_outcome outcome,
-                   uint32_t broker)
+static void set_outcome(struct world *world, uint32_t record, enum produce_outcome outcome,
+                        uint32_t broker)
 {
-    uint32_t record = backlog->oldest;
     struct produced *produced = record_of(world, record);
     produced->outcome = (uint8_t)outcome;
-    backlog->oldest = produced->next;
-    if (backlog->unsent == record)
-        backlog->unsent = produced->next;
     if (produced->acks != ACKS_NONE)
         world_emit(world,
                    (struct record){.kind = outcome == PRODUCE_ACKED ? RECORD_ACKED
@@ -194,132 +112,381 @@ static void finish(struct world *world, struct record_queue *backlog, enum produ
                                    .value = record});
 }
 
-/* One request takes all records that wait. */
-static void send_request(struct world *world, struct producer *producer,
-                         struct record_queue *backlog)
+static uint32_t first_unsent(const struct world *world, uint32_t record)
 {
-    backlog->to = backlog->known.leader;
-    do {
-        uint32_t record = backlog->unsent;
-        struct produced *produced = record_of(world, record);
-        produced->tries++;
-        produced->after = record == backlog->oldest ? 0 : backlog->sent;
-        backlog->sent = record;
-        backlog->unsent = produced->next;
-        carry(world, record, backlog->to, ANSWER_REQUEST);
-    } while (backlog->unsent && !backlog->retries);
-    if (producer->client.plan->acks == ACKS_NONE) {
-        while (backlog->oldest)
-            finish(world, backlog, PRODUCE_ACKED, backlog->to);
-        return;
-    }
-    backlog->requests[backlog->request_count++] =
-        (struct request){.last = backlog->sent, .sent_ns = world->state.now_ns};
-    producer->client.links[backlog->to].requests++;
+    while (record && record_of(world, record)->broker)
+        record = record_of(world, record)->next;
+    return record;
 }
 
-/* When the next request may leave; NS_MAX: not before an answer comes. A new leader gets nothing
- * while the old one has requests, because records must not overtake each other. */
-static uint64_t ready_ns(const struct producer *producer, const struct record_queue *backlog)
+/* The oldest record leaves the backlog. The last record of a batch frees its memory. */
+static void finish(struct world *world, struct producer *producer, struct record_queue *backlog,
+                   enum produce_outcome outcome, uint32_t broker)
 {
-    uint32_t leader = backlog->known.leader;
-    bool waits = backlog->request_count > 0 && (backlog->retries || backlog->to != leader ||
-                                                backlog->request_count == REQUESTS_MAX);
-    if (!backlog->unsent || !leader || waits)
-        return NS_MAX;
-    return max_u64(backlog->retry_ns, producer->client.links[leader].retry_ns);
-}
-
-static uint64_t timeout_ns(const struct producer *producer, const struct record_queue *backlog)
-{
-    return backlog->request_count
-               ? link_deadline_ns(&producer->client, backlog->to, backlog->requests[0].sent_ns)
-               : NS_MAX;
+    uint32_t record = backlog->oldest, next = record_of(world, record)->next;
+    backlog->oldest = next;
+    if (backlog->unsent == record)
+        backlog->unsent = first_unsent(world, next);
+    if (!next)
+        backlog->batch_room = 0;
+    producer->free_batches += !next || record_of(world, next)->opens_batch;
+    set_outcome(world, record, outcome, broker);
 }
 
 static uint64_t expiry_ns(const struct world *world, const struct producer *producer,
                           const struct record_queue *backlog)
 {
-    return backlog->oldest
-               ? record_of(world, backlog->oldest)->first_ns + producer->client.plan->give_up_ns
-               : NS_MAX;
+    if (!backlog->oldest)
+        return NS_MAX;
+    const struct produced *oldest = record_of(world, backlog->oldest);
+    return oldest->first_ns + oldest->blocked_ms * NS_PER_MS + producer->client.plan->give_up_ns;
 }
 
-/* Sends what may be sent, and sets the timer. Each change of a backlog ends with this. */
-static void drain(struct world *world, struct producer *producer, struct record_queue *backlog)
+static void list_ready(struct pipeline *pipeline, struct record_queue *backlog)
 {
-    uint64_t due_ns = ready_ns(producer, backlog);
-    if (due_ns <= world->state.now_ns) {
-        send_request(world, producer, backlog);
-        due_ns = NS_MAX;
-    } else if (backlog->unsent && !backlog->known.leader) {
+    *(pipeline->first_ready ? &pipeline->last_ready->next_ready : &pipeline->first_ready) = backlog;
+    pipeline->last_ready = backlog;
+    backlog->next_ready = NULL;
+    backlog->ready = true;
+}
+
+static void unlist_ready(struct pipeline *pipeline, struct record_queue *backlog)
+{
+    struct record_queue **link = &pipeline->first_ready, *before = NULL;
+    for (; *link != backlog; link = &before->next_ready)
+        before = *link;
+    *link = backlog->next_ready;
+    if (pipeline->last_ready == backlog)
+        pipeline->last_ready = before;
+    backlog->ready = false;
+}
+
+/* A batch is sent again only when it is the oldest of its partition. */
+static bool is_out_of_turn(const struct world *world, const struct record_queue *backlog)
+{
+    return backlog->unsent != backlog->oldest && record_of(world, backlog->unsent)->tries > 0;
+}
+
+/* An idempotent producer, which needs acks=all, stops at a batch that is out of turn and sends that
+ * broker nothing else (shouldStopDrainBatchesForPartition). So such a batch stays in the list. */
+static bool is_ready(const struct world *world, const struct producer *producer,
+                     const struct record_queue *backlog)
+{
+    return backlog->unsent && backlog->known.leader && backlog->retry_ns <= world->state.now_ns &&
+           (producer->client.plan->acks == ACKS_ALL || !is_out_of_turn(world, backlog));
+}
+
+/* Lists the backlog if it is ready, and sets its timer. Each change of a backlog ends with this. */
+static void review(struct world *world, struct producer *producer, struct record_queue *backlog)
+{
+    uint32_t leader = backlog->known.leader;
+    bool ready = is_ready(world, producer, backlog);
+    if (ready || backlog->ready)
+        raft_set_add(&producer->changed, leader);
+    if (ready && !backlog->ready)
+        list_ready(&producer->pipelines[leader], backlog);
+    else if (!ready && backlog->ready)
+        unlist_ready(&producer->pipelines[leader], backlog);
+    if (backlog->unsent && !leader)
         refresh_want(world, &producer->client);
-    }
-    due_ns = min_u64(due_ns, timeout_ns(producer, backlog));
-    due_ns = min_u64(due_ns, expiry_ns(world, producer, backlog));
+    uint64_t due_ns = expiry_ns(world, producer, backlog);
+    if (backlog->retry_ns > world->state.now_ns)
+        due_ns = min_u64(due_ns, backlog->retry_ns);
     if (due_ns < backlog->timer_ns)
         client_arm(world, &backlog->timer_ns, due_ns,
-                   (struct event){.kind = EVENT_PRODUCE,
-                                  .input = ANSWER_DUE,
-                                  .number = producer->client.number |
-                                            (uint64_t)(backlog - producer->backlogs) << 32});
-}
-
-/* All requests in flight count as failed: the producer begins again with the oldest record. */
-static void rewind_backlog(struct producer *producer, struct record_queue *backlog)
-{
-    producer->client.links[backlog->to].requests -= backlog->request_count;
-    backlog->request_count = 0;
-    backlog->unsent = backlog->oldest;
-    backlog->retries = true;
-}
-
-static void back_off(const struct world *world, struct producer *producer,
-                     struct record_queue *backlog)
-{
-    backlog->losses = 0;
-    backlog->retry_ns = world->state.now_ns +
-                        client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
+                   timer_event(producer, RAFT_NONE, (uint64_t)(backlog - producer->backlogs)));
 }
 
 /* News of an older epoch is ignored. A new leader is tried at once (KIP-951). */
-static bool learn(struct record_queue *backlog, struct leader_news news)
+static bool learn(struct producer *producer, struct record_queue *backlog, struct leader_news news)
 {
     if (news.epoch < backlog->known.epoch ||
         (news.epoch == backlog->known.epoch && news.leader == backlog->known.leader))
         return false;
+    if (backlog->ready) {
+        unlist_ready(&producer->pipelines[backlog->known.leader], backlog);
+        raft_set_add(&producer->changed, backlog->known.leader);
+    }
     backlog->known = news;
     backlog->retry_ns = 0;
     return true;
 }
 
-/* A dial that fails is no try of the records: only the connection backs off. */
+/* ---- the buffer (BufferPool) ---- */
+
+static uint32_t record_bytes(const struct producer *producer)
+{
+    return (uint32_t)producer->client.plan->bytes + RECORD_HEADER_BYTES;
+}
+
+/* Returns false if the record needs a new batch and the buffer is full. */
+static bool append(struct world *world, struct producer *producer, uint32_t record)
+{
+    struct produced *produced = record_of(world, record);
+    struct record_queue *backlog = backlog_of(producer, produced->partition);
+    if (backlog->batch_room < record_bytes(producer)) {
+        if (producer->free_batches == 0)
+            return false;
+        producer->free_batches--;
+        produced->opens_batch = true;
+        backlog->batch_room =
+            (uint32_t)batch_buffer_bytes(producer->client.plan) - BATCH_HEADER_BYTES;
+    }
+    backlog->batch_room -= record_bytes(producer);
+    produced->blocked_ms = (uint32_t)((world->state.now_ns - produced->first_ns) / NS_PER_MS);
+    produced->next = 0;
+    produced->after = backlog->oldest ? backlog->newest : 0;
+    *(backlog->oldest ? &record_of(world, backlog->newest)->next : &backlog->oldest) = record;
+    backlog->newest = record;
+    if (!backlog->unsent)
+        backlog->unsent = record;
+    review(world, producer, backlog);
+    return true;
+}
+
+/* Moves records into the buffer until it is full. A record that blocks for too long fails. */
+static void unblock(struct world *world, struct producer *producer)
+{
+    struct blocked_records *blocked = &producer->blocked;
+    while (blocked->oldest) {
+        uint32_t record = blocked->oldest, next = record_of(world, record)->next;
+        if (!append(world, producer, record)) {
+            if (world->state.now_ns < blocked->since_ns + BLOCK_MAX_NS) {
+                client_arm(world, &blocked->timer_ns, blocked->since_ns + BLOCK_MAX_NS,
+                           timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
+                return;
+            }
+            record_of(world, record)->next = 0;
+            set_outcome(world, record, PRODUCE_UNKNOWN, RAFT_NONE);
+        }
+        blocked->oldest = next;
+        blocked->since_ns = world->state.now_ns;
+    }
+}
+
+/* ---- requests ---- */
+
+/* Adds the backlog's next batch to the request that ends with *last. Returns the batch's size. */
+static uint64_t take_batch(struct world *world, struct producer *producer,
+                           struct record_queue *backlog, uint32_t *last)
+{
+    uint64_t bytes = BATCH_HEADER_BYTES;
+    uint32_t record = backlog->unsent;
+    do {
+        if (*last)
+            record_of(world, *last)->with = record;
+        struct produced *produced = record_of(world, record);
+        produced->tries++;
+        produced->broker = (uint16_t)backlog->known.leader;
+        if (record == backlog->oldest)
+            produced->after = 0;
+        bytes += record_bytes(producer);
+        *last = record;
+        record = produced->next;
+    } while (record && !record_of(world, record)->opens_batch);
+    if (!record)
+        backlog->batch_room = 0;
+    backlog->unsent = first_unsent(world, record);
+    while (producer->client.plan->acks == ACKS_NONE && backlog->oldest != record)
+        finish(world, producer, backlog, PRODUCE_ACKED, backlog->known.leader);
+    return bytes;
+}
+
+/* A request takes one batch from each ready partition (drainBatchesForOneNode). */
+static void send_request(struct world *world, struct producer *producer, uint32_t broker)
+{
+    struct pipeline *pipeline = &producer->pipelines[broker];
+    struct broker_link *link = &producer->client.links[broker];
+    struct record_queue *backlog, *end = pipeline->last_ready;
+    uint32_t first = pipeline->first_ready->unsent, last = 0;
+    uint64_t bytes = 0;
+    do {
+        backlog = pipeline->first_ready;
+        unlist_ready(pipeline, backlog);
+        bytes += take_batch(world, producer, backlog, &last);
+        if (is_ready(world, producer, backlog))
+            list_ready(pipeline, backlog);
+    } while (backlog != end && !is_out_of_turn(world, pipeline->first_ready) &&
+             bytes + batch_buffer_bytes(producer->client.plan) <= REQUEST_BYTES_MAX);
+    struct request request = {.first = first,
+                              .tries = record_of(world, first)->tries,
+                              .awaited = first,
+                              .sent_ns = world->state.now_ns};
+    if (producer->client.plan->acks != ACKS_NONE) {
+        pipeline->requests[link->requests++] = request;
+        link->sent++;
+    }
+    pipeline_carry(world, &request, broker, ANSWER_REQUEST);
+}
+
+/* After a disconnect, one request stands for the dial, and the others wait until it succeeds. */
+static bool has_room(const struct network_client *client, uint32_t broker)
+{
+    const struct broker_link *link = &client->links[broker];
+    return link->failures > 0 ? link->requests == 0
+                              : link->requests + (client->refresh.to == broker) < REQUESTS_MAX;
+}
+
+static uint64_t timeout_ns(const struct producer *producer, uint32_t broker)
+{
+    uint64_t sent_ns = producer->pipelines[broker].requests[0].sent_ns;
+    return producer->client.links[broker].requests
+               ? link_deadline_ns(&producer->client, broker, sent_ns)
+               : NS_MAX;
+}
+
+static void drain(struct world *world, struct producer *producer, uint32_t broker)
+{
+    struct pipeline *pipeline = &producer->pipelines[broker];
+    uint64_t due_ns = producer->client.links[broker].retry_ns;
+    if (due_ns <= world->state.now_ns) {
+        while (pipeline->first_ready && has_room(&producer->client, broker) &&
+               !is_out_of_turn(world, pipeline->first_ready))
+            send_request(world, producer, broker);
+        due_ns = timeout_ns(producer, broker);
+    }
+    if (due_ns < pipeline->timer_ns)
+        client_arm(world, &pipeline->timer_ns, due_ns, timer_event(producer, broker, 0));
+}
+
+/* Sends all that may be sent. Each event of a producer ends with this. */
+static void run_sender(struct world *world, struct producer *producer)
+{
+    unblock(world, producer);
+    for (uint32_t broker; (broker = raft_set_next(&producer->changed, 0));) {
+        raft_set_remove(&producer->changed, broker);
+        drain(world, producer, broker);
+        unblock(world, producer);
+    }
+}
+
+struct blockage producer_blockage(const struct world *world, uint32_t record)
+{
+    const struct produced produced = *record_of(world, record);
+    const struct producer *producer = producer_of(world, produced.client);
+    const struct record_queue *backlog = backlog_of(producer, produced.partition);
+    uint32_t broker = produced.broker;
+    if (producer->blocked.oldest && record >= producer->blocked.oldest)
+        return (struct blockage){.buffer_full = true};
+    if (!broker && backlog->ready) {
+        const struct record_queue *head = producer->pipelines[backlog->known.leader].first_ready;
+        broker = head->unsent && is_out_of_turn(world, head)
+                     ? record_of(world, head->oldest)->broker
+                     : backlog->known.leader;
+    }
+    if (producer->client.links[broker].requests == 0)
+        return (struct blockage){0};
+    return (struct blockage){.request = producer->pipelines[broker].requests, .broker = broker};
+}
+
+/* ---- answers ---- */
+
+/* The record is sent again. Only a broker that does not lead makes the producer doubt its metadata.
+ * A dial that fails is no try of the records: only the connection backs off. */
+static void on_failed(struct world *world, struct producer *producer, uint32_t record,
+                      uint32_t broker, enum produce_answer answer)
+{
+    struct record_queue *backlog = backlog_of(producer, record_of(world, record)->partition);
+    if (!backlog->unsent || record < backlog->unsent)
+        backlog->unsent = record;
+    if (record == backlog->oldest && backlog->known.leader == broker &&
+        producer->client.links[broker].greeted)
+        backlog->retry_ns =
+            world->state.now_ns +
+            client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
+    if (answer != ANSWER_NOT_LEADER)
+        return;
+    if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
+        learn(producer, backlog, backlog->hinted);
+    refresh_want(world, &producer->client);
+}
+
+/* A broker stores records in order, so an acknowledgement covers the earlier ones too. */
+static void complete_record(struct world *world, struct producer *producer, uint32_t record,
+                            enum produce_answer answer)
+{
+    struct produced *produced = record_of(world, record);
+    struct record_queue *backlog = backlog_of(producer, produced->partition);
+    uint32_t broker = produced->broker;
+    bool pending = produced->outcome == PRODUCE_PENDING;
+    produced->with = produced->broker = 0;
+    produced->answer = ANSWER_REQUEST;
+    if (answer != ANSWER_NOTHING)
+        world_emit(world, (struct record){.kind = RECORD_DELIVERED,
+                                          .message = RAFT_MSG_PRODUCE_REPLY,
+                                          .peer = broker,
+                                          .reject = answer != ANSWER_ACKED,
+                                          .index = produced->partition,
+                                          .value = record});
+    if (answer == ANSWER_ACKED) {
+        while (backlog->oldest && backlog->oldest <= record)
+            finish(world, producer, backlog, PRODUCE_ACKED, broker);
+        backlog->failures = 0;
+    } else if (pending) {
+        on_failed(world, producer, record, broker, answer);
+    }
+    review(world, producer, backlog);
+}
+
+/* The oldest request leaves the pipeline, with its answers or without. */
+static void complete_request(struct world *world, struct producer *producer, uint32_t broker,
+                             bool answered)
+{
+    struct request *requests = producer->pipelines[broker].requests;
+    for (uint32_t record = requests[0].first, next; record; record = next) {
+        const struct produced *produced = record_of(world, record);
+        next = produced->with;
+        complete_record(world, producer, record, answered ? produced->answer : ANSWER_NOTHING);
+    }
+    uint32_t count = --producer->client.links[broker].requests;
+    memmove(requests, requests + 1, count * sizeof *requests);
+    raft_set_add(&producer->changed, broker);
+}
+
+static void take_back_requests(struct world *world, struct producer *producer, uint32_t broker)
+{
+    struct broker_link *link = &producer->client.links[broker];
+    while (link->requests > 0)
+        complete_request(world, producer, broker, false);
+    while (link->answered < link->sent)
+        link_answered(world, &producer->client, broker);
+    producer->pipelines[broker].broken = false;
+}
+
 static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker)
 {
-    struct producer *producer = producer_of(world, number);
-    for (uint32_t i = 0; producer->client.links[broker].requests > 0; i++) {
-        struct record_queue *backlog = &producer->backlogs[i];
-        if (backlog->to != broker || backlog->request_count == 0)
-            continue;
-        rewind_backlog(producer, backlog);
-        if (producer->client.links[broker].connected && backlog->known.leader == broker)
-            back_off(world, producer, backlog);
-        drain(world, producer, backlog);
-    }
+    take_back_requests(world, producer_of(world, number), broker);
+    run_sender(world, producer_of(world, number));
+}
+
+/* A real producer keeps its batches until a broker has greeted it, so they can still go to a new
+ * leader. */
+static void leave_dial(struct world *world, struct producer *producer,
+                       const struct record_queue *backlog)
+{
+    uint32_t broker = backlog->oldest ? record_of(world, backlog->oldest)->broker : RAFT_NONE;
+    if (broker && broker != backlog->known.leader && !producer->client.links[broker].greeted)
+        take_back_requests(world, producer, broker);
 }
 
 static bool backlogs_take_listed(struct world *world, uint32_t number)
 {
     struct producer *producer = producer_of(world, number);
-    bool news = false, unread = producer->client.refresh.unread;
-    producer->client.refresh.unread = false;
-    for (struct record_queue *backlog = producer->backlogs,
-                             *end = backlog + producer->client.topic->count;
-         backlog < end; backlog++) {
-        news |= unread && learn(backlog, producer->client.listed[backlog - producer->backlogs]);
-        if (backlog->oldest || backlog->request_count > 0)
-            drain(world, producer, backlog);
+    struct refresh *refresh = &producer->client.refresh;
+    bool news = false, unread = refresh->unread;
+    refresh->unread = false;
+    raft_set_add(&producer->changed, refresh->to);
+    refresh->to = RAFT_NONE;
+    for (uint32_t i = 0, count = producer->client.topic->count; i < count; i++) {
+        struct record_queue *backlog = &producer->backlogs[i];
+        if (unread && learn(producer, backlog, producer->client.listed[i])) {
+            news = true;
+            leave_dial(world, producer, backlog);
+        }
+        if (backlog->unsent && !backlog->ready)
+            review(world, producer, backlog);
     }
+    run_sender(world, producer);
     return news;
 }
 
@@ -329,9 +496,9 @@ void producer_tick(struct world *world, uint32_t number)
 {
     struct brokers *brokers = world->state.brokers;
     struct producer *producer = producer_of(world, number);
+    struct blocked_records *blocked = &producer->blocked;
     uint32_t sequence = producer->sequence++;
     uint32_t partition = producer->client.topic->first + sequence % producer->client.topic->count;
-    struct record_queue *backlog = backlog_of(producer, partition);
     if (brokers->stopped[partition])
         return;
     prefetch_partitions(world, partition);
@@ -343,118 +510,73 @@ void producer_tick(struct world *world, uint32_t number)
                                                 .first_ns = world->state.now_ns});
     world_emit(world,
                (struct record){.kind = RECORD_PRODUCED, .index = partition, .value = record});
-    *(backlog->oldest ? &record_of(world, backlog->newest)->next : &backlog->oldest) = record;
-    backlog->newest = record;
-    if (!backlog->unsent)
-        backlog->unsent = record;
+    if (!blocked->oldest)
+        blocked->since_ns = world->state.now_ns;
+    *(blocked->oldest ? &record_of(world, blocked->newest)->next : &blocked->oldest) = record;
+    blocked->newest = record;
     if (world->state.now_ns >= producer->client.refresh.stale_ns)
         refresh_want(world, &producer->client);
-    drain(world, producer, backlog);
+    run_sender(world, producer);
 }
 
-static void on_due(struct world *world, const struct event *event)
+/* Returns true, and clears the timer, unless an earlier one has replaced it. */
+static bool take_timer(const struct world *world, uint64_t *timer_ns)
 {
-    struct producer *producer = producer_of(world, (uint32_t)event->number);
-    struct record_queue *backlog = &producer->backlogs[event->number >> 32];
-    if (backlog->timer_ns != world->state.now_ns)
-        return;
-    while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
-        finish(world, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
-    if (timeout_ns(producer, backlog) <= world->state.now_ns)
-        link_close(world, &producer->client, backlog->to);
-    backlog->timer_ns = NS_MAX;
-    drain(world, producer, backlog);
+    if (*timer_ns != world->state.now_ns)
+        return false;
+    *timer_ns = NS_MAX;
+    return true;
 }
 
-/* A broker stores records in order, so it holds the earlier ones too. */
-static void on_acked(struct world *world, struct producer *producer, struct record_queue *backlog,
-                     const struct event *event)
+static void on_due(struct world *world, struct producer *producer, uint32_t broker, uint64_t index)
 {
-    uint32_t record = (uint32_t)event->number;
-    while (backlog->oldest && backlog->oldest <= record)
-        finish(world, backlog, PRODUCE_ACKED, event->node);
-    while (backlog->request_count > 0 && backlog->requests[0].last <= record) {
-        producer->client.links[backlog->to].requests--;
-        backlog->request_count--;
-        for (uint32_t i = 0; i < backlog->request_count; i++)
-            backlog->requests[i] = backlog->requests[i + 1];
-        backlog->failures = backlog->losses = 0;
-        backlog->retries = false;
+    if (broker) {
+        take_timer(world, &producer->pipelines[broker].timer_ns);
+        if (timeout_ns(producer, broker) <= world->state.now_ns)
+            link_close(world, &producer->client, broker);
+        raft_set_add(&producer->changed, broker);
+    } else if (index == BLOCKED_TIMER) {
+        take_timer(world, &producer->blocked.timer_ns);
+    } else if (take_timer(world, &producer->backlogs[index].timer_ns)) {
+        struct record_queue *backlog = &producer->backlogs[index];
+        while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
+            finish(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
+        review(world, producer, backlog);
     }
 }
 
-/* Only a broker that does not lead makes the producer doubt its metadata. */
-static void on_refused(struct world *world, struct producer *producer, struct record_queue *backlog,
-                       enum produce_answer answer)
+static void on_answer(struct world *world, struct producer *producer, const struct event *event)
 {
-    rewind_backlog(producer, backlog);
-    if (backlog->known.leader == backlog->to)
-        back_off(world, producer, backlog);
-    if (answer != ANSWER_NOT_LEADER)
-        return;
-    if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
-        learn(backlog, backlog->hinted);
-    refresh_want(world, &producer->client);
-}
-
-/* A retransmission is no new request: the timeout of the old one runs on. */
-static void on_lost(struct world *world, struct producer *producer, struct record_queue *backlog)
-{
-    uint64_t sent_ns = backlog->requests[0].sent_ns;
-    rewind_backlog(producer, backlog);
-    backlog->losses++;
-    if (backlog->unsent && backlog->known.leader == backlog->to) {
-        send_request(world, producer, backlog);
-        backlog->requests[0].sent_ns = sent_ns;
+    uint32_t broker = event->node;
+    const struct broker_link *link = &producer->client.links[broker];
+    struct request *request = pipeline_find(producer, event);
+    if (event->input == ANSWER_NOTHING) {
+        if (request ||
+            (producer->client.plan->acks == ACKS_NONE && link->retry_ns <= world->state.now_ns))
+            link_close(world, &producer->client, broker);
+    } else if (request && event->input == ANSWER_LOST) {
+        pipeline_retransmit(world, producer, request, broker);
+    } else if (request) {
+        request->stage = REQUEST_RETURNED;
+        while (link->requests && producer->pipelines[broker].requests[0].stage == REQUEST_RETURNED)
+            complete_request(world, producer, broker, true);
+        if (producer->client.refresh.wanted)
+            refresh_take_room(world, &producer->client);
     }
-}
-
-/* Is the event about a request that is still in flight? With acks 0: about an open connection? */
-static bool is_current(const struct world *world, const struct producer *producer,
-                       const struct record_queue *backlog, const struct event *event)
-{
-    uint32_t record = (uint32_t)event->number;
-    const struct produced *produced = record_of(world, record);
-    if (produced->acks == ACKS_NONE)
-        return event->input == ANSWER_NOTHING &&
-               producer->client.links[event->node].retry_ns <= world->state.now_ns;
-    return backlog->request_count > 0 && backlog->to == event->node && record <= backlog->sent &&
-           produced->outcome != PRODUCE_ACKED && produced->tries == event->number >> 32;
-}
-
-static void on_answer(struct world *world, const struct event *event)
-{
-    uint32_t record = (uint32_t)event->number;
-    const struct produced *produced = record_of(world, record);
-    struct producer *producer = producer_of(world, produced->client);
-    struct record_queue *backlog = backlog_of(producer, produced->partition);
-    enum produce_answer answer = event->input;
-    if (answer != ANSWER_NOTHING && answer != ANSWER_LOST)
-        world_emit(world, (struct record){.kind = RECORD_DELIVERED,
-                                          .message = RAFT_MSG_PRODUCE_REPLY,
-                                          .peer = event->node,
-                                          .reject = answer != ANSWER_ACKED,
-                                          .index = produced->partition,
-                                          .value = record});
-    if (answer == ANSWER_ACKED)
-        on_acked(world, producer, backlog, event);
-    else if (!is_current(world, producer, backlog, event))
-        return;
-    else if (answer == ANSWER_NOTHING)
-        link_close(world, &producer->client, event->node);
-    else if (answer == ANSWER_LOST)
-        on_lost(world, producer, backlog);
-    else
-        on_refused(world, producer, backlog, answer);
-    drain(world, producer, backlog);
 }
 
 void producer_event(struct world *world, struct event *event)
 {
-    if (event->input == ANSWER_REQUEST)
-        arrive(world, event);
-    else if (event->input == ANSWER_DUE)
-        on_due(world, event);
+    uint32_t number = (uint32_t)event->number;
+    struct producer *producer =
+        producer_of(world, event->input == ANSWER_DUE ? number : record_of(world, number)->client);
+    if (event->input == ANSWER_REQUEST) {
+        pipeline_arrive(world, producer, event);
+        return;
+    }
+    if (event->input == ANSWER_DUE)
+        on_due(world, producer, event->node, event->number >> 32);
     else
-        on_answer(world, event);
+        on_answer(world, producer, event);
+    run_sender(world, producer);
 }

@@ -422,6 +422,7 @@ uint64_t replica_write_empty(struct world *world, struct node *node, struct repl
     page_cache_flush(world, replica, replica->partition);
     replica_advance(world, node, replica);
     fetch_tell(world, node, replica, true);
+    fetch_wake(world, node);
     return replica->end;
 }
 

@@ -23,8 +23,10 @@ static void erase_finished(void *rows)
 {
     struct produced *records = rows;
     for (size_t i = 0; i < PACKED_PAGE; i++)
-        if (records[i].outcome != PRODUCE_PENDING)
-            records[i].first_ns = records[i].next = 0;
+        if (records[i].outcome != PRODUCE_PENDING) {
+            records[i].first_ns = records[i].next = records[i].blocked_ms = 0;
+            records[i].opens_batch = false;
+        }
 }
 
 const struct row_type produced_type = {sizeof(struct produced), erase_finished, NULL};

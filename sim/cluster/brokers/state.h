@@ -176,9 +176,14 @@ struct produced {
     uint32_t partition, client; /* client: number, from 1 */
     uint32_t sequence;          /* among its client's records, from 0 */
     uint32_t tries;
-    uint32_t next;  /* its client's next record for this partition; 0: none yet */
-    uint32_t after; /* the record before it, if that was in flight at its latest try; else 0 */
+    uint32_t next;       /* its client's next record for this partition; 0: none yet */
+    uint32_t after;      /* the record before it, if that was open at its latest try; else 0 */
+    uint32_t with;       /* the next record of the same request; 0: none */
+    uint32_t blocked_ms; /* how long it waited for room in the producer's buffer */
+    uint16_t broker;     /* the broker that has it in a request; 0: it is not in flight */
+    uint8_t answer;      /* enum produce_answer; ANSWER_DUE while the broker works on it */
     uint8_t acks, outcome;
+    bool opens_batch;
     uint64_t first_ns; /* when the client handed it to its producer; read only until its outcome
                           has been recorded */
 };
@@ -214,6 +219,8 @@ struct brokers {
     struct elector_output output;
     uint32_t *stopped; /* [partition]: deeds under way that stop produces to it */
     size_t stopped_room;
+    uint16_t woken[RAFT_NODES_MAX]; /* followers whose parked fetches fetch_wake will answer */
+    uint32_t woken_count;
 };
 
 /* Does the Raft entry carry metadata, and neither a client's command nor the backend's own? */

@@ -1,0 +1,205 @@
+/* Produce requests on the network and at the broker. A broker does not read from a connection until
+ * it has answered the previous request (SocketServer mutes the channel), and it answers when all
+ * partitions of the request are done (DelayedProduce). Chronik's brokers handle requests
+ * concurrently, and only answer in order (integrated_server.rs).
+ *
+ * A request is one message on the network, but the trace lists each of its records. */
+#include "sim/cluster/brokers/data_disk.h"
+#include "sim/cluster/brokers/producer.h"
+#include "sim/cluster/world/node.h"
+
+static struct event event_of(const struct request *request, uint32_t broker,
+                             enum produce_answer what)
+{
+    return (struct event){.kind = EVENT_PRODUCE,
+                          .input = (uint8_t)what,
+                          .node = broker,
+                          .number = request->first | (uint64_t)request->tries << 32};
+}
+
+static const struct request *end_of(const struct producer *producer, uint32_t broker)
+{
+    return producer->pipelines[broker].requests + producer->client.links[broker].requests;
+}
+
+struct request *pipeline_find(const struct producer *producer, const struct event *event)
+{
+    struct request *requests = producer->pipelines[event->node].requests;
+    for (uint32_t i = 0; i < producer->client.links[event->node].requests; i++)
+        if (requests[i].first == (uint32_t)event->number &&
+            requests[i].tries == event->number >> 32)
+            return &requests[i];
+    return NULL;
+}
+
+static void emit_each(struct world *world, uint32_t first, struct record message)
+{
+    message.message = RAFT_MSG_PRODUCE;
+    for (uint32_t record = first; record; record = record_of(world, record)->with) {
+        message.index = record_of(world, record)->partition;
+        message.value = record;
+        world_emit(world, message);
+    }
+}
+
+void pipeline_carry(struct world *world, const struct request *request, uint32_t broker,
+                    enum produce_answer what)
+{
+    bool asks = what == ANSWER_REQUEST;
+    if (asks)
+        emit_each(world, request->first, (struct record){.kind = RECORD_SENT, .peer = broker});
+    const struct produced *first = record_of(world, request->first);
+    struct client_message message = {
+        .client = first->client,
+        .label = {.kind = asks ? RAFT_MSG_PRODUCE : RAFT_MSG_PRODUCE_REPLY,
+                  .from = asks ? RAFT_NONE : broker,
+                  .to = asks ? broker : RAFT_NONE},
+        .arrives = event_of(request, broker, what),
+        .fails = event_of(request, broker, ANSWER_NOTHING)};
+    if (what != ANSWER_NOTHING)
+        message.lost = (struct record){.kind = RECORD_LOST,
+                                       .message = message.label.kind,
+                                       .node = message.label.from,
+                                       .peer = message.label.to,
+                                       .reject = !asks && first->answer != ANSWER_ACKED,
+                                       .index = first->partition,
+                                       .value = request->first};
+    uint64_t key = chance_draw(network_client_of(world, first->client)->key, first->sequence);
+    uint64_t tries = (uint64_t)request->tries + request->losses;
+    link_carry(world, &message, chance_draw(key, tries * 2 + asks), request->losses);
+}
+
+void pipeline_retransmit(struct world *world, const struct producer *producer,
+                         struct request *request, uint32_t broker)
+{
+    request->losses++;
+    if (request->stage == REQUEST_SENT)
+        pipeline_carry(world, request, broker, ANSWER_REQUEST);
+    else
+        pipeline_carry(world, request, broker,
+                       producer->pipelines[broker].broken ? ANSWER_NOTHING : ANSWER_ACKED);
+}
+
+/* The broker reads a request when the one before has reached this stage. */
+static enum produce_stage unmuting_stage(const struct world *world)
+{
+    return world->state.brokers->rules->epochs ? REQUEST_ANSWERED : REQUEST_HANDLED;
+}
+
+static void advance(struct world *world, const struct producer *producer, uint32_t broker,
+                    struct request *request, enum produce_stage stage)
+{
+    const struct request *next = request + 1;
+    request->stage = stage;
+    request->losses = 0;
+    if (stage == unmuting_stage(world) && next < end_of(producer, broker) &&
+        next->stage == REQUEST_QUEUED)
+        queue_push(&world->queue, world->state.now_ns, event_of(next, broker, ANSWER_REQUEST));
+}
+
+static void handle(struct world *world, struct node *node, uint32_t first)
+{
+    for (uint32_t record = first; record && node->state.running;
+         record = record_of(world, record)->with) {
+        struct produced *produced = record_of(world, record);
+        produced->answer = ANSWER_DUE;
+        world_emit(world, (struct record){.kind = RECORD_DELIVERED,
+                                          .message = RAFT_MSG_PRODUCE,
+                                          .node = node->state.id,
+                                          .index = produced->partition,
+                                          .value = record});
+        world->state.events++;
+        if (!data_disk_holds(world, node, record, NULL))
+            replica_produce(world, node, record);
+    }
+    fetch_wake(world, node);
+}
+
+/* A request with acks 0 is not kept in the pipeline, because it gets no answer. */
+void pipeline_arrive(struct world *world, struct producer *producer, struct event *event)
+{
+    struct node *node = &world->nodes[event->node];
+    const struct pipeline *pipeline = &producer->pipelines[event->node];
+    struct request unkept = {.first = (uint32_t)event->number, .tries = 1};
+    struct request *request =
+        producer->client.plan->acks == ACKS_NONE ? &unkept : pipeline_find(producer, event);
+    if (!request)
+        return;
+    if (!node->state.running || pipeline->broken) {
+        emit_each(world, request->first,
+                  (struct record){.kind = RECORD_LOST, .peer = event->node, .detail = LOSS_DOWN});
+        pipeline_carry(world, request, event->node, ANSWER_NOTHING);
+        return;
+    }
+    link_accept(&producer->client, event->node);
+    if (request != &unkept && request != pipeline->requests &&
+        request[-1].stage < unmuting_stage(world)) {
+        request->stage = REQUEST_QUEUED;
+        return;
+    }
+    if (node_defers(world, node, event))
+        return;
+    link_greet(&producer->client, event->node);
+    if (request != &unkept)
+        advance(world, producer, event->node, request, REQUEST_HANDLED);
+    handle(world, node, request->first);
+}
+
+static void answer_if_done(struct world *world, struct producer *producer, uint32_t broker)
+{
+    struct request *request = producer->pipelines[broker].requests;
+    while (request->stage > REQUEST_HANDLED)
+        request++;
+    for (; request < end_of(producer, broker) && request->stage == REQUEST_HANDLED; request++) {
+        while (request->awaited) {
+            const struct produced *produced = record_of(world, request->awaited);
+            if (produced->answer == ANSWER_REQUEST || produced->answer == ANSWER_DUE)
+                return;
+            request->awaited = produced->with;
+        }
+        pipeline_carry(world, request, broker, ANSWER_ACKED);
+        link_answered(world, &producer->client, broker);
+        advance(world, producer, broker, request, REQUEST_ANSWERED);
+    }
+}
+
+/* With acks 0 a broker answers nothing, and closes the connection if it refuses a record.
+ * The trace shows a record's answer when it is decided, since the safety rules judge that state. */
+void producer_answer(struct world *world, uint32_t record, uint32_t broker,
+                     enum produce_answer answer)
+{
+    struct produced *produced = record_of(world, record);
+    struct producer *producer = producer_of(world, produced->client);
+    if (produced->acks == ACKS_NONE && answer != ANSWER_ACKED)
+        pipeline_carry(world, &(struct request){.first = record, .tries = 1}, broker,
+                       ANSWER_NOTHING);
+    if (produced->acks == ACKS_NONE || produced->broker != broker || produced->answer != ANSWER_DUE)
+        return;
+    produced->answer = (uint8_t)answer;
+    if (answer == ANSWER_NOT_LEADER)
+        backlog_of(producer, produced->partition)->hinted =
+            leader_told(world, broker, produced->partition);
+    world_emit(world, (struct record){.kind = RECORD_SENT,
+                                      .message = RAFT_MSG_PRODUCE_REPLY,
+                                      .node = broker,
+                                      .reject = answer != ANSWER_ACKED,
+                                      .index = produced->partition,
+                                      .value = record});
+    answer_if_done(world, producer, broker);
+}
+
+void producers_reset(struct world *world, uint32_t broker)
+{
+    for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {
+        struct producer *producer = producer_of(world, number);
+        if (!producer->client.links || !producer->client.links[broker].connected)
+            continue;
+        refresh_reset(world, &producer->client, broker);
+        struct pipeline *pipeline = &producer->pipelines[broker];
+        uint32_t count = producer->client.links[broker].requests;
+        if (count == 0)
+            continue;
+        pipeline->broken = true;
+        pipeline_carry(world, &pipeline->requests[count - 1], broker, ANSWER_NOTHING);
+    }
+}
