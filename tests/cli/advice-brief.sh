@@ -21,4 +21,4 @@ holds "and so does JSON" jq -e '[.advice_words[].what] | index("2") and index("n
 explained unclean-election
 tells "the setting that would have kept the data is never hidden" "Turn unclean elections off"
 explained kraft-broker-crash
-tells "nor are the limits of the model" "does not simulate consumers"
+tells "nor are the limits of the model" "does not simulate rebalances"

@@ -412,7 +412,7 @@ static void limits_line(const struct explain *explain, struct lines *lines)
     if (scenario->elector && scenario->item_count)
         text_add(
             lines_add(lines, "limits"),
-            "raftsim does not simulate consumers or per-partition work such as log recovery. With "
+            "raftsim does not simulate rebalances or per-partition work such as log recovery. With "
             "many partitions or consumer groups, a real cluster can take minutes longer.");
 }
 

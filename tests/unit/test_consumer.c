@@ -1,0 +1,199 @@
+/* Kafka's consumer: what it needs from the leaders of its partitions, and from its coordinator. */
+#include "sim/cluster/brokers/broker.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/rig.h"
+#include "tests/unit/unit.h"
+
+/* What the consumer received from one partition. Times are in ms; 0: never. */
+struct receipts {
+    uint64_t first_ms, last_ms, gap_ms;
+    uint64_t produced, consumed; /* the latest records */
+};
+
+struct seen {
+    struct receipts partitions[3]; /* n1, n2 and n3 lead one each at first */
+    uint64_t news_ms[4];           /* the latest of each enum coordinator_news */
+    uint32_t idle_fetches;         /* in the last 4 s */
+    uint64_t digest;               /* of the times of all observed records */
+};
+
+static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t record)
+{
+    ck_assert_uint_gt(record, receipts->consumed);
+    if (receipts->first_ms)
+        receipts->gap_ms = max_u64(receipts->gap_ms, now_ms - receipts->last_ms);
+    else
+        receipts->first_ms = now_ms;
+    receipts->last_ms = now_ms;
+    receipts->consumed = record;
+}
+
+static void see(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct seen *seen = state;
+    uint64_t now_ms = cluster->now_ns / NS_PER_MS;
+    seen->digest = chance_mix(seen->digest ^ cluster->now_ns);
+    if (record->kind == RECORD_CONSUMED)
+        on_consumed(&seen->partitions[produced_at(cluster->brokers, record->value)->partition],
+                    now_ms, record->value);
+    else if (record->kind == RECORD_PRODUCED)
+        seen->partitions[record->index].produced = record->value;
+    else if (record->kind == RECORD_COORDINATOR)
+        seen->news_ms[record->detail] = now_ms;
+    else if (record->message == RAFT_MSG_CONSUME && now_ms >= 86000)
+        seen->idle_fetches++;
+}
+
+static struct seen run_rig(struct rig *rig)
+{
+    struct seen seen = {0};
+    rig_begin(rig, 1, 0);
+    cluster_subscribe(&rig->world->state,
+                      KINDS(RECORD_SENT, RECORD_PRODUCED, RECORD_CONSUMED, RECORD_COORDINATOR),
+                      (struct subscription){.observe = see, .state = &seen});
+    rig_run_to(rig, 89999);
+    return seen;
+}
+
+/* The consumer starts at 10 s beside n4, the controller, and n2 is its first coordinator. Each
+ * partition gets a record every 300 ms. A second run in the same world must give the same result.
+ */
+static struct seen run(const char *transport, const char *offsets, const char *timeline)
+{
+    struct rig rig = {.world = world_new(&broker_hooks)};
+    struct error error;
+    struct text plan = {0};
+    text_add(
+        &plan,
+        "{'duration': '90s', 'cluster': {'nodes': 4, 'controllers': 1, 'raft': {'preset': "
+        "'kraft-4.3'}}, 'network': {'transport': '%s', 'latency': {'uniform': ['1ms', '3ms']}},"
+        "'topics': [{'name': 't', 'partitions': 3, 'min_insync_replicas': 1}, {'name': "
+        "'__consumer_offsets', "
+        "'partitions': 1, %s}], 'clients': [{'produce': {'topic': 't', 'every': '100ms', "
+        "'from': '5s', 'until': '85s', 'timeout': '2s'}}, {'at': 'n4', 'consume': {'topic': 't', "
+        "'group': 'g', "
+        "'from': '10s'}}], 'timeline': [%s]}",
+        transport, offsets, timeline);
+    ck_assert_msg(quoted_read(text_of(&plan), &rig.scenario, &error), "%s", error.text);
+    struct seen seen = run_rig(&rig);
+    ck_assert_uint_eq(run_rig(&rig).digest, seen.digest);
+    text_close(&plan);
+    rig_close(&rig);
+    return seen;
+}
+
+static bool has_read_all(const struct seen *seen, size_t partition)
+{
+    return seen->partitions[partition].consumed == seen->partitions[partition].produced;
+}
+
+static const char *const transports[] = {"messages", "tcp"};
+
+#define RUN(offsets, timeline) run(transports[_i], offsets, timeline)
+#define ONE "'replication_factor': 1"
+#define THREE "'replication_factor': 3"
+#define KILL "{'at': '20s', 'do': 'crash', 'node': 'n2'}"
+#define ASSERT_WITHIN(ms, low, high)                                                               \
+    ck_assert_msg((ms) >= (low) && (ms) <= (high), #ms " is %u", (unsigned)(ms))
+
+START_TEST(a_consumer_joins_after_the_rebalance_delay_and_then_long_polls)
+{
+    struct seen seen = RUN(THREE, "");
+    ASSERT_WITHIN(seen.partitions[1].first_ms, 13000, 13100);
+    ASSERT_WITHIN(seen.partitions[1].gap_ms, 300, 320);
+    ASSERT_WITHIN(seen.idle_fetches, 3 * 7, 3 * 8);
+    ck_assert_uint_eq(seen.news_ms[COORDINATOR_LOST], 0);
+}
+END_TEST
+
+START_TEST(without_a_coordinator_only_the_partitions_that_moved_stop)
+{
+    struct seen seen = RUN(ONE, KILL);
+    ASSERT_WITHIN(seen.partitions[1].last_ms, 19700, 20010);
+    ck_assert(has_read_all(&seen, 0) && has_read_all(&seen, 2));
+    ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], seen.news_ms[COORDINATOR_UNBLOCKS]);
+}
+END_TEST
+
+START_TEST(a_coordinator_that_returns_still_knows_the_member)
+{
+    struct seen seen = RUN(ONE, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
+    ck_assert(has_read_all(&seen, 1));
+    ck_assert_uint_eq(seen.news_ms[COORDINATOR_UNBLOCKS], seen.news_ms[COORDINATOR_FOUND]);
+}
+END_TEST
+
+START_TEST(with_three_offsets_replicas_a_kill_costs_one_failover)
+{
+    struct seen seen = RUN(THREE, KILL);
+    ASSERT_WITHIN(seen.partitions[1].gap_ms, 7000, 12500);
+    ck_assert(has_read_all(&seen, 1));
+}
+END_TEST
+
+START_TEST(a_paused_leader_holds_the_consumer_until_its_timeout)
+{
+    struct seen seen = RUN(THREE, "{'at': '20s', 'do': 'pause', 'node': 'n2'}");
+    ASSERT_WITHIN(seen.partitions[1].gap_ms, 30000, 32000);
+    ASSERT_WITHIN(seen.partitions[0].gap_ms, 7000, 13000);
+}
+END_TEST
+
+START_TEST(a_group_cannot_form_while_its_offsets_partition_lacks_replicas)
+{
+    struct seen seen = RUN(THREE ", 'min_insync_replicas': 3",
+                           "{'at': '8s', 'for': '32s', 'do': 'crash', 'node': 'n3'}");
+    ASSERT_WITHIN(seen.partitions[1].first_ms, 40000, 50000);
+}
+END_TEST
+
+START_TEST(a_member_whose_session_expired_joins_again)
+{
+    struct seen seen = RUN(THREE, "{'at': '20s', 'for': '50s', 'do': 'drop', 'kinds': ['group']}");
+    ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], 70000);
+    ASSERT_WITHIN(seen.news_ms[COORDINATOR_UNBLOCKS] - seen.news_ms[COORDINATOR_BLOCKS], 3000,
+                  3100);
+    ck_assert(has_read_all(&seen, 1));
+}
+END_TEST
+
+START_TEST(a_consumer_continues_at_the_end_of_a_log_that_lost_records)
+{
+    struct seen seen =
+        RUN(THREE, "{'at': '15s', 'for': '35s', 'do': 'crash', 'node': ['n1', 'n3']},"
+                   "{'at': '45s', 'do': 'crash', 'node': 'n2'},"
+                   "{'at': '60s', 'do': 'elect', 'topic': 't', 'type': 'unclean'},"
+                   "{'at': '60s', 'do': 'elect', 'topic': '__consumer_offsets'}");
+    ck_assert(has_read_all(&seen, 1));
+}
+END_TEST
+
+START_TEST(lost_messages_cost_no_timeout)
+{
+    struct seen seen = RUN(THREE, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
+                                  "%', 'kinds': ['consume', 'consume_reply']}");
+    ASSERT_WITHIN(seen.partitions[1].gap_ms, 400, 5000);
+    ck_assert(has_read_all(&seen, 1));
+}
+END_TEST
+
+Suite *suite_consumer(void)
+{
+    Suite *suite = suite_create("consumer");
+    TCase *tests = tcase_create("consumer");
+    const TTest *each[] = {
+        a_consumer_joins_after_the_rebalance_delay_and_then_long_polls,
+        without_a_coordinator_only_the_partitions_that_moved_stop,
+        a_coordinator_that_returns_still_knows_the_member,
+        with_three_offsets_replicas_a_kill_costs_one_failover,
+        a_paused_leader_holds_the_consumer_until_its_timeout,
+        a_group_cannot_form_while_its_offsets_partition_lacks_replicas,
+        a_member_whose_session_expired_joins_again,
+        a_consumer_continues_at_the_end_of_a_log_that_lost_records,
+        lost_messages_cost_no_timeout,
+    };
+    for (size_t i = 0; i < countof(each); i++)
+        tcase_add_loop_test(tests, each[i], 0, countof(transports));
+    suite_add_tcase(suite, tests);
+    return suite;
+}
