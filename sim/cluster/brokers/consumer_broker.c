@@ -97,6 +97,9 @@ static void serve_partitions(struct world *world, struct consumer *consumer,
     if (!ready && !has_waited(world, consumer, request, FETCH_WAIT_NS))
         return;
     reply(world, consumer, request, ANSWER_ACKED);
+    if (request->api != API_FETCH)
+        return;
+    link_answered(world, &consumer->client, request->to);
     wake(world, consumer, &source->validate, request->to);
     wake(world, consumer, &consumer->member.find, request->to);
 }

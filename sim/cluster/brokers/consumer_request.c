@@ -58,6 +58,7 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
     *request = (struct consumer_request){
         .to = broker, .number = ++consumer->requests, .api = api, .sent_ns = world->state.now_ns};
     consumer->client.links[broker].requests += api < API_JOIN;
+    consumer->client.links[broker].sent += api == API_FETCH;
     request_carry(world, consumer, request, ANSWER_REQUEST);
 }
 

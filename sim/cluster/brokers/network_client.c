@@ -1,7 +1,5 @@
 #include "sim/cluster/brokers/network_client.h"
 
-#include <string.h>
-
 #include "sim/cluster/world/node.h"
 
 #define BACKOFF_MAX_NS NS_PER_S
@@ -28,7 +26,8 @@ void network_client_open(struct world *world, struct network_client *client, uin
                                       .links = client->links,
                                       .listed = client->listed,
                                       .refresh = {.timer_ns = NS_MAX}};
-    memset(client->links, 0, links * sizeof *client->links);
+    for (size_t i = 0; i < links; i++)
+        client->links[i] = (struct broker_link){0};
     brokers->clients[number - 1] = client;
 }
 
