@@ -26,6 +26,7 @@ void network_client_open(struct world *world, struct network_client *client, uin
                                       .links = client->links,
                                       .listed = client->listed,
                                       .refresh = {.timer_ns = NS_MAX}};
+    must(client->links != NULL);
     for (size_t i = 0; i < links; i++)
         client->links[i] = (struct broker_link){0};
     brokers->clients[number - 1] = client;
