@@ -43,6 +43,8 @@ run_has "records of two producers may be stored out of order" 'light == "green" 
     'clients[3]={"produce": {"topic": "orders", "every": "200ms", "until": "20s"}}'
 run_has "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0' \
     'timeline[0]={"at": "10s", "do": "drop", "kinds": ["produce"]}'
+run_has "an idle offsets partition with an unreachable follower is no outage" '"clients-unserved" not in harms' \
+    duration=70s 'timeline[0]={"at": "10s", "do": "cut", "from": "n1", "to": "n2", "both": true}'
 run_has "a group that never reads is unserved" '"group g0 never" in harms["clients-unserved"]' \
     timeline=null 'clients[1].consume.until=3s'
 run_has "three offsets replicas survive the crash, and add nothing to the partitions' figures" \

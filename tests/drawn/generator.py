@@ -368,7 +368,8 @@ class Draw:
         clients = [self.a_client() for _ in range(self.count("clients", [0, 1, 1, 1, 2, 4]))]
         produced = [client["produce"]["topic"] for client in clients if "produce" in client]
         if produced and len(self.brokers) >= 3 and self.maybe(0.5):
-            clients.append({"consume": {"topic": produced[0], "group": "g"}})
+            times = dict(zip(["from", "until"], self.period())) if self.maybe(0.3) else {"from": None, "until": None}
+            clients.append({"consume": self.members("consume", {"topic": produced[0], "group": "g"} | times)})
         return clients
 
     # ---- actions ----
