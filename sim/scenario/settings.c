@@ -480,9 +480,12 @@ bool scenario_tree(struct json *json, const char *file, const struct settings *s
         cJSON *duration = cJSON_AddStringToObject(json->root, "duration", "30s");
         json_adopt(json, duration, &(struct json_mark){.value = {1, 1}});
     }
-    return ok && (!settings || apply_all(json, settings, deployed, error)) &&
-           deployed_read(json, deployed, error) && histograms_read(json, error) &&
-           samples_embed(json, error);
+    ok = ok && (!settings || apply_all(json, settings, deployed, error)) &&
+         deployed_read(json, deployed, error) && histograms_read(json, error) &&
+         samples_embed(json, error);
+    if (ok)
+        offsets_topic_complete(json);
+    return ok;
 }
 
 /* `flag` is for a change that has no flag of its own. */

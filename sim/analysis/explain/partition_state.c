@@ -11,7 +11,8 @@ uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
     const struct replica_list *held = &cluster->brokers->items[id].held;
     uint32_t count = 0;
     for (size_t i = 0; i < held->count; i++)
-        count += held->items[i]->leads;
+        count += held->items[i]->leads &&
+                 !is_offsets_partition(cluster->scenario, held->items[i]->partition);
     return count;
 }
 

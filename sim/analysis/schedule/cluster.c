@@ -6,6 +6,7 @@
 #include "sim/backends/backend.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/groups.h"
 #include "sim/scenario/preset.h"
 #include "sim/scenario/read.h"
 #include "sim/show/json/tree.h"
@@ -307,6 +308,16 @@ static cJSON *any_elector(struct draft *draft, uint64_t timeout_ns)
     return elector;
 }
 
+static void put_consumer(struct draft *draft)
+{
+    cJSON *topics = json_member(draft->plan, "topics");
+    cJSON *offsets = cJSON_Duplicate(topics->child, true);
+    put_value(offsets, "name", cJSON_CreateString(OFFSETS_TOPIC));
+    cJSON_AddItemToArray(topics, offsets);
+    cJSON_AddItemToArray(json_member(draft->plan, "clients"),
+                         cJSON_Parse("{\"consume\": {\"topic\": \"t\", \"group\": \"g\"}}"));
+}
+
 static void put_producer(struct draft *draft)
 {
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster);
@@ -326,7 +337,9 @@ static void put_producer(struct draft *draft)
     cJSON_AddStringToObject(produce, "topic", "t");
     put_time(produce, "timeout", timeout_ns);
     put_time(produce, "give_up", 4 * timeout_ns);
-    add_client(draft, "produce", produce, timeout_ns >> between(draft, 0, 3));
+    if (add_client(draft, "produce", produce, timeout_ns >> between(draft, 0, 3)) &&
+        once_in(draft, 4))
+        put_consumer(draft);
 }
 
 /* ---- the whole ---- */

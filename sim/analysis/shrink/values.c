@@ -114,6 +114,9 @@ static bool edit_remove(const struct shrink *shrink, struct walk *copy, size_t n
     if (copy->spots[number].fixed || json_member(value, "preset") || json_member(value, "rules") ||
         json_member(value, "transport"))
         return false;
+    /* The schema requires this key, although the offsets topic has a default for it. */
+    if (value->string && strcmp(value->string, "partitions") == 0)
+        return false;
     spot_remove(copy, number);
     return true;
 }
