@@ -101,11 +101,25 @@ static uint64_t due(const struct core *core)
     return end > soonest ? end : soonest;
 }
 
-/* A leader checks its quorum before it sends heartbeats (etcd: tickHeartbeat). */
+static void maybe_heartbeat(struct core *core)
+{
+    struct timer *timer = &core->timer;
+    if (timer->now - timer->heartbeat_start >= core->options.heartbeat) {
+        timer->heartbeat_start = timer->now;
+        leader_heartbeat(core);
+    }
+}
+
+/* A leader checks its quorum before it sends heartbeats (etcd: tickHeartbeat). Separate heartbeats
+ * have their own timers, so after a pause the overdue ones leave although the leader steps down
+ * (hashicorp/raft, replication.go). The followers then reject candidates for another timeout. */
 static void leader_due(struct core *core)
 {
     struct timer *timer = &core->timer;
     uint64_t quorum_timeout = core->options.quorum_timeout;
+    if (core->options.separate_heartbeats &&
+        timer->now - timer->heartbeat_start > core->options.heartbeat)
+        maybe_heartbeat(core);
     if (quorum_timeout && timer->now - timer->quorum_start >= quorum_timeout)
         role_check_quorum_timeout(core);
     if (core->view.role != RAFT_LEADER)
@@ -117,12 +131,8 @@ static void leader_due(struct core *core)
         if (core->view.role == RAFT_LEADER)
             leader_abort_transfer(core);
     }
-    if (core->view.role != RAFT_LEADER)
-        return;
-    if (timer->now - timer->heartbeat_start >= core->options.heartbeat) {
-        timer->heartbeat_start = timer->now;
-        leader_heartbeat(core);
-    }
+    if (core->view.role == RAFT_LEADER)
+        maybe_heartbeat(core);
 }
 
 /* A polled timer has run out: was the leader silent for long enough to campaign? */

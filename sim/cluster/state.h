@@ -61,6 +61,7 @@ struct node_state {
     uint32_t holds;        /* reasons to stand still: pauses, and a disk that blocks it */
     uint32_t apply_stalls; /* reasons why its state machine stands still, while its Raft goes on */
     bool blocked;          /* its host's loop waits for the disk: no ticks, nothing is sent */
+    bool applies_late;     /* a slow disk can delay its state machine: see world/database.h */
     struct packet *queued; /* what its host is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* of a slow node, without a break */
     uint64_t overloaded_until_ns; /* the end of its last long queue of steps; 0: it had none */
@@ -69,6 +70,16 @@ struct node_state {
     struct clock clock;
     struct disk disk; /* KNOWS_DISKS */
 };
+
+/* etcd's FAQ calls a disk fast enough if a database commit, which is two syncs, takes less than
+ * 25 ms. Such commits are simulated as instant, so a run with fast disks needs no events for them.
+ */
+#define FAST_COMMIT_NS (25 * NS_PER_MS)
+
+static inline bool syncs_may_be_slow(const struct scenario *scenario)
+{
+    return scenario->delays_writes || distribution_high(&scenario->fsync) > FAST_COMMIT_NS / 2;
+}
 
 /* An item of the plan that took effect. */
 struct deed {

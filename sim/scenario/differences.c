@@ -183,7 +183,8 @@ static bool same_host(const struct host_options *a, const struct host_options *b
            SAME(stays_out) && SAME(min_voters) && SAME(dead_after_ns) && SAME(exits) &&
            SAME(exit_ns) && SAME(refuses) && SAME(proxies) && SAME(awaits_proxied) &&
            SAME(request_ns) && SAME(retry_min_ns) && SAME(retry_max_ns) && SAME(restore_blocks) &&
-           SAME(batch_interval_ns) && memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
+           SAME(apply_syncs) && SAME(applies_between_writes) && SAME(batch_interval_ns) &&
+           memcmp(&a->snapshot, &b->snapshot, sizeof a->snapshot) == 0;
 }
 
 static bool same_node(const struct node_plan *a, const struct node_plan *b)

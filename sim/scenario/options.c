@@ -307,6 +307,14 @@ static const struct option options_table[] = {
           "time between commits of the state machine's database (etcd). If a commit's two syncs "
           "take over 25 ms, they block applies and reads; default: 0s (no database)",
           .exercise = &slow_disk),
+    SWITCH("apply_syncs", MEMBER(host.apply_syncs),
+           "each batch of entries is committed to a database before clients get replies (Vault). "
+           "A commit takes two syncs; overrides batch_interval",
+           .exercise = &slow_disk),
+    SWITCH("applies_between_writes", MEMBER(host.applies_between_writes),
+           "a leader applies no entries during a write to its log that takes over 25 ms "
+           "(hashicorp/raft)",
+           .exercise = &slow_disk),
     LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
           "maximum number of unacknowledged appends per follower; 0 means no limit",
           .exercise = &backlog),
@@ -380,7 +388,7 @@ static const struct option options_table[] = {
            "voter after 10 to 20 s (Consul, Nomad); default: true",
            .exercise = &dead_nodes),
     VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, APPLY(apply_exit_on_removal),
-          "a node exits this long after it learns of its removal (1s in etcd); default: the node "
+          "a node exits this long after it learns of its removal (100ms in etcd); default: the node "
           "keeps running",
           .exercise = &removal),
     CHOICE("followers", followers, APPLY(apply_followers),

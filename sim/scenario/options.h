@@ -76,7 +76,9 @@ struct host_options {
     bool boltdb;          /* it stores term, vote and log in BoltDB, not in one write-ahead log */
     uint64_t parting_ns;  /* a leader that got SIGTERM waits so long before it hands over */
     uint64_t takeover_ns; /* a new leader waits so long for all members; 0: for none */
-    uint64_t batch_interval_ns; /* between the commits of its database; 0: it has none */
+    bool apply_syncs;     /* entries count as applied once the database has committed them */
+    bool applies_between_writes; /* a leader applies nothing while it writes its log */
+    uint64_t batch_interval_ns;  /* between the commits of its database; 0: it has none */
     bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */
 };
 

@@ -2,6 +2,7 @@
  * loopback. */
 #include <arpa/inet.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -86,7 +87,7 @@ static struct mock mock_open(uint64_t timeout_ns, bool base64, bool listens)
     ck_assert(!listens || listen(listener, 16) == 0);
     ck_assert(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
     struct http_client client = {
-        .write = {"POST", "/put", NULL, "<", ">", base64, ntohs(address.sin_port)},
+        .write = {"POST", "/put", NULL, "<", ">", base64, false, ntohs(address.sin_port)},
         .address = loopback,
         .timeout_ns = timeout_ns,
         .node_count = 3,
@@ -124,6 +125,24 @@ START_TEST(writes_run_at_once_and_are_answered_in_any_order)
     put(first, "HTTP/1.1 200 OK\r\nContent-");
     put(first, "Length: 0\r\n\r\n");
     expect(&mock, "ok 1\n");
+    mock_close(&mock);
+    expect_closed(first);
+    expect_closed(second);
+}
+END_TEST
+
+START_TEST(a_lingering_client_reports_replies_after_its_timeout)
+{
+    struct mock mock = mock_open(300 * NS_PER_MS, false, true);
+    put(mock.orders, "linger on\nwrite 1 1 1\n");
+    int first = accept_request(&mock, "<A>");
+    put(mock.orders, "write 2 1 1\n");
+    int second = accept_request(&mock, "<A>");
+    poll(NULL, 0, 400);
+    put(first, OK);
+    expect(&mock, "ok 1\n");
+    put(mock.orders, "linger off\n");
+    expect(&mock, "unknown 2\n");
     mock_close(&mock);
     expect_closed(first);
     expect_closed(second);
@@ -261,6 +280,7 @@ Suite *suite_http_client(void)
     TCase *tests = tcase_create("http_client");
     tcase_add_test(tests, writes_run_at_once_and_are_answered_in_any_order);
     tcase_add_test(tests, a_connection_is_kept_for_the_next_write_to_its_node);
+    tcase_add_test(tests, a_lingering_client_reports_replies_after_its_timeout);
     tcase_add_test(tests, a_connection_that_cannot_be_reused_is_closed);
     tcase_add_test(tests, a_write_that_was_sent_but_not_answered_is_unknown);
     tcase_add_test(tests, a_write_is_given_up_after_the_timeout);

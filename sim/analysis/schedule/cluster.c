@@ -119,7 +119,9 @@ static void put_options(struct draft *draft)
         if (once_in(draft, rarity))
             draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
         /* Users keep schedule numbers. An option newer than those must not shift later draws. */
-        if (strcmp(option_at(i)->name, "batch_interval") == 0)
+        const char *name = option_at(i)->name;
+        if (strcmp(name, "batch_interval") == 0 || strcmp(name, "apply_syncs") == 0 ||
+            strcmp(name, "applies_between_writes") == 0)
             draft->dice = before;
     }
 }

@@ -463,7 +463,7 @@ void call_reads(struct world *world, struct node *node)
             continue;
         call->index = read->index;
         if (read->dropped || (read->index <= node->state.applied && !node->state.apply_stalls &&
-                              !database_is_committing(node)))
+                              !database_blocks_reads(node)))
             serve(world, node, read->id, read->dropped);
         else
             wait_for(&world->state.calls->machines[node->state.id], read->id);
@@ -517,6 +517,16 @@ static void relay(struct world *world, const struct node *leader, uint64_t id)
                (struct event){.kind = EVENT_CALL, .input = CALL_RELAYED, .node = to, .number = id});
 }
 
+/* A proxy can apply an entry before a leader with a slow disk does, but has no answer to pass on.
+ */
+static bool awaits_relay(struct world *world, const struct node *node, uint64_t index)
+{
+    const struct node_state *leader = &world->nodes[node->lead].state;
+    return leader->applies_late && leader->host.proxies && leader->role == RAFT_LEADER &&
+           leader->applied < index && !leader->apply_stalls &&
+           net_is_undisturbed(world, leader->id, node->state.id);
+}
+
 static void take_relayed(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -542,7 +552,7 @@ void call_apply(struct world *world, struct node *node, uint64_t from, uint64_t 
             *(uint32_t *)packed_add(&calls->applied, &applied_type) = machine->prefix;
         if (!is_command || id > world->state.commands)
             continue;
-        if (owes(node, call_at(&world->state, id)))
+        if (owes(node, call_at(&world->state, id)) && !awaits_relay(world, node, index))
             serve_with(world, node, id, result_of(world, node, id));
         else if (node->state.host.proxies && node->state.role == RAFT_LEADER)
             relay(world, node, id);

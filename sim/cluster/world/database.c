@@ -8,26 +8,20 @@ enum { COMMIT_SYNCS = 2 };
 
 /* Keeps these draws apart from those of the log's syncs (disk.c). */
 #define DATABASE_DRAWS (UINT64_C(1) << 42)
-
-/* etcd's FAQ calls a disk fast enough if backend commits take less than 25 ms. Such commits are
- * simulated as instant, so a run with fast disks needs no events for them. */
-#define FAST_SYNC_NS (25 * NS_PER_MS / COMMIT_SYNCS)
-
-bool database_may_block(const struct scenario *scenario, const struct host_options *host)
-{
-    return host->batch_interval_ns > 0 &&
-           (scenario->delays_writes || distribution_high(&scenario->fsync) > FAST_SYNC_NS);
-}
+#define SELECT_DRAWS (UINT64_C(1) << 43)
 
 /* Real processes, users' libraries and brokers have their own state machines. */
 void database_start(struct world *world, struct node *node)
 {
-    node->database = (struct database){
-        .simulated = database_may_block(world->state.scenario, &node->state.host) &&
-                     !world->processes && !world->state.brokers &&
-                     !(node->state.backend.lacks >> ABILITY_LATE_APPLY & 1),
-        .timer_from_ns = world->state.now_ns,
-        .syncs = node->database.syncs};
+    const struct host_options *host = &node->state.host;
+    const struct scenario *scenario = world->state.scenario;
+    bool waits = host->batch_interval_ns > 0 || host->apply_syncs || host->applies_between_writes;
+    bool always = host->apply_syncs && distribution_high(&scenario->fsync) > 0;
+    node->state.applies_late = (always || (waits && syncs_may_be_slow(scenario))) &&
+                               !world->processes && !world->state.brokers &&
+                               !(node->state.backend.lacks >> ABILITY_LATE_APPLY & 1);
+    node->database =
+        (struct database){.timer_from_ns = world->state.now_ns, .syncs = node->database.syncs};
 }
 
 static void wake_after(struct world *world, const struct node *node, uint64_t ns)
@@ -47,22 +41,6 @@ static bool changes_data(const struct node *node, uint64_t to)
     return false;
 }
 
-bool database_accepts(struct world *world, struct node *node, uint64_t index)
-{
-    struct database *database = &node->database;
-    if (database_is_committing(node)) {
-        database->apply_to = max_u64(database->apply_to, index);
-        return false;
-    }
-    if (!database->dirty && changes_data(node, index)) {
-        uint64_t interval_ns = node->state.host.batch_interval_ns;
-        database->dirty = true;
-        wake_after(world, node,
-                   interval_ns - (world->state.now_ns - database->timer_from_ns) % interval_ns);
-    }
-    return true;
-}
-
 /* These syncs delay no heartbeat, so they skip the hook that makes rare elections likely. */
 static uint64_t sync_ns(struct world *world, const struct node *node, uint32_t sync)
 {
@@ -79,14 +57,59 @@ static void begin_commit(struct world *world, struct node *node)
     struct database *database = &node->database;
     uint64_t first_ns = sync_ns(world, node, database->syncs++);
     uint64_t both_ns = add_ns(first_ns, sync_ns(world, node, database->syncs));
+    uint64_t instant_ns = node->state.host.apply_syncs ? 0 : FAST_COMMIT_NS;
     database->dirty = false;
-    if (node->state.disk.lies > 0 ||
-        (node->state.disk.stalls == 0 && both_ns <= COMMIT_SYNCS * FAST_SYNC_NS)) {
+    if (node->state.disk.lies > 0 || (node->state.disk.stalls == 0 && both_ns <= instant_ns)) {
         database->syncs++;
         return;
     }
     database->syncs_left = COMMIT_SYNCS;
     wake_after(world, node, first_ns);
+}
+
+/* When a write ends and both new commands and committed entries wait, Go's select takes either. */
+static bool loop_is_writing(const struct world *world, const struct node *node)
+{
+    const struct disk *disk = &node->state.disk;
+    if (!node->state.host.applies_between_writes || node->state.role != RAFT_LEADER ||
+        disk->batch == 0 || (disk->stalls == 0 && disk->due_ns - disk->began_ns <= FAST_COMMIT_NS))
+        return false;
+    uint64_t key = rng_key(world->seed, RNG_DISK, node->state.id, 0);
+    return disk->began_ns < world->state.now_ns || chance_draw(key, SELECT_DRAWS + disk->sync) & 1;
+}
+
+/* Returns the last entry up to `index` that the database has committed. */
+static uint64_t store(struct world *world, struct node *node, uint64_t index)
+{
+    struct database *database = &node->database;
+    if (database->stored_to > node->state.applied)
+        return database->stored_to;
+    if (changes_data(node, index))
+        begin_commit(world, node);
+    database->stored_to = index;
+    return database_is_committing(node) ? 0 : index;
+}
+
+uint64_t database_accepts(struct world *world, struct node *node, uint64_t index)
+{
+    struct database *database = &node->database;
+    uint64_t interval_ns = node->state.host.batch_interval_ns;
+    database->apply_to = max_u64(database->apply_to, index);
+    if (loop_is_writing(world, node)) {
+        node->apply_later = max_u64(node->apply_later, index);
+        index = min_u64(index, database->released_to);
+    }
+    database->released_to = max_u64(database->released_to, index);
+    if (database_is_committing(node) || index <= node->state.applied)
+        return 0;
+    if (node->state.host.apply_syncs)
+        return store(world, node, index);
+    if (interval_ns > 0 && !database->dirty && changes_data(node, index)) {
+        database->dirty = true;
+        wake_after(world, node,
+                   interval_ns - (world->state.now_ns - database->timer_from_ns) % interval_ns);
+    }
+    return index;
 }
 
 void database_event(struct world *world, struct event *event)

@@ -1,24 +1,31 @@
-/* etcd's backend, the bbolt database to which a node applies its entries. A timer commits what was
- * applied, and restarts when the commit ends (storage/backend/backend.go, run). A commit syncs its
- * pages and then its meta page (bbolt, tx.go). It holds the locks that applies and reads need
- * (batch_tx.go), but Raft and the syncs of the log go on. */
+/* How a slow disk delays the state machine, while Raft goes on. A commit of a bbolt database syncs
+ * its pages and then its meta page (bbolt, tx.go).
+ *
+ * - batch_interval: etcd's timer commits what was applied, and restarts when the commit ends
+ *   (storage/backend/backend.go, run). The commit blocks applies and reads (batch_tx.go).
+ * - apply_syncs: Vault commits each batch of entries before it replies (physical/raft/fsm.go).
+ * - applies_between_writes: a hashicorp/raft leader passes committed entries on in the same loop
+ *   that writes its log (raft.go, leaderLoop). */
 #ifndef SIM_CLUSTER_WORLD_DATABASE_H
 #define SIM_CLUSTER_WORLD_DATABASE_H
 
 #include "sim/cluster/world/world.h"
 
-/* Does such a node have a database, on a disk that may be slow? */
-bool database_may_block(const struct scenario *scenario, const struct host_options *host);
-
 /* Called when a node starts. */
 void database_start(struct world *world, struct node *node);
 
-/* Hands over the committed entries up to `index`. False: they must wait for a commit to end. */
-bool database_accepts(struct world *world, struct node *node, uint64_t index);
+/* Hands over the committed entries up to `index`. Returns the last one that may be applied now, or
+ * 0. */
+uint64_t database_accepts(struct world *world, struct node *node, uint64_t index);
 
 static inline bool database_is_committing(const struct node *node)
 {
     return node->database.syncs_left > 0;
+}
+
+static inline bool database_blocks_reads(const struct node *node)
+{
+    return database_is_committing(node) && !node->state.host.apply_syncs;
 }
 
 /* EVENT_DATABASE. */

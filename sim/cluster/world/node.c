@@ -407,10 +407,11 @@ void node_apply(struct world *world, struct node *node, uint64_t before, bool di
         call_apply(world, node, discards ? node->state.applied : before, node->state.applied);
 }
 
-static void apply(struct world *world, struct node *node, const struct follow *follow)
+static void apply(struct world *world, struct node *node, const struct follow *follow,
+                  uint64_t index)
 {
     uint64_t before = node->state.applied;
-    node->state.applied = follow->apply_to;
+    node->state.applied = index;
     world_emit(world,
                (struct record){.kind = follow->discards ? RECORD_APPLY_DISCARDED : RECORD_APPLIED,
                                .node = node->state.id,
@@ -472,10 +473,12 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
         return false;
     if (node->apply_waits)
         await_machine(world, node, follow);
-    if (follow->apply_to > node->state.applied &&
-        (!node->database.simulated || database_accepts(world, node, follow->apply_to))) {
-        apply(world, node, follow);
-        *input = (struct raft_input){.kind = RAFT_APPLIED, .value = follow->apply_to};
+    uint64_t index = follow->apply_to;
+    if (index > node->state.applied && node->state.applies_late)
+        index = database_accepts(world, node, index);
+    if (index > node->state.applied) {
+        apply(world, node, follow, index);
+        *input = (struct raft_input){.kind = RAFT_APPLIED, .value = index};
         return true;
     }
     if (follow->instant) {
@@ -531,7 +534,7 @@ void node_continue_apply(struct world *world, struct node *node, uint64_t index)
 {
     continue_steps(world, node, index);
     if (node->state.running && node->state.holds == 0 && world->state.calls &&
-        !node->state.apply_stalls && !database_is_committing(node))
+        !node->state.apply_stalls && !database_blocks_reads(node))
         call_apply(world, node, node->state.applied, node->state.applied); /* reads that waited */
 }
 

@@ -550,9 +550,10 @@ bool route_has_heartbeat(const struct world *world, const struct route *route)
 {
     uint32_t index = world->state.scenario->connections.channel_of[RAFT_MSG_HEARTBEAT];
     const struct channel *channel = &route->awake->channels[index];
+    bool planned =
+        channel->beat_ns > 0 && world->nodes[route->awake->nodes[SENDER]].state.role == RAFT_LEADER;
     return rule_of(world, index)->beat_ns > 0 &&
-           (channel->beat_ns > 0 || channel->waiting.count > 0 ||
-            !may_call(world, route->awake, index));
+           (planned || channel->waiting.count > 0 || !may_call(world, route->awake, index));
 }
 
 /* ---- calm and awake ---- */

@@ -89,13 +89,14 @@ struct takeover {
 
 /* See sim/cluster/world/database.h. */
 struct database {
-    bool simulated;
     bool dirty;   /* entries were applied since the last commit, and the next one is scheduled */
     bool overdue; /* a sync is due, but the disk is stalled */
     uint8_t syncs_left;     /* of the commit in progress; 0: none */
     uint32_t syncs;         /* drawn so far */
     uint64_t timer_from_ns; /* the timer fires at whole intervals after this time */
     uint64_t apply_to;      /* entries up to this index wait for the commit */
+    uint64_t released_to;   /* the leader's loop has passed on the entries up to this index */
+    uint64_t stored_to;     /* with apply_syncs: the last entry of the latest commit */
 };
 
 struct node {

@@ -7,7 +7,6 @@
 
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
-#include "sim/cluster/world/database.h"
 #include "sim/live/driver/fit.h"
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
@@ -458,8 +457,12 @@ static uint32_t add_builtin_changes(const struct scenario *scenario, struct text
     count += add_change(changes, host->proxies, "cluster.raft.followers=forward");
     count += add_change(changes, host->awaits_proxied, "cluster.raft.new_leader_drains=false");
     count += add_change(changes, host->boltdb, "cluster.raft.log_store=wal");
-    count +=
-        add_change(changes, database_may_block(scenario, host), "cluster.raft.batch_interval=0s");
+    count += add_change(changes, host->apply_syncs, "cluster.raft.apply_syncs=false");
+    if (syncs_may_be_slow(scenario)) {
+        count += add_change(changes, host->batch_interval_ns > 0, "cluster.raft.batch_interval=0s");
+        count += add_change(changes, host->applies_between_writes,
+                            "cluster.raft.applies_between_writes=false");
+    }
     count += add_change(changes, host->takeover_ns > 0, "cluster.raft.new_leader_waits=0s");
     return count +
            add_change(changes, host->restart_factor > 1, "cluster.raft.restart_timeout_factor=0");

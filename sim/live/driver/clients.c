@@ -6,6 +6,7 @@
 #include "sim/base/paths.h"
 #include "sim/cluster/world/call.h"
 #include "sim/live/driver/parts.h"
+#include "sim/observe/judge/health.h"
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
 
@@ -24,7 +25,10 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
 {
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    view->last += id == leader && command && !live->mirrors[leader].sets_up;
+    /* A forwarded write may never reach the leader, so it can prolong a wait but not begin one. */
+    bool joins =
+        view->last > view->commit && raft_set_has(&health_of(&live->world->state)->helpers, id);
+    view->last += (id == leader || joins) && command && !live->mirrors[leader].sets_up;
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
     live->writes[live->write_count++] = (struct write){.command = command,
@@ -76,11 +80,27 @@ void clients_disconnect(struct live *live, uint32_t id)
     }
 }
 
+/* A reply after the client's timeout still shows that the leader commits. Without a leader, clients
+ * hang up on time, because the next leader may wait for their open requests. */
+static void set_linger(struct live *live)
+{
+    const struct cluster_state *cluster = &live->world->state;
+    bool linger = health_of(cluster)->effective && !server_reports_steps(live->plan.server);
+    const char *order = linger ? "linger on\n" : "linger off\n";
+    if (linger == live->clients_linger)
+        return;
+    live->clients_linger = linger;
+    for (uint32_t i = 0; i < cluster->scenario->client_count; i++)
+        if (cluster->scenario->clients[i].kind == CLIENT_PROPOSES)
+            lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
+}
+
 uint64_t clients_probe(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct mirror *mirror = &live->mirrors[leader];
+    set_linger(live);
     if (!leader || !mirror->probe_ns)
         return NS_MAX;
     if (mirror->probe_ns > cluster->now_ns)

@@ -21,6 +21,9 @@
 enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
+/* After "linger on", the first connections wait this much longer for a response. */
+#define LINGER_NS (10 * NS_PER_S)
+enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 
 /* SENDING includes the dial, whose failure shows as an error of the first send. DRAINING: the write
  * was answered, and the rest of the response's body is still to come. */
@@ -40,6 +43,7 @@ struct connection {
 struct pool {
     const struct http_client *client;
     int input, output;
+    bool lingers;
     char order[ORDER_MAX]; /* the line so far */
     size_t order_size;     /* ORDER_MAX: it is too long to be an order */
     struct connection connections[HTTP_WRITES_MAX];
@@ -96,9 +100,11 @@ static void make_request(const struct http_client *client, const struct http_wri
         add_value(&body, write->base64, bytes);
         text_add(&body, "%s", write->after);
     }
-    text_add(&connection->request,
-             "%s %s HTTP/1.1\r\nHost: %s:%u\r\n%sContent-Length: %zu\r\n\r\n%s", write->method,
-             write->path, client->address(connection->node).text, (unsigned)write->port,
+    text_add(&connection->request, "%s %s", write->method, write->path);
+    if (write->numbered)
+        text_add(&connection->request, "%" PRIu64, connection->id % HTTP_WRITES_MAX);
+    text_add(&connection->request, " HTTP/1.1\r\nHost: %s:%u\r\n%sContent-Length: %zu\r\n\r\n%s",
+             client->address(connection->node).text, (unsigned)write->port,
              write->headers ? write->headers : "", body.count, text_of(&body));
     connection->sent = 0;
     text_close(&body);
@@ -290,6 +296,8 @@ static void take_order(struct pool *pool, char *line)
     const char *at = starts_with(line, "write") ? line + strlen("write") : "";
     if (take_number(&at, &id) && take_number(&at, &node) && take_number(&at, &bytes) && !*at)
         begin_write(pool, &pool->client->write, id, node, bytes);
+    else if (starts_with(line, "linger "))
+        pool->lingers = strcmp(line, "linger on") == 0;
     else if (!take_post(pool, line))
         dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
 }
@@ -322,10 +330,12 @@ static int expire(struct pool *pool)
         struct connection *connection = &pool->connections[i];
         if (connection->phase == CLOSED || connection->phase == IDLE)
             continue;
-        if (connection->until_ns <= now_ns)
+        bool lingers = pool->lingers && connection->phase == WAITING && i < LINGERING_MAX;
+        uint64_t until_ns = connection->until_ns + (lingers ? LINGER_NS : 0);
+        if (until_ns <= now_ns)
             give_up(pool, connection, "unknown");
         else
-            wait_ns = min_u64(wait_ns, connection->until_ns - now_ns);
+            wait_ns = min_u64(wait_ns, until_ns - now_ns);
     }
     return (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS);
 }

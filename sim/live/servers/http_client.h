@@ -1,5 +1,6 @@
 /* The client of a server that takes writes over HTTP/1.1: carries out the lines that system.h
- * describes, many at once, each on a connection that is kept for later writes. */
+ * describes, many at once, each on a connection that is kept for later writes. Between the
+ * lines "linger on" and "linger off", it also waits for responses that come after its timeout. */
 #ifndef SIM_LIVE_SERVERS_HTTP_CLIENT_H
 #define SIM_LIVE_SERVERS_HTTP_CLIENT_H
 
@@ -14,6 +15,7 @@ struct http_write {
     const char *headers;        /* further ones, each with its line end; or NULL */
     const char *before, *after; /* the body around the value; NULL: there is no body */
     bool base64;                /* of the value */
+    bool numbered; /* the path ends in a number that differs between concurrent writes */
     uint16_t port;
 };
 

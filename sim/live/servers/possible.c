@@ -42,7 +42,8 @@ static void drop_idle_options(const struct scenario *scenario, const struct node
         DROP(raft.pre_vote_ignores_log);
     if (!syncs_wait)
         DROP(raft.async_storage), DROP(raft.self_vote_durable), DROP(raft.leader_writes_first),
-            DROP(host.boltdb), DROP(host.batch_interval_ns);
+            DROP(host.boltdb), DROP(host.batch_interval_ns), DROP(host.apply_syncs),
+            DROP(host.applies_between_writes);
     if (!syncs_wait || scenario->fsync_blocks_given)
         DROP(host.sync_blocks);
     if (!syncs_wait && !scenario_has_effect(scenario, EFFECT(PAUSES)))
@@ -122,6 +123,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
         {"separate_heartbeats", DIFFERS(raft.separate_heartbeats)},
         {"restart_timeout_factor", DIFFERS(host.restart_factor)},
         {"log_store", DIFFERS(host.boltdb)},
+        {"apply_syncs", DIFFERS(host.apply_syncs)},
+        {"applies_between_writes", DIFFERS(host.applies_between_writes)},
         {"batch_interval", DIFFERS(host.batch_interval_ns)},
         {"hand_over_to", DIFFERS(host.hands_to_oldest)},
         {"hand_over_after", DIFFERS(host.parting_ns)},

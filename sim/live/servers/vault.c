@@ -121,7 +121,9 @@ static bool start_member(struct deployment *deployment, uint32_t id,
 }
 
 /* The cubbyhole is the one store of secrets that needs no mount. A new leader is a standby until it
- * has set itself up, and must not forward the probe to the former one, which may hang. */
+ * has set itself up, and must not forward the probe to the former one, which may hang. Vault locks
+ * a key while it writes it (sdk/physical/cache.go), so writes to a single key would wait for each
+ * other. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct vault *vault = deployment->state;
@@ -130,7 +132,8 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
     if (number > deployment->scenario->client_count)
         text_add(&headers, "X-Vault-No-Request-Forwarding: true\r\n");
     struct http_write write = {.method = "PUT",
-                               .path = "/v1/cubbyhole/raftsim",
+                               .path = "/v1/cubbyhole/raftsim-",
+                               .numbered = true,
                                .headers = text_of(&headers),
                                .before = "{\"value\":\"",
                                .after = "\"}",

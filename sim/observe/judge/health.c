@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "sim/cluster/calls.h"
+
 /* In heartbeats: how long a leader has for its first answer after an outage, and how long it must
  * have waited before another fault for the wait to be part of that fault's outage. */
 enum { ROUNDS_TO_RESUME = 2, ROUNDS_BEFORE_FAULT = 5 };
@@ -283,7 +285,8 @@ static void stop_serving(const struct cluster_state *cluster, struct health *hea
     const struct raft_view *view = cluster->nodes[health->serving]->view;
     uint64_t since_ns = date_outage(cluster, health);
     if (!continues_outage(health, since_ns))
-        health->old_index = health->stall.appended_ns <= since_ns ? view->last : view->commit;
+        health->old_index =
+            health->stall.appended_ns <= since_ns ? view->last : health->stall.commit;
     health->serving = 0;
     health->serving_term = 0;
     health->serving_since_ns = since_ns;
@@ -454,7 +457,7 @@ static void observe_commit(const struct cluster_state *cluster, struct health *h
     if (watched) {
         if (cluster->now_ns > health->stuck_ns && leader == health->serving && leads)
             judge_ended_wait(cluster, health, record->value);
-        stall_committed(&health->stall, cluster);
+        stall_committed(&health->stall, cluster, record->index);
         health->stuck = false;
         if (record->index > health->old_index)
             health->proved_ns = cluster->now_ns;
@@ -471,6 +474,35 @@ static void observe_commit(const struct cluster_state *cluster, struct health *h
         start_serving(cluster, health, leader);
     if (leader != health->effective || node->view->transferee) /* the next outage begins */
         review(cluster);
+}
+
+/* A commit that a slow disk keeps from waiting clients counts only when the leader applies it, or
+ * when a follower answers. A real server shows its commits in the same way, by its replies. */
+static bool counts_when_applied(const struct cluster_state *cluster, const struct health *health,
+                                uint32_t id)
+{
+    const struct node_state *node = cluster->nodes[id];
+    return health->sees_applies && node->applies_late && !node->apply_stalls &&
+           node->view->role == RAFT_LEADER && stall_watches(&health->stall, cluster, id);
+}
+
+static void observe_applied(void *state, const struct cluster_state *cluster,
+                            const struct record *record)
+{
+    struct health *health = state;
+    const struct stall_watch *stall = &health->stall;
+    uint64_t index = cluster->nodes[record->node]->applied;
+    bool shows = record->kind == RECORD_APPLIED ? record->node == stall->leader
+                                                : record->detail == CALL_COMMAND &&
+                                                      !cluster->nodes[record->node]->host.proxies;
+    if (shows && index > stall->commit && record->term == stall->term &&
+        cluster->nodes[stall->leader]->running &&
+        counts_when_applied(cluster, health, stall->leader))
+        observe_commit(cluster, health,
+                       &(struct record){.node = stall->leader,
+                                        .term = stall->term,
+                                        .index = index,
+                                        .value = stall->commit});
 }
 
 /* Another node's role is nothing to a leader, nor is a term up to its own. */
@@ -493,7 +525,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     }
     if (record->kind == RECORD_COMMITTED) {
-        observe_commit(cluster, health, record);
+        if (!counts_when_applied(cluster, health, record->node))
+            observe_commit(cluster, health, record);
         return;
     }
     if (record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END) {
@@ -540,6 +573,10 @@ void health_open(const struct cluster_state *cluster)
     if (!cluster_knows(cluster, KNOWS_LOGS))
         cluster_subscribe(cluster, KINDS(RECORD_PROPOSED),
                           (struct subscription){.observe = observe_proposed, .state = health});
+    health->sees_applies = cluster->calls && syncs_may_be_slow(cluster->scenario);
+    if (health->sees_applies)
+        cluster_subscribe(cluster, KINDS(RECORD_APPLIED, RECORD_SERVED),
+                          (struct subscription){.observe = observe_applied, .state = health});
 }
 
 void health_close(struct observers *observers)

@@ -24,6 +24,7 @@ struct health {
     uint64_t stuck_ns; /* when to look again whether the leader is stuck; NS_MAX: never */
     bool stuck;        /* stall.leader has waited too long, and does not work until the wait ends */
     bool withheld; /* at the last look, faults kept its appends from a quorum, or their answers */
+    bool sees_applies; /* clients wait for replies, and a slow disk may delay those */
     /* The last outage: */
     bool stalled;       /* it began with a wait of the leader */
     uint64_t old_index; /* the leader's entries up to here are older than it */

@@ -100,7 +100,7 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     cluster->stream->unanswered.sent_ns = cluster->now_ns;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         cluster->stream->unanswered.since_ns[id] = ALL_ANSWERED;
-    stall_committed(stall, cluster);
+    stall_committed(stall, cluster, node->view->commit);
 }
 
 bool stall_watches(const struct stall_watch *stall, const struct cluster_state *cluster,
@@ -142,11 +142,12 @@ void stall_appended(struct stall_watch *stall, const struct cluster_state *clust
         stall->waiting_ns = min_u64(behind_since_ns(stall, cluster), cluster->now_ns);
 }
 
-void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster)
+void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster, uint64_t index)
 {
     const struct raft_view *view = cluster->nodes[stall->leader]->view;
     stall->committed_ns = cluster->now_ns;
-    stall->waiting_ns = view->last > view->commit ? cluster->now_ns : NS_MAX;
+    stall->commit = index;
+    stall->waiting_ns = view->last > index ? cluster->now_ns : NS_MAX;
 }
 
 /* Since when half of the voters, or more, have owed an answer. */

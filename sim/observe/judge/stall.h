@@ -9,6 +9,7 @@ struct stall_watch {
     uint32_t leader; /* the last that worked, also during an outage; 0: none yet */
     uint64_t term;
     uint64_t appended_ns, committed_ns; /* when it last did so */
+    uint64_t commit;                    /* the last entry whose commit has counted */
     uint64_t waiting_ns; /* entries have waited since then without any commit; NS_MAX: none wait */
     uint64_t behind_ns, noted_ns; /* since when it was behind with its work, as of noted_ns */
     uint64_t timeout_ns;          /* the longest election timeout of any node */
@@ -29,7 +30,8 @@ bool stall_watches(const struct stall_watch *stall, const struct cluster_state *
 /* To be called before a crash, or the end of a fault, may clear the leader's backlog. */
 void stall_note_backlog(struct stall_watch *stall, const struct cluster_state *cluster);
 void stall_appended(struct stall_watch *stall, const struct cluster_state *cluster);
-void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster);
+void stall_committed(struct stall_watch *stall, const struct cluster_state *cluster,
+                     uint64_t index);
 
 /* Since when too few voters for a quorum have answered; NS_MAX: enough have. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,

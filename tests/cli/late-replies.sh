@@ -1,0 +1,47 @@
+# Pauses and slow disks in the programs on hashicorp/raft, and outages in which only replies stop.
+. tests/cli/lib/claims.sh
+
+metrics() # claim, jq condition on the metrics, scenario, flags ...
+{
+    "$program" run "$folder/$3.json" --format json "${@:4}" >"$folder/out"
+    holds "$1" jq -en "input.metrics | $2" "$folder/out"
+}
+cluster() # name, preset, action
+{
+    plan "$1" '{"duration": "32s", "cluster": {"nodes": 3, "raft": {"preset": "'"$2"'"}},
+        "network": {"latency": "1ms"}, "disk": {"fsync": "0s"},
+        "clients": [{"propose": {"every": "100ms", "from": "18s"}, "timeout": "9s"}],
+        "timeline": [{"at": "20050ms", '"$3"'}]}'
+}
+slow='"do": "disk-slow", "node": "leader", "for": "8s", "fsync"'
+
+cluster paused nomad '"do": "pause", "node": "leader", "for": "900ms"'
+for transport in messages tcp; do
+    for seed in 1 2 3; do
+        metrics "a resumed leader's last heartbeats delay the election ($transport, seed $seed)" \
+            '."outage.total_ms" > 1900' paused --seed $seed --set network.transport=$transport
+    done
+done
+
+cluster vault vault "$slow"': "100ms"'
+rarely=(--set 'clients[0].propose.every=1s')
+metrics "a write to Vault takes two syncs of the log and two of the database" \
+    '."client.outage_ms" | . > 400 and . < 410' vault "${rarely[@]}"
+metrics "  and without apply_syncs only the first two" \
+    '."client.outage_ms" | . > 200 and . < 210' vault "${rarely[@]}" --set cluster.raft.apply_syncs=false
+metrics "  and no follower answers before the leader does" '."client.outage_ms" > 7500' vault \
+    --set 'clients[0].propose.ask=any' --set 'clients[0].timeout=350ms'
+
+cluster nomad nomad "$slow"': "300ms"'
+metrics "a Nomad leader's replies wait for its next write, which makes an outage" \
+    '."client.outage_ms" >= 1200 and ."outage.total_ms" >= 1200' nomad
+metrics "  but not without applies_between_writes" \
+    '."client.outage_ms" < 700 and ."outage.total_ms" == 0' nomad --set cluster.raft.applies_between_writes=false
+
+cluster etcd etcd-3.6 "$slow"': "800ms"'
+metrics "etcd is down while its database delays all replies for over a second" '."outage.total_ms" > 6000' etcd
+metrics "  but not while its followers reply" '."outage.total_ms" < 2000' etcd --set 'clients[0].propose.ask=any'
+metrics "  nor if the delay is shorter" '."outage.total_ms" == 0' etcd --set 'timeline[0].fsync=400ms'
+
+cluster removed etcd-3.6 '"do": "remove-node", "node": "leader"'
+metrics "a removed etcd leader does not hold off the election for a second" '."outage.total_ms" < 1900' removed
