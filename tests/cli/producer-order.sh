@@ -49,3 +49,10 @@ for node in b1 b2; do
     holds "a record waits for five requests and its own, which each take one write on $node" \
         jq -e '.metrics["produce.latency_p99_ms"] | . > 2000 and . < 2500' "$folder/json"
 done
+for kind in produce produce_reply; do
+    holds "a dropped $kind costs a new connection and no timeout" stalls 0 3 --set 'clients[0].at=c1' \
+        --set 'timeline=[{"at": "10s", "for": "50ms", "do": "drop", "kinds": "'$kind'"}]'
+done
+holds "batches that timed out together are retried together, so one ISR check frees all" \
+    stalls 0 45 --set replication.factor=3 --set duration=62s \
+    --set 'timeline=[{"at": "10s", "do": "partition", "sides": [["b1"], ["b2", "b3"]]}]'

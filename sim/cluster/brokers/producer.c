@@ -26,6 +26,8 @@ static void producer_open(struct world *world, uint32_t number)
         producer->pipelines = arena_take(arena, pipelines, sizeof *producer->pipelines);
     }
     producer->sequence = 0;
+    producer->changed = (struct raft_set){0};
+    producer->backoff = (struct shared_backoff){0};
     producer->free_batches = (uint32_t)max_u64(1, plan->buffer_bytes / batch_buffer_bytes(plan));
     producer->blocked = (struct blocked_records){.timer_ns = NS_MAX};
     for (size_t i = 0; i < pipelines; i++)
@@ -381,6 +383,20 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
 
 /* ---- answers ---- */
 
+/* Batches that fail together are retried together. Kafka draws the jitter anew at every check
+ * (shouldBackoff), so by the time that one batch passes all checks, the others usually do too. */
+static void back_off(const struct world *world, struct producer *producer,
+                     struct record_queue *backlog)
+{
+    uint64_t now_ns = world->state.now_ns;
+    uint32_t failures = ++backlog->failures;
+    if (producer->backoff.from_ns != now_ns || producer->backoff.failures != failures)
+        producer->backoff = (struct shared_backoff){
+            now_ns, now_ns + client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, failures),
+            failures};
+    backlog->retry_ns = producer->backoff.to_ns;
+}
+
 /* The record is sent again. Only a broker that does not lead makes the producer doubt its metadata.
  * A dial that fails is no try of the records: only the connection backs off. */
 static void on_failed(struct world *world, struct producer *producer, uint32_t record,
@@ -391,9 +407,7 @@ static void on_failed(struct world *world, struct producer *producer, uint32_t r
         backlog->unsent = record;
     if (record == backlog->oldest && backlog->known.leader == broker &&
         producer->client.links[broker].greeted)
-        backlog->retry_ns =
-            world->state.now_ns +
-            client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
+        back_off(world, producer, backlog);
     if (answer != ANSWER_NOT_LEADER)
         return;
     if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
@@ -535,13 +549,18 @@ static void on_due(struct world *world, struct producer *producer, uint32_t brok
         if (timeout_ns(producer, broker) <= world->state.now_ns)
             link_close(world, &producer->client, broker);
         raft_set_add(&producer->changed, broker);
+        run_sender(world, producer);
     } else if (index == BLOCKED_TIMER) {
         take_timer(world, &producer->blocked.timer_ns);
+        run_sender(world, producer);
     } else if (take_timer(world, &producer->backlogs[index].timer_ns)) {
         struct record_queue *backlog = &producer->backlogs[index];
         while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
             finish(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
         review(world, producer, backlog);
+        /* The sender runs after the other backlogs' timers of this instant. */
+        queue_push(&world->queue, world->state.now_ns,
+                   timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
     }
 }
 
@@ -556,6 +575,8 @@ static void on_answer(struct world *world, struct producer *producer, const stru
             link_close(world, &producer->client, broker);
     } else if (request && event->input == ANSWER_LOST) {
         pipeline_retransmit(world, producer, request, broker);
+    } else if (request && world->state.tcp && request != producer->pipelines[broker].requests) {
+        link_close(world, &producer->client, broker);
     } else if (request) {
         request->stage = REQUEST_RETURNED;
         while (link->requests && producer->pipelines[broker].requests[0].stage == REQUEST_RETURNED)
@@ -563,6 +584,7 @@ static void on_answer(struct world *world, struct producer *producer, const stru
         if (producer->client.refresh.wanted)
             refresh_take_room(world, &producer->client);
     }
+    run_sender(world, producer);
 }
 
 void producer_event(struct world *world, struct event *event)
@@ -570,13 +592,10 @@ void producer_event(struct world *world, struct event *event)
     uint32_t number = (uint32_t)event->number;
     struct producer *producer =
         producer_of(world, event->input == ANSWER_DUE ? number : record_of(world, number)->client);
-    if (event->input == ANSWER_REQUEST) {
+    if (event->input == ANSWER_REQUEST)
         pipeline_arrive(world, producer, event);
-        return;
-    }
-    if (event->input == ANSWER_DUE)
+    else if (event->input == ANSWER_DUE)
         on_due(world, producer, event->node, event->number >> 32);
     else
         on_answer(world, producer, event);
-    run_sender(world, producer);
 }

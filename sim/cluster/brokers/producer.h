@@ -10,6 +10,7 @@
 
 enum produce_stage {
     REQUEST_SENT,
+    REQUEST_ARRIVED,  /* the broker is paused or busy */
     REQUEST_QUEUED,   /* it has arrived, but the broker has not answered the one before */
     REQUEST_HANDLED,  /* the broker works on it */
     REQUEST_ANSWERED, /* the answer is on its way */
@@ -55,14 +56,21 @@ struct blocked_records {
     uint64_t timer_ns;       /* of the next ANSWER_DUE; NS_MAX: none */
 };
 
+/* The back-off that a producer drew last. */
+struct shared_backoff {
+    uint64_t from_ns, to_ns;
+    uint32_t failures;
+};
+
 struct producer {
     struct network_client client;
     uint32_t sequence;             /* records so far */
     uint32_t free_batches;         /* the buffer has room for so many more */
     struct record_queue *backlogs; /* [partition - topic->first] */
     struct pipeline *pipelines;    /* [broker] */
-    struct raft_set changed;       /* brokers whose pipelines this event has changed */
+    struct raft_set changed;       /* brokers whose pipelines have changed since run_sender */
     struct blocked_records blocked;
+    struct shared_backoff backoff;
 };
 
 static inline struct producer *producer_of(const struct world *world, uint32_t number)

@@ -3,7 +3,8 @@
  * partitions of the request are done (DelayedProduce). Chronik's brokers handle requests
  * concurrently, and only answer in order (integrated_server.rs).
  *
- * A request is one message on the network, but the trace lists each of its records. */
+ * A request is one message on the network, but the trace lists each of its records. Over TCP,
+ * only the action `drop` can leave a gap among requests or answers, which ends the connection. */
 #include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/producer.h"
 #include "sim/cluster/world/node.h"
@@ -132,9 +133,12 @@ void pipeline_arrive(struct world *world, struct producer *producer, struct even
         return;
     }
     link_accept(&producer->client, event->node);
+    request->stage = REQUEST_ARRIVED;
     if (request != &unkept && request != pipeline->requests &&
         request[-1].stage < unmuting_stage(world)) {
         request->stage = REQUEST_QUEUED;
+        if (world->state.tcp && request[-1].stage == REQUEST_SENT)
+            pipeline_carry(world, request, event->node, ANSWER_NOTHING);
         return;
     }
     if (node_defers(world, node, event))
