@@ -28,7 +28,9 @@ const struct channel_rule common_channels[COMMON_CHANNELS] = {
      .requests = RAFT_MSG_BIT(FETCH) | RAFT_MSG_BIT(REPLICATE),
      .replies = RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(REPLICATE_REPLY), .dial_ns = MS(10000),
      .timeout_ns = MS(30000)},
-    {"broker heartbeats", "half of broker.session.timeout.ms (BrokerServer.scala)",
+    {"broker heartbeats",
+     "half of broker.session.timeout.ms; in Kafka 4.3, broker.heartbeat.interval.ms "
+     "(BrokerServer.scala)",
      .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .of_session = true, .dial_ns = MS(10000),
      .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
     {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",

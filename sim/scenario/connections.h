@@ -25,7 +25,7 @@ struct channel_rule {
     bool pooled;     /* shares idle connections with the other pooled channels */
     bool of_leader;  /* starts anew in each term, and sends all that waits in one call */
     bool pipelined;  /* keeps its connection for the term; a second call may follow the first */
-    bool of_session; /* times out after half a broker's session */
+    bool of_session; /* times out with a broker's heartbeat */
     /* A new connection needs a second round trip before its first request, and the dialer closes
      * one on which a request stays unanswered for `timeout_ns`. */
     bool negotiates;

@@ -342,6 +342,7 @@ struct node_options node_options_of(const struct node_plan *node);
 uint32_t scenario_topic(const struct scenario *scenario, const char *name);
 /* The defaults of the rules kraft under a preset (NULL: none), for this session timeout. */
 struct elector_options kafka_elector_options(const char *preset, uint64_t timeout_ns);
+uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
 /* Medians: between two nodes, and from a leader to the voter that completes its quorum. ns. */

@@ -261,6 +261,7 @@ static const struct controller_row {
     const char *systems;
     uint32_t checks; /* for stale brokers in a session timeout; 0: a timer for each session */
     bool elr;
+    bool short_heartbeats; /* a heartbeat times out after one interval, not half a session */
 } controllers[] = {
 #define CONTROLLER(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -277,6 +278,16 @@ struct elector_options kafka_elector_options(const char *preset, uint64_t timeou
         options.elr = row->elr;
     }
     return options;
+}
+
+uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario)
+{
+    const struct elector_options *options = &scenario->elector_options;
+    const struct controller_row *row =
+        scenario->preset && scenario->elector == &elector_kraft
+            ? preset_row_in(controllers, scenario->preset, INHERITS_BEHAVIOUR)
+            : NULL;
+    return row && row->short_heartbeats ? options->heartbeat_ns : options->timeout_ns / 2;
 }
 
 static void default_by_version(struct scenario *scenario, const cJSON *elector)
