@@ -388,7 +388,7 @@ static const struct option options_table[] = {
            "voter after 10 to 20 s (Consul, Nomad); default: true",
            .exercise = &dead_nodes),
     VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, APPLY(apply_exit_on_removal),
-          "a node exits this long after it learns of its removal (100ms in etcd); default: the node "
+          "a node exits this long after it learns of its removal (etcd: 100ms); default: the node "
           "keeps running",
           .exercise = &removal),
     CHOICE("followers", followers, APPLY(apply_followers),

@@ -42,6 +42,8 @@ cluster etcd etcd-3.6 "$slow"': "800ms"'
 metrics "etcd is down while its database delays all replies for over a second" '."outage.total_ms" > 6000' etcd
 metrics "  but not while its followers reply" '."outage.total_ms" < 2000' etcd --set 'clients[0].propose.ask=any'
 metrics "  nor if the delay is shorter" '."outage.total_ms" == 0' etcd --set 'timeline[0].fsync=400ms'
+"$program" explain "$folder/etcd.json" --runs 1 >"$folder/out"
+tells "explain says what that leader stopped doing" "stopped applying entries"
 
 cluster removed etcd-3.6 '"do": "remove-node", "node": "leader"'
 metrics "a removed etcd leader does not hold off the election for a second" '."outage.total_ms" < 1900' removed

@@ -293,6 +293,11 @@ def stopped_committing(page, at, node):
     return not page.facts.find("committed", at.high + 1, page.noticed - 1, node=node)
 
 
+@claim("[Aa]t {t}:? {n} stopped applying entries")
+def stopped_applying(page, at, node):
+    return not page.facts.find("applied", at.high + 1, page.noticed - 1, node=node)
+
+
 @claim(r"lost its quorum when {n} {w}(?:[;,.]| \()")
 def follower_left(page, node, how):
     if how == "exited":

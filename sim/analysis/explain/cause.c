@@ -227,6 +227,8 @@ void host_text(const struct explain *explain, uint32_t node, struct text *text)
 /* What a leader that waited went without. */
 static const char *wait_words(const struct episode *episode)
 {
+    if (episode->awaited == AWAITED_APPLY)
+        return "stopped applying entries";
     return episode->awaited == AWAITED_COMMIT ? "stopped committing"
                                               : "stopped getting answers from a quorum";
 }

@@ -245,8 +245,11 @@ static void idle_leader_text(const struct explain *explain, uint32_t leader, str
     } else if (!health_commits(explain->cluster, leader)) {
         text_add(text, "too few voters can write to their disks.");
     } else if (health_is_stuck(explain->cluster, leader)) {
+        const struct stall_watch *stall = &health_of(explain->cluster)->stall;
         text_add(text,
-                 node->view->last > node->view->commit
+                 stall->deferred > stall->commit
+                     ? "has applied nothing since %s, because its disk is slow."
+                 : node->view->last > node->view->commit
                      ? "has committed nothing since %s, although commands are waiting."
                      : "has had no answers from a quorum since %s.",
                  short_at(health_of(explain->cluster)->serving_since_ns).text);
@@ -325,7 +328,9 @@ static void hindsight_text(const struct explain *explain, uint32_t at, struct te
     text_clear(summary);
     text_add(summary, "%s is the leader, but has waited for %s since %s.",
              name_of(explain, episode->lost),
-             episode->awaited == AWAITED_ANSWERS ? "answers from a quorum" : "a commit",
+             episode->awaited == AWAITED_ANSWERS ? "answers from a quorum"
+             : episode->awaited == AWAITED_APPLY ? "its disk"
+                                                 : "a commit",
              short_at(episode->begin_ns).text);
 }
 

@@ -6,7 +6,6 @@
 #include "sim/base/paths.h"
 #include "sim/cluster/world/call.h"
 #include "sim/live/driver/parts.h"
-#include "sim/observe/judge/health.h"
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
 
@@ -23,11 +22,12 @@ static uint32_t latest_leader(const struct live *live)
 
 static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uint64_t command)
 {
+    const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
     /* A forwarded write may never reach the leader, so it can prolong a wait but not begin one. */
-    bool joins =
-        view->last > view->commit && raft_set_has(&health_of(&live->world->state)->helpers, id);
+    bool joins = view->last > view->commit && node_runs(cluster, id) &&
+                 link_up(cluster, id, leader) && link_up(cluster, leader, id);
     view->last += (id == leader || joins) && command && !live->mirrors[leader].sets_up;
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
@@ -35,7 +35,7 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
                                                        .leader = leader,
                                                        .term = view->term,
                                                        .index = view->last,
-                                                       .sent_ns = live->world->state.now_ns};
+                                                       .sent_ns = cluster->now_ns};
     return live_send_write(live, client, live->write_count, id);
 }
 
@@ -85,7 +85,7 @@ void clients_disconnect(struct live *live, uint32_t id)
 static void set_linger(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
-    bool linger = health_of(cluster)->effective && !server_reports_steps(live->plan.server);
+    bool linger = live->has_leader && !server_reports_steps(live->plan.server);
     const char *order = linger ? "linger on\n" : "linger off\n";
     if (linger == live->clients_linger)
         return;
@@ -110,11 +110,14 @@ uint64_t clients_probe(struct live *live)
     return NS_MAX;
 }
 
-void clients_see_serving(void *self, const struct cluster_state *cluster,
-                         const struct record *record)
+void clients_see_leader(void *self, const struct cluster_state *cluster,
+                        const struct record *record)
 {
     struct live *live = self;
-    live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
+    if (record->kind == RECORD_EFFECTIVE)
+        live->has_leader = record->node != RAFT_NONE;
+    else
+        live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
 }
 
 /* A late answer to a write from before the present outage does not show that the leader works. */

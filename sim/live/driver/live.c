@@ -75,8 +75,8 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
     world_open(world, scenario, seed);
     cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN),
                       (struct subscription){.observe = observe_campaign, .state = live});
-    cluster_subscribe(&world->state, KINDS(RECORD_SERVING),
-                      (struct subscription){.observe = clients_see_serving, .state = live});
+    cluster_subscribe(&world->state, KINDS(RECORD_SERVING, RECORD_EFFECTIVE),
+                      (struct subscription){.observe = clients_see_leader, .state = live});
     measure_times(live);
     live->lab = lab_open(&(struct lab_plan){.seed = seed,
                                             .data = live->plan.data,

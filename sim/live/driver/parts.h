@@ -42,9 +42,9 @@ void clients_propose(void *live, uint32_t id, uint32_t client, uint64_t command)
 void clients_take_line(struct live *live, uint32_t client, const char *line);
 /* One of raftsim's own nodes is gone, and will not answer what it was sent. */
 void clients_disconnect(struct live *live, uint32_t id);
-/* Observes RECORD_SERVING. */
-void clients_see_serving(void *self, const struct cluster_state *cluster,
-                         const struct record *record);
+/* Observes RECORD_SERVING and RECORD_EFFECTIVE. */
+void clients_see_leader(void *self, const struct cluster_state *cluster,
+                        const struct record *record);
 /* Writes to new leaders. Returns when to be called again, in the run's time; NS_MAX: not. */
 uint64_t clients_probe(struct live *live);
 

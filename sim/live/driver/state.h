@@ -85,6 +85,7 @@ struct live {
     struct node_process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
     struct held_syncs disks[LAB_HOSTS_MAX + 1];
+    bool has_leader;      /* a leader runs and reaches a quorum */
     bool clients_linger;  /* they wait for replies beyond their timeouts */
     struct write *writes; /* [id - 1] */
     size_t write_count, write_room;

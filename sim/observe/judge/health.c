@@ -525,7 +525,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         return;
     }
     if (record->kind == RECORD_COMMITTED) {
-        if (!counts_when_applied(cluster, health, record->node))
+        if (counts_when_applied(cluster, health, record->node))
+            health->stall.deferred = record->index;
+        else
             observe_commit(cluster, health, record);
         return;
     }

@@ -97,6 +97,7 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     stall->answer_patience_ns = max_u64(stall->commit_patience_ns, rounds_ns);
     stall->appended_ns = cluster->now_ns;
     stall->noted_ns = NS_MAX;
+    stall->deferred = 0;
     cluster->stream->unanswered.sent_ns = cluster->now_ns;
     for (uint32_t id = 1; id <= cluster->node_count; id++)
         cluster->stream->unanswered.since_ns[id] = ALL_ANSWERED;

@@ -10,6 +10,7 @@ struct stall_watch {
     uint64_t term;
     uint64_t appended_ns, committed_ns; /* when it last did so */
     uint64_t commit;                    /* the last entry whose commit has counted */
+    uint64_t deferred;   /* the last entry whose commit counts only once it is applied */
     uint64_t waiting_ns; /* entries have waited since then without any commit; NS_MAX: none wait */
     uint64_t behind_ns, noted_ns; /* since when it was behind with its work, as of noted_ns */
     uint64_t timeout_ns;          /* the longest election timeout of any node */

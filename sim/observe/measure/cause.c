@@ -275,7 +275,9 @@ enum awaited cause_awaited(const struct cluster_state *cluster)
         return AWAITED_NOTHING;
     uint64_t since_ns = stall_unanswered_ns(stall, cluster, health_members(cluster, stall->leader));
     bool silent = since_ns <= health->serving_since_ns + stall_rounds_ns(stall, 1);
-    return silent ? AWAITED_ANSWERS : AWAITED_COMMIT;
+    if (silent)
+        return AWAITED_ANSWERS;
+    return health->stall.deferred > health->stall.commit ? AWAITED_APPLY : AWAITED_COMMIT;
 }
 
 /* The voters that may have held the leader up: not those that it did without before `from_ns`, nor

@@ -100,7 +100,7 @@ static inline void stopwatch_set(struct stopwatch *watch, bool runs, uint64_t no
 enum outcome { OUTCOME_OPEN, OUTCOME_ELECTED, OUTCOME_RESUMED };
 
 /* What a leader waited for in vain when its outage began. */
-enum awaited { AWAITED_NOTHING, AWAITED_ANSWERS, AWAITED_COMMIT };
+enum awaited { AWAITED_NOTHING, AWAITED_ANSWERS, AWAITED_COMMIT, AWAITED_APPLY };
 
 /* A time without a working leader (sim/observe/judge/health.h): from the loss, or the start, until
  * any works again. All that prints outages reads these. UINT64_MAX: not reached. Phases are those
