@@ -30,17 +30,24 @@ static cJSON *new_value(struct json *json, const cJSON *origin, const char *text
     return value;
 }
 
+static cJSON *listed_topic(const cJSON *topics)
+{
+    for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
+        const char *name = cJSON_GetStringValue(json_member(topic, "name"));
+        if (name && strcmp(name, OFFSETS_TOPIC) == 0)
+            return topic;
+    }
+    return NULL;
+}
+
 cJSON *offsets_topic_add(struct json *json)
 {
     const cJSON *consumer = first_consumer(json->root);
     cJSON *topics = json_member(json->root, "topics");
     if (!consumer || !cJSON_IsArray(topics))
         return NULL;
-    for (cJSON *topic = topics->child; topic; topic = topic->next) {
-        const char *name = cJSON_GetStringValue(json_member(topic, "name"));
-        if (name && strcmp(name, OFFSETS_TOPIC) == 0)
-            return topic;
-    }
+    if (listed_topic(topics))
+        return listed_topic(topics);
     cJSON *topic = new_value(json, consumer, "{\"name\": \"" OFFSETS_TOPIC "\"}");
     json->marks[topic->valueint].parent = (uint32_t)topics->valueint;
     json->marks[topic->valueint].position = (uint32_t)cJSON_GetArraySize(topics);
@@ -52,6 +59,10 @@ void offsets_topic_complete(struct json *json)
 {
     static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};
     cJSON *topic = offsets_topic_add(json);
+    cJSON *topics = json_member(json->root, "topics"), *listed = listed_topic(topics);
+    /* One --set may have added the topic before another removed the last consumer. */
+    if (!topic && listed && !json_member(listed, "partitions"))
+        cJSON_Delete(cJSON_DetachItemViaPointer(topics, listed));
     for (size_t i = 0; topic && i < countof(defaults); i++)
         if (!json_member(topic, defaults[i][0]))
             cJSON_AddItemToObject(topic, defaults[i][0], new_value(json, topic, defaults[i][1]));

@@ -41,8 +41,8 @@ run_has "a consumer that has left does not wait" 'light == "green" and m["consum
 run_has "records of two producers may be stored out of order" 'light == "green" and m["consume.stall_ms"] < 1000' \
     timeline=null 'network.latency={"uniform": ["1ms", "40ms"]}' 'clients[0].produce.until=20s' \
     'clients[3]={"produce": {"topic": "orders", "every": "200ms", "until": "20s"}}'
-run_has "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0' \
-    'timeline[0]={"at": "10s", "do": "drop", "kinds": ["produce"]}'
+run_has "records that were never stored keep no consumer waiting" 'm["consume.stopped_groups"] == 0 and
+    m["produce.stall_ms"] > 25000' 'clients[0].at=n1' 'timeline[0]={"at": "10s", "do": "drop", "kinds": ["produce"]}'
 run_has "an idle offsets partition with an unreachable follower is no outage" '"clients-unserved" not in harms' \
     duration=70s 'timeline[0]={"at": "10s", "do": "cut", "from": "n1", "to": "n2", "both": true}'
 run_has "a group that never reads is unserved" '"group g0 never" in harms["clients-unserved"]' \
@@ -57,6 +57,37 @@ run_has "a group that still reads without its coordinator is not green" \
     '"group g2 could not commit" in harms["clients-unserved"]' "$one" 'topics[0].partitions=1'
 run_has "an only offsets replica that returns has not survived the crash" '"offsets topic" in harms["not-survived"]' \
     "$one" 'timeline[0].for=15s'
+run_has "an offsets partition that no listed group uses is explained" \
+    '"groups outside this scenario" in harms["clients-unserved"]' "$one" 'clients[2]=null'
+run_has "the offsets topic leaves with the last consumer" 'light == "green"' 'topics[0].partitions=3' 'clients=[]'
+run_has "a fault that misses a consumer says how to place it" '"bypass the network" in harms["fault-not-fired"]' \
+    'timeline[0]={"at": "10s", "do": "drop", "kinds": ["consume"]}'
+
+# Each fetch brings at most 1 MiB, and takes 800 ms.
+far=(network.bandwidth=1Gbit/s 'topics[0].partitions=1' 'clients[2].at=n3'
+    'timeline[0]={"at": "10s", "do": "delay", "kinds": ["consume_reply"], "add": "800ms"}')
+run_has "a consumer that falls behind has a backlog" '"group g2 lagged" in harms["backlog"] and m["client.wait_ms"] > 10000' \
+    "${far[@]}" 'clients[0].produce.size=500kB'
+run_has "a distant consumer that keeps up has none" 'light == "green"' "${far[@]}" 'clients[0].produce.size=100kB'
+
+silent=(duration=120s 'clients[2].at=n3' 'timeline[0]={"at": "10s", "do": "drop", "kinds": ["group"]}')
+run_has "a group that cannot reach its coordinator is unserved" \
+    '"group g2 could not commit" in harms["clients-unserved"]' "${silent[@]}"
+for end in 'timeline[0].for=80s' 'clients[2].consume.until=90s'; do
+    run_has "that outage still counts after $end" '"group g2 could not commit" in harms["client-outage"]' "${silent[@]}" "$end"
+done
+run_has "a brief silence of the coordinator is no harm" 'light == "green"' "${silent[@]}" 'timeline[0].for=8s'
+
+for at in 25s 37s; do
+    run_has "a pause at $at is an ordinary failover, wherever the run ends" 'light == "green"' \
+        "timeline[0].at=$at" 'timeline[0].do=pause'
+    run_has "after a cut at $at, the extra time names the client that still waits" \
+        '"received nothing" in harms["clients-unserved"]' "timeline[0].at=$at" 'timeline[0].do=isolate'
+done
+
+expect "a settings file is read without consumers" 0 \
+    "$program" run "$file" --set 'clients=[]' --settings "$folder/server.properties"
+tells "its offsets settings are listed as unused" "not used: offsets.topic.replication.factor" offsets.topic.num.partitions
 
 expect "one offsets replica fails the comparison" 1 "$program" compare "$file" --set "$one" --strict --runs 12
 expect "a baseline is saved" 0 "$program" baseline save "$file" --runs 12
@@ -64,3 +95,5 @@ expect "one offsets replica fails the test" 1 "$program" test "$file" --set "$on
 expect "the stopped group is explained" 0 "$program" explain "$file" --set "$one"
 tells "the explanation names the coordinator" "for its coordinator" "whose only replica was on n2"
 holds "the advice is to replicate the offsets" advised 1 "offsets.topic.replication.factor = 3"
+expect "a dead offsets partition without a group is explained" 0 "$program" explain "$file" --set "$one" --set 'clients[2]=null'
+tells "the advice measures that outage" "from at least 30 s"

@@ -142,6 +142,8 @@ def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[
         unread = {each["produced"] for each in own}
         receipts = [(each["at_ns"] / 1e9, each["produced"]) for each in own if each["record"] == "consumed"]
         previous = own[0]["at_ns"] / 1e9 + JOIN if own else 0
+        # A consumer may lag by twice the time that a request may take.
+        stream.replies = [(now, (now - produced[last]) / 2, True) for now, last in receipts if produced[last] >= previous]
         for now, last in [*receipts, (seconds(scenario["duration"]), 0)]:
             if unread:
                 stream.waits.append((max(previous, produced[min(unread)]), now))
@@ -204,13 +206,16 @@ def symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
     # The client's timeout is excused only at a failover, which replies do not show. A partition that
     # cannot acknowledge has no such excuse, and its producer notices up to one gap late.
     longest = limit if scale > 1 else failover * scale - stream.gap * stream.is_partition
-    excess, previous = 0.0, 0.0
+    total, count, first = 0.0, 0, 0.0
     for start, end in stream.waits:
         if end - start > longest:
             found["wait"] = f"unserved from {start:.2f} s to {end:.2f} s, limit {stream.limit:.2f} s"
         if end - start >= scale:  # the part of the run in which waits most exceed a tenth of the time
-            excess, previous = max(0, excess - (start - previous) / 10) + (end - start) * 0.9, end
-            if excess > 2 * longest:
+            if total <= (start - first) / 10:
+                total, count, first = 0.0, 0, start
+            total, count = total + end - start, count + 1
+            excess = total - (end - first) / 10
+            if excess > min(2 * longest, max(10, 3 * total / count) * scale):
                 found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
     # Timeouts arrive later than refusals, so both orders are tried. A clear case needs both orders, a visible one either.
     by_reply = [(now, success) for now, _, success in stream.replies]

@@ -1,6 +1,7 @@
 #include "sim/analysis/explain/consumers.h"
 
 #include "sim/cluster/brokers/state.h"
+#include "sim/observe/harms/outages.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"
 
@@ -93,8 +94,34 @@ static void offsets_text(const struct explain *explain, struct text *text)
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++)
         down += coordinator_down_since_ns(explain->run->measures, i) != NS_MAX;
     if (down && harms_have(explain->run->account.harms, HARM_clients_unserved))
-        text_add(text, "At the end, %u of %u offsets partitions had no working coordinator. ", down,
-                 offsets->count);
+        text_add(text,
+                 "At the end, %u of %u offsets partitions were unavailable. A group's name decides "
+                 "which one it needs. ",
+                 down, offsets->count);
+}
+
+/* Names the first group that was cut off from a coordinator for too long. */
+static void silence_text(const struct explain *explain, struct text *text)
+{
+    const struct scenario *scenario = explain->page.scenario;
+    const struct service *service = measures_service(explain->run->measures);
+    const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *plan = &scenario->clients[i];
+        struct coordinator_wait wait = service->coordinators[i];
+        coordinator_wait_end(&wait, explain->cluster->now_ns);
+        uint64_t length_ns = wait.longest.to_ns - wait.longest.from_ns;
+        if (!plan->group ||
+            length_ns <= flow_limit_ns(&view, (struct flow_id){i + 1, FLOW_COMMANDS}) ||
+            coordinator_down_since_ns(explain->run->measures, plan->coordinator_partition) !=
+                NS_MAX)
+            continue;
+        text_add(
+            text, "From %s, group %s could not reach its coordinator, the leader of %s, for %s. ",
+            short_at(wait.longest.from_ns).text, plan->group,
+            partition_name(scenario, plan->coordinator_partition).text, short_span(length_ns).text);
+        return;
+    }
 }
 
 void consumers_gist(const struct explain *explain, struct text *text)
@@ -102,6 +129,8 @@ void consumers_gist(const struct explain *explain, struct text *text)
     const struct service_wait *wait = longest_wait(measures_service(explain->run->measures));
     if (wait)
         group_text(explain, wait, text);
-    if (explain->page.scenario->offsets)
-        offsets_text(explain, text);
+    if (!explain->page.scenario->offsets)
+        return;
+    silence_text(explain, text);
+    offsets_text(explain, text);
 }

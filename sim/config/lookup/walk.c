@@ -95,7 +95,7 @@ static bool seems_relevant(const struct mention *mention)
 {
     static const char *const stems[] = {"elect",     "heart",      "vote",           "raft",
                                         "quorum",    "snapshot",   "broker.session", "replica",
-                                        "rebalance", "controlled", "lease"};
+                                        "rebalance", "controlled", "lease",          "offsets"};
     char lower[WORD_MAX + 1] = "";
     bool time;
     double number;

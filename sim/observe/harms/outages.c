@@ -57,8 +57,12 @@ bool outages_are_many(const struct harm_view *view)
            all_ns > view->cluster->now_ns / 3;
 }
 
-static const struct client_plan *consumer_of(const struct scenario *scenario, struct flow_id id)
+const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id)
 {
+    if (id.kind == FLOW_PARTITION)
+        return NULL;
+    if (flow_is_of_client(id))
+        return scenario->clients[id.number - 1].group ? &scenario->clients[id.number - 1] : NULL;
     for (const struct client_plan *plan = scenario->clients;; plan++) {
         uint32_t flows = plan->kind == CLIENT_CONSUMES ? scenario->topics[plan->topic].count : 0;
         if (id.number < flows)
@@ -70,8 +74,8 @@ static const struct client_plan *consumer_of(const struct scenario *scenario, st
 /* The longest timeout of the clients that send the flow's requests and wait for answers. */
 static uint64_t timeout_ns(const struct scenario *scenario, struct flow_id id)
 {
-    if (id.kind == FLOW_CONSUMER)
-        return consumer_of(scenario, id)->timeout_ns;
+    if (flow_consumer(scenario, id))
+        return flow_consumer(scenario, id)->timeout_ns;
     uint64_t longest_ns = 0;
     for (uint32_t number = 1; number <= scenario->client_count; number++) {
         const struct client_plan *plan = &scenario->clients[number - 1];
@@ -189,8 +193,8 @@ void flow_text(const struct scenario *scenario, struct flow_id id, struct text *
 {
     if (id.kind == FLOW_PARTITION)
         text_add(text, "%s", partition_name(scenario, id.number).text);
-    else if (id.kind == FLOW_CONSUMER)
-        text_add(text, "group %s", consumer_of(scenario, id)->group);
+    else if (flow_consumer(scenario, id))
+        text_add(text, "group %s", flow_consumer(scenario, id)->group);
     else if (scenario->client_count == 1)
         text_add(text, "the client");
     else

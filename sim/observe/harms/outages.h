@@ -37,6 +37,9 @@ uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
 /* A flow as the subject of a harm's sign, which is never 0; and back. */
 uint32_t flow_subject(struct flow_id id);
 struct flow_id flow_of_subject(uint32_t subject);
+/* Returns the flow's consumer, or NULL. A consumer's FLOW_COMMANDS stands for its requests to its
+ * coordinator. */
+const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id);
 /* Adds "the client", "client 2", "group billing" or the partition's name. */
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text);
 

@@ -262,8 +262,7 @@ uint64_t coordinator_down_since_ns(const struct measures *measures, uint32_t par
 {
     const struct partition_episodes *all = measures_state(measures, &family_consume);
     const struct partition_state *state = &all->states[partition];
-    /* An idle partition keeps an unreachable follower in its ISR, which the first commit would fix.
-     */
+    /* An idle partition keeps an unreachable follower in its ISR only until the next commit. */
     bool down = state->stopped || state->offline || state->under_min_isr ||
                 raft_set_has(&all->health.hung, state->leader);
     return !state->leader ? 0 : state->gap && down ? all->gaps[state->gap - 1].since_ns : NS_MAX;

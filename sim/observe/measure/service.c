@@ -59,7 +59,7 @@ void service_open(void *state, const struct cluster_state *cluster)
     memset(service->calm_ns, 0, sizeof service->calm_ns);
     memset(service->any, 0, sizeof service->any);
     service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
-    service->backlog = (struct backlog){0};
+    service->backlog = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
     close_consumers(service);
     if (scenario->consumer_count)
@@ -133,20 +133,22 @@ static bool is_longer(const struct stretch *a, const struct stretch *b)
 }
 
 /* After a failover the slow successes arrive together; behind a backlog they keep coming. */
-static void note_latency(struct service *service, struct flow *flow, struct flow_id id,
+static void note_latency(struct service *service, struct slow_stretch *slow, struct flow_id id,
                          uint64_t took_ns)
 {
-    if (took_ns <= LONG_WAIT_NS || took_ns <= service_usual_ns(service->cluster)) {
-        flow->slow_credit -= flow->slow_credit > 0;
+    bool consumes = id.kind == FLOW_CONSUMER; /* its records take a write and then a fetch */
+    if (took_ns <= LONG_WAIT_NS ||
+        took_ns <= (consumes ? 2 : 1) * service_usual_ns(service->cluster)) {
+        slow->credit -= slow->credit > 0;
         return;
     }
-    if (!flow->slow_credit)
-        flow->slow.count = 0;
-    flow->slow_credit += flow->slow_credit < SLOW_CREDIT_MAX;
-    extend(&flow->slow, service->cluster->now_ns);
-    if (flow->slow.count >= BACKLOG_LEAST && is_longer(&flow->slow, &service->backlog.stretch))
-        service->backlog =
-            (struct backlog){flow->slow, id, max_u64(service->backlog.slowest_ns, took_ns)};
+    struct backlog *backlog = consumes ? &service->consumer_backlog : &service->backlog;
+    if (!slow->credit)
+        slow->stretch.count = 0;
+    slow->credit += slow->credit < SLOW_CREDIT_MAX;
+    extend(&slow->stretch, service->cluster->now_ns);
+    if (slow->stretch.count >= BACKLOG_LEAST && is_longer(&slow->stretch, &backlog->stretch))
+        *backlog = (struct backlog){slow->stretch, id, max_u64(backlog->slowest_ns, took_ns)};
 }
 
 /* ---- a client: it waits from a request until any of its requests succeeds ---- */
@@ -187,7 +189,7 @@ static void client_timed(struct service *service, struct flow_id id, uint64_t se
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
     if (sent_ns >= client->first.to_ns)
         service->slowest_ns = max_u64(service->slowest_ns, took_ns);
-    note_latency(service, &client->flow, id, took_ns);
+    note_latency(service, &client->flow.slow, id, took_ns);
 }
 
 static void client_answered(struct service *service, struct flow_id id, uint32_t sequence,
@@ -320,7 +322,7 @@ static void on_outcome(struct service *service, const struct produced *produced,
         return;
     }
     flow->served = true;
-    note_latency(service, flow, (struct flow_id){produced->partition, FLOW_PARTITION},
+    note_latency(service, &flow->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
                  now_ns - produced->first_ns);
     client_answered(service, client, produced->sequence, produced->first_ns);
 }
@@ -331,6 +333,18 @@ static void on_outcome(struct service *service, const struct produced *produced,
 static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produced_ns)
 {
     return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
+}
+
+/* A consumer can receive all the time and still fall behind. Records from before it joined are old
+ * through no fault of the cluster. */
+static void note_age(struct service *service, uint32_t number, uint64_t produced_ns)
+{
+    struct consumer_flow *flow = &service->consumers[number];
+    uint64_t age_ns = service->cluster->now_ns - produced_ns;
+    if (produced_ns < flow->joined_ns)
+        return;
+    service->slowest_ns = max_u64(service->slowest_ns, age_ns);
+    note_latency(service, &flow->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
 }
 
 static void on_consumed(struct service *service, uint32_t number, const struct record *record)
@@ -347,6 +361,8 @@ static void on_consumed(struct service *service, uint32_t number, const struct r
         list_wait(service,
                   (struct service_wait){
                       wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
+    if (wait.from_ns != NS_MAX)
+        note_age(service, number, produced_at(cluster->brokers, (uint32_t)record->value)->first_ns);
     flow->received_ns = cluster->now_ns;
     flow->broker = record->node;
     flow->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
@@ -386,6 +402,7 @@ static void open_consumers(struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     size_t room = 0;
+    service->coordinators = coordinator_waits_open(service->cluster);
     for (uint32_t client = 1; client <= scenario->client_count; client++) {
         const struct client_plan *plan = &scenario->clients[client - 1];
         const struct metadata_topic *topic = &scenario->topics[plan->topic];
@@ -416,6 +433,8 @@ static void finish_consumer(struct service *service, uint32_t number)
     struct interval wait = {
         wait_start_ns(flow, lag_oldest_ns(&flow->lag, cluster)),
         min_u64(cluster->now_ns, cluster->scenario->clients[flow->client - 1].until_ns)};
+    if (wait.to_ns < cluster->now_ns)
+        coordinator_wait_end(&service->coordinators[flow->client - 1], wait.to_ns);
     if (wait.from_ns >= wait.to_ns)
         return;
     service->any[FLOW_CONSUMER] = true;
@@ -432,7 +451,9 @@ static void close_consumers(struct service *service)
     while (service->consumer_flows)
         free(service->consumers[--service->consumer_flows].lag.items);
     free(service->consumers);
+    free(service->coordinators);
     service->consumers = NULL;
+    service->coordinators = NULL;
 }
 
 /* ---- commands and reads ---- */

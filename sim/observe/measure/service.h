@@ -6,6 +6,7 @@
 
 #include "sim/base/packed.h"
 #include "sim/observe/measure/consumer_lag.h"
+#include "sim/observe/measure/coordinator_wait.h"
 #include "sim/observe/measure/metric.h"
 
 /* A healthy request takes less: Kafka's followers fetch at least every half second. */
@@ -48,12 +49,17 @@ struct stretch {
     uint32_t count;
 };
 
+/* The latest stretch in which most successes of a flow were slow. */
+struct slow_stretch {
+    struct stretch stretch;
+    uint32_t credit; /* so many more quick successes end it */
+};
+
 struct flow {
-    uint64_t since_ns;    /* the beginning of its wait; NS_MAX: it does not wait */
-    uint32_t pending;     /* requests without an outcome */
-    bool served;          /* a request has succeeded */
-    uint32_t slow_credit; /* so many more quick successes end the slow stretch */
-    struct stretch slow;
+    uint64_t since_ns; /* the beginning of its wait; NS_MAX: it does not wait */
+    uint32_t pending;  /* requests without an outcome */
+    bool served;       /* a request has succeeded */
+    struct slow_stretch slow;
 };
 
 struct partition_flow {
@@ -64,6 +70,7 @@ struct partition_flow {
 
 struct consumer_flow {
     struct consumer_lag lag;
+    struct slow_stretch slow;
     uint64_t received_ns; /* its last receipt, or else when the consumer starts */
     uint64_t joined_ns; /* when a healthy group would have joined; NS_MAX: nothing is stored yet */
     uint32_t client;
@@ -111,6 +118,7 @@ struct service {
     struct partition_flow *partitions;
     struct consumer_flow *consumers; /* by client, then by partition */
     uint32_t consumer_flows;
+    struct coordinator_wait *coordinators; /* [client - 1]; NULL: there is no consumer */
     struct service_wait *waits; /* those of LONG_WAIT_NS or more, in the order of their ends */
     uint64_t (*longest_ns)[FLOW_KINDS]; /* of waits: [0] in the run, [1 + window] */
     size_t wait_count, wait_room, client_room, partition_room, window_room;
@@ -119,7 +127,7 @@ struct service {
     uint64_t slowest_ns;          /* of a success that was sent after its client's first */
     uint64_t pending_ns;          /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS];         /* some request was sent */
-    struct backlog backlog;
+    struct backlog backlog, consumer_backlog;
     /* Without calls, a command has succeeded once it is committed. */
     struct packed owners; /* [command - 1]: its client */
     uint64_t committed;   /* the highest index that any node has committed */

@@ -10,12 +10,12 @@ static const struct metric metrics[] = {
     [OUTAGE] = {"client.outage_ms",
                 "longest time that any one client sent commands or records without a success",
                 UNIT_MS, METRIC_RUN, WORSE_HIGHER},
-    [WAIT] = {"client.wait_ms",
-              "longest time that a client, producer or consumer waited after the cold start. This "
-              "is the "
-              "longest period without a successful request, or the slowest successful request if "
-              "that took longer",
-              UNIT_MS, METRIC_RUN, WORSE_HIGHER},
+    [WAIT] =
+        {"client.wait_ms",
+         "longest time that a client, producer or consumer waited after the cold start. This "
+         "is the longest period without a successful request, or the slowest successful request if "
+         "that took longer",
+         UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COLD_START] = {"client.cold_start_wait_ms",
                     "how long requests sent during startup waited for the first leader", UNIT_MS,
                     METRIC_RUN, WORSE_HIGHER},

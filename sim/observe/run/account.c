@@ -260,12 +260,32 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- in words ---- */
 
+/* The longest wait at the run's end may have ended in time, while another became the harm. */
+static bool add_later_wait(const struct run *run, struct text *text)
+{
+    const enum harm_id id = HARM_clients_unserved;
+    const struct account *account = &run->account;
+    if (!account->lasted_on_ns[id] || !harms_have(account->open, id) ||
+        account->signs[id].length_ns > account->signs[id].limit_ns)
+        return false;
+    const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
+    const struct harm_sign later = harm_look(id, &view);
+    if (later.length_ns < account->lasted_on_ns[id] || later.subject == account->signs[id].subject)
+        return false;
+    harm_at(id)->text(&view, &later, text);
+    text_add(text, ", including %s after the run ended",
+             short_span(account->lasted_on_ns[id]).text);
+    return true;
+}
+
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
 {
     const struct account *account = &run->account;
     const struct run *seen_in = harms_have(account->from_sequel, id) ? run->sequel : run;
     const struct harm_view view = harm_view_of(seen_in->cluster, seen_in->measures);
     must(harms_have(account->harms, id));
+    if (id == HARM_clients_unserved && add_later_wait(run, text))
+        return;
     harm_at(id)->text(&view, &account->signs[id], text);
     if (seen_in != run)
         text_add(text, " after the run ended");

@@ -72,6 +72,18 @@ static bool may_come_back(const struct account *account, enum harm_id id)
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
+/* Several waits make up clients-unserved, each with its own limit. If the most urgent one has ended
+ * in time, the limit of those that remain applies. */
+static void renew_limit(struct account *account, const struct harm_sign *later)
+{
+    struct harm_sign *sign = &account->signs[HARM_clients_unserved];
+    if (later->length_ns < account->ran_on_ns || later->length_ns > later->limit_ns ||
+        sign->length_ns + account->lasted_on_ns[HARM_clients_unserved] > sign->limit_ns)
+        return;
+    uint64_t left_ns = later->limit_ns - later->length_ns;
+    sign->limit_ns = max_u64(sign->limit_ns, sign->length_ns + account->ran_on_ns + left_ns);
+}
+
 /* Notes which of the states that were open at the run's end still are. A leader that is lost again
  * at once has not ended its outage; but a client's next wait is another one. */
 static void look(struct run *run, const struct harm_view *view)
@@ -85,6 +97,8 @@ static void look(struct run *run, const struct harm_view *view)
         bool is_back = may_come_back(account, id) && sign.ordinary_ns == 0;
         if (!sign.count || (sign.length_ns < after_ns && !is_back))
             continue;
+        if (id == HARM_clients_unserved)
+            renew_limit(account, &sign);
         account->open |= 1U << id;
         account->lasted_on_ns[id] = after_ns;
     }
@@ -109,6 +123,11 @@ static uint64_t limit_now_ns(const struct run *run, const struct question *quest
     if (harms_have(run->account.open, HARM_no_leader) && sequel->cluster->now_ns >= limit_ns &&
         !sequel->liveness.absent && !liveness_needs(&sequel->liveness, sequel->cluster, &judged_ns))
         limit_ns = max_u64(limit_ns, judged_ns + NS_PER_S);
+    if (harms_have(run->account.open, HARM_clients_unserved))
+        limit_ns = max_u64(
+            limit_ns, run->simulated_ns +
+                          min_u64(run->account.signs[HARM_clients_unserved].limit_ns + NS_PER_S,
+                                  SEQUEL_MAX_NS));
     return limit_ns;
 }
 

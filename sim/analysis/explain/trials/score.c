@@ -18,14 +18,22 @@ static uint32_t harms_of(const struct run *run)
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
 
+/* No metric includes the time in which a group cannot commit, but the harms do. */
+static uint64_t consumer_wait_ns(const struct run *run)
+{
+    const struct harm_sign *signs = run->account.signs, *ended = &signs[HARM_client_outage];
+    return max_u64(
+        metric_ns(run, "client.wait_ms"),
+        max_u64(signs[HARM_clients_unserved].length_ns, ended->count == 1 ? ended->length_ns : 0));
+}
+
 /* Neither an ordinary cold start nor a client's pause between two commands is a loss. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
-        return max_u64(
-            max_u64(metric_ns(run, "produce.stall_ms"),
-                    run->scenario->consumer_count ? metric_ns(run, "client.wait_ms") : 0),
-            metric_ns(run, "partition.longest_outage_ms"));
+        return max_u64(max_u64(metric_ns(run, "produce.stall_ms"),
+                               run->scenario->consumer_count ? consumer_wait_ns(run) : 0),
+                       metric_ns(run, "partition.longest_outage_ms"));
     const struct episode *start;
     measures_episodes(run->measures, &start);
     bool ordinary =

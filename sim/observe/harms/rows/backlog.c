@@ -1,11 +1,24 @@
 #include "sim/observe/harms/outages.h"
+#include "sim/observe/judge/promise.h"
+
+static bool is_long(const struct harm_view *view, const struct backlog *backlog)
+{
+    return backlog->stretch.to_ns - backlog->stretch.from_ns >
+           max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS);
+}
+
+/* A backlog of writes also delays consumers, so it is named first. */
+static const struct backlog *backlog_of(const struct harm_view *view)
+{
+    const struct service *service = measures_service(view->measures);
+    return is_long(view, &service->backlog) ? &service->backlog : &service->consumer_backlog;
+}
 
 /* The length is the latency of the slowest success. */
 static struct harm_sign find(const struct harm_view *view)
 {
-    const struct backlog *backlog = &measures_service(view->measures)->backlog;
-    if (backlog->stretch.to_ns - backlog->stretch.from_ns <=
-        max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS))
+    const struct backlog *backlog = backlog_of(view);
+    if (!is_long(view, backlog))
         return (struct harm_sign){0};
     return (struct harm_sign){.count = backlog->stretch.count,
                               .length_ns = backlog->slowest_ns,
@@ -15,7 +28,16 @@ static struct harm_sign find(const struct harm_view *view)
 
 static void say(const struct harm_view *view, const struct harm_sign *sign, struct text *text)
 {
-    const struct backlog *backlog = &measures_service(view->measures)->backlog;
+    const struct backlog *backlog = backlog_of(view);
+    if (backlog->flow.kind == FLOW_CONSUMER) {
+        uint32_t partition = flow_partition(measures_service(view->measures), backlog->flow);
+        flow_text(view->cluster->scenario, backlog->flow, text);
+        text_add(text, " lagged behind %s for %s (records arrived up to %s late)",
+                 partition_name(view->cluster->scenario, partition).text,
+                 short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
+                 short_span(sign->length_ns).text);
+        return;
+    }
     text_add(text, "there was a backlog of requests %s ",
              backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
     flow_text(view->cluster->scenario, backlog->flow, text);
@@ -32,8 +54,8 @@ const struct harm harm_backlog = {
     .name = "backlog",
     .title = "requests queued up",
     .predicate = "had a backlog of requests",
-    .help = "most successful requests from a client or to a partition took over 1 s, and this "
-            "lasted longer than an ordinary failover",
+    .help = "most successful requests from a client or to a partition took over 1 s, or a "
+            "consumer lagged by over 2 s, and this lasted longer than an ordinary failover",
     .metric = "client.slowest_ms",
     .kind = HARM_EXCESS,
     .counts_in = LATENCIES,

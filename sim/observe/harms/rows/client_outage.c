@@ -113,18 +113,30 @@ static void judge_gaps(struct search *search, const struct partition_gap *gaps, 
                       .limit_ns = harm_failover_ns(search->view, true)});
 }
 
+static void judge_coordinators(struct search *search, const struct service *service)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++)
+        if (flow_consumer(scenario, id))
+            judge(search, &search->series[id.number][id.kind],
+                  service->coordinators[id.number - 1].longest,
+                  (struct harm_sign){.subject = flow_subject(id),
+                                     .limit_ns = flow_limit_ns(search->view, id)});
+}
+
 /* The count is 1 for one long outage. Otherwise the length is that of so many together. */
 static struct harm_sign find(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
     const struct partition_gap *gaps;
     size_t gap_count = measures_partition_gaps(view->measures, &gaps);
-    if (!gap_count && !service->wait_count)
+    if (!gap_count && !service->wait_count && !service->coordinators)
         return (struct harm_sign){0};
     struct search search = {view, long_outages(view), outages_are_many(view), NULL, {0}};
     search.series = allocate(flow_numbers(service), sizeof *search.series);
     judge_waits(&search, service);
     judge_gaps(&search, gaps, gap_count);
+    judge_coordinators(&search, service);
     free(search.series);
     intervals_close(&search.leaderless);
     return search.worst;
@@ -138,7 +150,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
                                                   [FLOW_CONSUMER] = "received nothing from "};
     struct flow_id flow = flow_of_subject(sign->subject);
     flow_text(view->cluster->scenario, flow, text);
-    text_add(text, " %s", verbs[flow.kind]);
+    bool commits = flow_is_of_client(flow) && flow_consumer(view->cluster->scenario, flow);
+    text_add(text, " %s", commits ? "could not commit offsets" : verbs[flow.kind]);
     if (flow.kind == FLOW_CONSUMER)
         text_add(text, "%s",
                  partition_name(view->cluster->scenario,

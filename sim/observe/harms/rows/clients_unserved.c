@@ -55,6 +55,12 @@ static void find_consumers(const struct harm_view *view, struct search *search)
         if (!client_was_served(service, service->consumers[id.number].client))
             search->sign.ordinary_ns = 0;
     }
+    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= view->cluster->scenario->client_count;
+         id.number++) {
+        uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
+        if (since_ns != NS_MAX && !flow_has_stopped(view->cluster, id))
+            note_wait(search, id, since_ns, flow_limit_ns(view, id));
+    }
     search->sign.count += stopped_groups(service).count;
     for (uint32_t i = offsets->first; i < offsets->first + offsets->count; i++) {
         uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
@@ -116,7 +122,7 @@ static void say_consumer(const struct service *service, struct flow_id id, struc
         text_add(text, " (%u of %u groups were waiting)", stopped, scenario->consumer_count);
 }
 
-/* Names the worst effect that the offsets topic has on the scenario's own groups. */
+/* Names the worst effect that missing coordinators have on the scenario's own groups. */
 static void say_offsets(const struct harm_view *view, const struct harm_sign *sign,
                         struct text *text)
 {
@@ -132,13 +138,17 @@ static void say_offsets(const struct harm_view *view, const struct harm_sign *si
         uint64_t since_ns =
             plan->group ? coordinator_down_since_ns(view->measures, plan->coordinator_partition)
                         : NS_MAX;
+        if (flow_consumer(scenario, flow_of_subject(sign->subject)) == plan)
+            since_ns = service->coordinators[i].since_ns;
         if (since_ns >= plan->until_ns)
             continue;
         text_add(text, "group %s could not commit offsets for the last %s", plan->group,
                  short_span(view->cluster->now_ns - since_ns).text);
         return;
     }
-    text_add(text, "%s could not store any group's offsets for the last %s",
+    text_add(text,
+             "groups outside this scenario would have no coordinator: %s was unavailable for the "
+             "last %s",
              partition_name(scenario, flow_of_subject(sign->subject).number).text,
              short_span(sign->length_ns).text);
 }
@@ -153,7 +163,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
         say_consumer(service, flow, text);
         return;
     }
-    if (flow.kind == FLOW_PARTITION && is_offsets_partition(scenario, flow.number)) {
+    if (flow_consumer(scenario, flow) ||
+        (flow.kind == FLOW_PARTITION && is_offsets_partition(scenario, flow.number))) {
         say_offsets(view, sign, text);
         return;
     }
@@ -185,8 +196,7 @@ const struct harm harm_clients_unserved = {
     .title = "clients not served",
     .predicate = "ended with clients still waiting for service",
     .help = "the run ends with a client whose commands or reads all fail, a consumer that has "
-            "stopped receiving, or a partition that "
-            "cannot acknowledge writes",
+            "stopped receiving or committing, or a partition that cannot acknowledge writes",
     .metric = "clients.unserved",
     .kind = HARM_STATE,
     .implies = CLIENT_TROUBLE,

@@ -85,7 +85,7 @@ static const char *why_no_message(const struct evidence *run, const struct item 
                 return NULL;
     if (all)
         return "no messages use those links";
-    if (kinds & (BOTH_WAYS(PRODUCE) | BOTH_WAYS(METADATA) | BOTH_WAYS(CALL)))
+    if (kinds & (RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT))
         return "no client uses those links (clients without \"at\" bypass the network)";
     return "no messages of those kinds use those links";
 }

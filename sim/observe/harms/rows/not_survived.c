@@ -184,7 +184,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
                  harm_office(view));
     } else if (reason == TOO_FEW_REPLICAS &&
                is_offsets_partition(view->cluster->scenario, flow_of_subject(who).number)) {
-        text_add(text, "the offsets topic had too few replicas to coordinate all groups");
+        text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
+                       "could not commit");
     } else {
         flow_text(view->cluster->scenario, flow_of_subject(who), text);
         text_add(text, reason == FLOW_STUCK ? " was stalled, without a failover,"

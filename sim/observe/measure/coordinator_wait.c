@@ -1,0 +1,37 @@
+#include "sim/observe/measure/coordinator_wait.h"
+
+#include "sim/cluster/stream.h"
+
+void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
+{
+    if (wait->since_ns < at_ns &&
+        at_ns - wait->since_ns > wait->longest.to_ns - wait->longest.from_ns)
+        wait->longest = (struct interval){wait->since_ns, at_ns};
+    wait->since_ns = NS_MAX;
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    struct coordinator_wait *wait = (struct coordinator_wait *)state + (record->index - 1);
+    if (record->kind == RECORD_COORDINATOR) {
+        if (record->detail == COORDINATOR_FOUND || record->detail == COORDINATOR_LOST)
+            wait->found = record->detail == COORDINATOR_FOUND;
+    } else if (record->message == RAFT_MSG_GROUP) {
+        wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
+    } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
+        coordinator_wait_end(wait, cluster->now_ns);
+    }
+}
+
+struct coordinator_wait *coordinator_waits_open(const struct cluster_state *cluster)
+{
+    struct coordinator_wait *waits = allocate(cluster->scenario->client_count, sizeof *waits);
+    for (uint32_t i = 0; i < cluster->scenario->client_count; i++)
+        waits[i].since_ns = NS_MAX;
+    cluster_subscribe(
+        cluster, KINDS(RECORD_COORDINATOR, RECORD_SENT, RECORD_DELIVERED),
+        (struct subscription){.observe = observe,
+                              .state = waits,
+                              .messages = RAFT_MSG_BIT(GROUP) | RAFT_MSG_BIT(GROUP_REPLY)});
+    return waits;
+}
