@@ -207,7 +207,7 @@ static bool apply(const struct change *change)
 /* The key that a name stands for: in each item of a list, or else once. */
 struct alias {
     const char *name, *list, *key;
-    enum { AS_GIVEN, IN_MS, AS_SWITCH } form;
+    enum { AS_GIVEN, IN_MS, IN_BYTES, AS_SWITCH } form;
     const char *needs; /* the key that an item, or else the scenario, must have */
 };
 
@@ -215,6 +215,8 @@ static const struct alias *find_alias(const char *item)
 {
     static const struct alias aliases[] = {
         {"request.timeout.ms=", "clients", "produce.timeout", IN_MS, "produce"},
+        {"delivery.timeout.ms=", "clients", "produce.give_up", IN_MS, "produce"},
+        {"buffer.memory=", "clients", "produce.buffer", IN_BYTES, "produce"},
         {"acks=", "clients", "produce.acks", AS_GIVEN, "produce"},
         {"replication.factor=", "topics", "replication_factor", AS_GIVEN, "name"},
         {"eligible.leader.replicas.version=", NULL, "elector.elr", AS_SWITCH, "topics"}};
@@ -233,8 +235,10 @@ static bool apply_alias_at(const struct change *change, const struct alias *alia
         value = *value == '1' ? "true" : "false";
     if (alias->list)
         text_add(&item, "%s[%d].", alias->list, position);
+    static const char *const units[] = {
+        [AS_GIVEN] = "", [IN_MS] = "ms", [IN_BYTES] = "B", [AS_SWITCH] = ""};
     text_add(&item, "%s=%s%s", alias->key, value,
-             alias->form == IN_MS && *value && !value[strspn(value, "0123456789")] ? "ms" : "");
+             *value && !value[strspn(value, "0123456789")] ? units[alias->form] : "");
     bool ok = apply(&(struct change){change->json, change->number, text_of(&item), change->error});
     text_close(&item);
     return ok;

@@ -19,7 +19,7 @@ holds "and then recommends another timeout" said "^RECOMMENDED"
 
 expect "the crash of a broker is explained" 0 "$program" explain -v kraft-broker-crash --seeds 3
 tells "as an ordinary failover" "Nothing is wrong"
-tells "within the limits of the model" "consumers or per-partition work"
+tells "within the limits of the model" "rebalances or per-partition work"
 hurry=(--seeds 3 --set 'expect={"partition.longest_outage_ms": "<= 6s"}')
 "$program" explain -v kraft-broker-crash "${hurry[@]}" >"$folder/out"
 holds "where that misses an expectation, a shorter session is advised" advised 1 "broker.session.timeout.ms = 4500"

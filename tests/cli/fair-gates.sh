@@ -68,6 +68,8 @@ expect "a lighter load is still another experiment" 2 "$program" baseline check 
     --set 'clients[0].produce.every=1s'
 
 variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; } # name, original, filter
+# The client wait is the longest of all producers, so a second one that waits lengthens its tail.
+# 24 runs cannot decide, and 1,000 runs call this change mixed.
 runs=96 variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'

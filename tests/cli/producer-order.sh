@@ -53,6 +53,27 @@ for kind in produce produce_reply; do
     holds "a dropped $kind costs a new connection and no timeout" stalls 0 3 --set 'clients[0].at=c1' \
         --set 'timeline=[{"at": "10s", "for": "50ms", "do": "drop", "kinds": "'$kind'"}]'
 done
-holds "batches that timed out together are retried together, so one ISR check frees all" \
-    stalls 0 45 --set replication.factor=3 --set duration=62s \
-    --set 'timeline=[{"at": "10s", "do": "partition", "sides": [["b1"], ["b2", "b3"]]}]'
+
+cut=(--set replication.factor=3 --set duration=62s
+    --set 'timeline=[{"at": "10s", "do": "partition", "sides": [["b1"], ["b2", "b3"]]}]')
+holds "after a timeout the broker reads one more request of the closed connection" \
+    traced 'map(select(.kind == "produce" and .at_ns > 39e9))[0].record == "delivered"' "${cut[@]}"
+holds "  so one ISR check frees both partitions of each leader" stalls 0 45 "${cut[@]}"
+holds "batches that timed out together back off separately" \
+    traced 'map(select(.record == "sent" and .to == "b1" and .at_ns > 39e9))[:2] | length == 2 and
+        (.[0].at_ns < .[1].at_ns or .[0].index == .[1].index)' "${cut[@]}"
+holds "a crash just after the last answer does not break a later connection" \
+    traced 'any(.record == "acked" and .at_ns == 25.002e9) and all(.record != "lost")' \
+    --set acks=1 --set replication.factor=1 --set 'topics[0].partitions=1' --set 'clients[0].produce.every=10s' \
+    --set network.transport=messages --set 'timeline[0].at=25001500us' --set 'timeline[0].for=1s'
+
+holds "--set takes buffer.memory in bytes" \
+    stalls 6 15 "${pause[@]}" --set buffer.memory=262144 --set 'clients[0].produce.size=8kB'
+holds "--set takes delivery.timeout.ms" \
+    traced 'any(.record == "produce_given_up")' --set replication.factor=1 --set delivery.timeout.ms=31000
+plan far "$(jq 'del(.timeline) | .network.latency = "40ms"' "$folder/kill.json")"
+"$program" explain "$folder/far.json" --set buffer.memory=16KiB >"$folder/out"
+holds "explain advises a larger buffer if it was full" advised 1 "buffer.memory = 33554432"
+"$program" baseline save "$folder/far.json" --runs 24 >/dev/null 2>&1
+expect "a baseline accepts a larger buffer" 0 "$program" baseline check "$folder/far.json" --set buffer.memory=64MiB
+expect "  and stops one that is too small" 1 "$program" baseline check "$folder/far.json" --set buffer.memory=16KiB

@@ -20,8 +20,8 @@ bool baseline_exists(const char *scenario)
  * change to judge, and has_less_load compares when it sends. */
 static void drop_client_settings(cJSON *root, uint32_t count)
 {
-    static const char *const keys[] = {"acks",  "timeout", "give_up", "ask",
-                                       "every", "from",    "until"};
+    static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
+                                       "ask",  "every",   "from",    "until"};
     if (count == 0)
         cJSON_DeleteItemFromObjectCaseSensitive(root, "clients");
     cJSON *clients = cJSON_GetObjectItemCaseSensitive(root, "clients");

@@ -27,7 +27,6 @@ static void producer_open(struct world *world, uint32_t number)
     }
     producer->sequence = 0;
     producer->changed = (struct raft_set){0};
-    producer->backoff = (struct shared_backoff){0};
     producer->free_batches = (uint32_t)max_u64(1, plan->buffer_bytes / batch_buffer_bytes(plan));
     producer->blocked = (struct blocked_records){.timer_ns = NS_MAX};
     for (size_t i = 0; i < pipelines; i++)
@@ -253,6 +252,7 @@ static void unblock(struct world *world, struct producer *producer)
     while (blocked->oldest) {
         uint32_t record = blocked->oldest, next = record_of(world, record)->next;
         if (!append(world, producer, record)) {
+            blocked->ever = true;
             if (world->state.now_ns < blocked->since_ns + BLOCK_MAX_NS) {
                 client_arm(world, &blocked->timer_ns, blocked->since_ns + BLOCK_MAX_NS,
                            timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
@@ -383,20 +383,6 @@ struct blockage producer_blockage(const struct world *world, uint32_t record)
 
 /* ---- answers ---- */
 
-/* Batches that fail together are retried together. Kafka draws the jitter anew at every check
- * (shouldBackoff), so by the time that one batch passes all checks, the others usually do too. */
-static void back_off(const struct world *world, struct producer *producer,
-                     struct record_queue *backlog)
-{
-    uint64_t now_ns = world->state.now_ns;
-    uint32_t failures = ++backlog->failures;
-    if (producer->backoff.from_ns != now_ns || producer->backoff.failures != failures)
-        producer->backoff = (struct shared_backoff){
-            now_ns, now_ns + client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, failures),
-            failures};
-    backlog->retry_ns = producer->backoff.to_ns;
-}
-
 /* The record is sent again. Only a broker that does not lead makes the producer doubt its metadata.
  * A dial that fails is no try of the records: only the connection backs off. */
 static void on_failed(struct world *world, struct producer *producer, uint32_t record,
@@ -407,7 +393,9 @@ static void on_failed(struct world *world, struct producer *producer, uint32_t r
         backlog->unsent = record;
     if (record == backlog->oldest && backlog->known.leader == broker &&
         producer->client.links[broker].greeted)
-        back_off(world, producer, backlog);
+        backlog->retry_ns =
+            world->state.now_ns +
+            client_backoff_ns(&producer->client, RETRY_BACKOFF_NS, ++backlog->failures);
     if (answer != ANSWER_NOT_LEADER)
         return;
     if (backlog->hinted.leader && backlog->hinted.epoch > backlog->known.epoch)
@@ -454,6 +442,8 @@ static void complete_request(struct world *world, struct producer *producer, uin
     }
     uint32_t count = --producer->client.links[broker].requests;
     memmove(requests, requests + 1, count * sizeof *requests);
+    if (count == 0)
+        producer->pipelines[broker].broken = false;
     raft_set_add(&producer->changed, broker);
 }
 
@@ -464,13 +454,15 @@ static void take_back_requests(struct world *world, struct producer *producer, u
         complete_request(world, producer, broker, false);
     while (link->answered < link->sent)
         link_answered(world, &producer->client, broker);
-    producer->pipelines[broker].broken = false;
 }
 
 static void backlogs_disconnect(struct world *world, uint32_t number, uint32_t broker)
 {
-    take_back_requests(world, producer_of(world, number), broker);
-    run_sender(world, producer_of(world, number));
+    struct producer *producer = producer_of(world, number);
+    if (timeout_ns(producer, broker) <= world->state.now_ns)
+        pipeline_time_out(world, producer, broker);
+    take_back_requests(world, producer, broker);
+    run_sender(world, producer);
 }
 
 /* A real producer keeps its batches until a broker has greeted it, so they can still go to a new
@@ -549,19 +541,15 @@ static void on_due(struct world *world, struct producer *producer, uint32_t brok
         if (timeout_ns(producer, broker) <= world->state.now_ns)
             link_close(world, &producer->client, broker);
         raft_set_add(&producer->changed, broker);
-        run_sender(world, producer);
     } else if (index == BLOCKED_TIMER) {
         take_timer(world, &producer->blocked.timer_ns);
-        run_sender(world, producer);
     } else if (take_timer(world, &producer->backlogs[index].timer_ns)) {
         struct record_queue *backlog = &producer->backlogs[index];
         while (expiry_ns(world, producer, backlog) <= world->state.now_ns)
             finish(world, producer, backlog, PRODUCE_UNKNOWN, RAFT_NONE);
         review(world, producer, backlog);
-        /* The sender runs after the other backlogs' timers of this instant. */
-        queue_push(&world->queue, world->state.now_ns,
-                   timer_event(producer, RAFT_NONE, BLOCKED_TIMER));
     }
+    run_sender(world, producer);
 }
 
 static void on_answer(struct world *world, struct producer *producer, const struct event *event)

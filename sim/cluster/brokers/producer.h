@@ -54,12 +54,7 @@ struct blocked_records {
     uint32_t oldest, newest; /* oldest 0: none */
     uint64_t since_ns;       /* when that call began */
     uint64_t timer_ns;       /* of the next ANSWER_DUE; NS_MAX: none */
-};
-
-/* The back-off that a producer drew last. */
-struct shared_backoff {
-    uint64_t from_ns, to_ns;
-    uint32_t failures;
+    bool ever;               /* a record has had to wait in this run */
 };
 
 struct producer {
@@ -70,7 +65,6 @@ struct producer {
     struct pipeline *pipelines;    /* [broker] */
     struct raft_set changed;       /* brokers whose pipelines have changed since run_sender */
     struct blocked_records blocked;
-    struct shared_backoff backoff;
 };
 
 static inline struct producer *producer_of(const struct world *world, uint32_t number)
@@ -107,6 +101,8 @@ void pipeline_carry(struct world *world, const struct request *request, uint32_t
 struct request *pipeline_find(const struct producer *producer, const struct event *event);
 /* ANSWER_REQUEST. */
 void pipeline_arrive(struct world *world, struct producer *producer, struct event *event);
+/* The oldest request has timed out, and the producer is closing the connection. */
+void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker);
 /* ANSWER_LOST. The request's timeout runs on. */
 void pipeline_retransmit(struct world *world, const struct producer *producer,
                          struct request *request, uint32_t broker);

@@ -149,6 +149,19 @@ void pipeline_arrive(struct world *world, struct producer *producer, struct even
     handle(world, node, request->first);
 }
 
+/* A request carries its timeout, so the broker stops waiting at about the same time
+ * (DelayedProduce). The broker then reads the next request from its socket, and notices that the
+ * connection is closed only when it answers that one. */
+void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker)
+{
+    const struct pipeline *pipeline = &producer->pipelines[broker];
+    const struct request *next = &pipeline->requests[1];
+    struct node *node = &world->nodes[broker];
+    if (next < end_of(producer, broker) && pipeline->requests[0].stage == REQUEST_HANDLED &&
+        next->stage == REQUEST_QUEUED && !pipeline->broken && node->state.holds == 0)
+        handle(world, node, next->first);
+}
+
 static void answer_if_done(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct request *request = producer->pipelines[broker].requests;

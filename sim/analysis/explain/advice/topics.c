@@ -5,6 +5,7 @@
 
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/base/quantity.h"
+#include "sim/cluster/brokers/producer.h"
 
 static bool of_kafka(const struct scenario *scenario)
 {
@@ -286,6 +287,26 @@ static void add_timeouts(struct cures *cures, bool longer)
     }
 }
 
+static void add_buffers(struct cures *cures)
+{
+    static const struct cure_kind kind = {
+        EFFORT_NUMBER, 0,
+        "Enlarge the producer's buffer: new records had to wait because it was full",
+        "a full producer buffer", "the producer uses more memory"};
+    enum { DEFAULT_MIB = 32, MOST_MIB = 1024, GROWTH = 8 };
+    const struct brokers *brokers = cures->run->cluster->brokers;
+    struct cure *cure = cure_add(cures, &kind);
+    for (uint32_t i = 0; brokers && i < brokers->producer_count; i++) {
+        if (!brokers->producers[i].blocked.ever)
+            continue;
+        uint64_t mib = cures->scenario->clients[i].buffer_bytes * GROWTH >> 20;
+        mib = min_u64(max_u64(mib, DEFAULT_MIB), MOST_MIB);
+        cure_set(cure, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
+        if (of_kafka(cures->scenario))
+            cure_say(cure, own, "buffer.memory = %" PRIu64, mib << 20);
+    }
+}
+
 void cures_of_clients(struct cures *cures)
 {
     static const struct cure_kind all = {EFFORT_SETTING, KEEPS_DATA,
@@ -302,4 +323,5 @@ void cures_of_clients(struct cures *cures)
         cure_say(cure, own, "acks = all for the producer");
     add_timeouts(cures, false);
     add_timeouts(cures, true);
+    add_buffers(cures);
 }
