@@ -129,11 +129,8 @@ void connections_complete(struct scenario *scenario)
         connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {
         struct channel_rule rule = common_channels[i];
-        if (rule.of_session && scenario->elector_options.timeout_ns) {
+        if (rule.of_session && scenario->elector_options.timeout_ns)
             rule.timeout_ns = min_u64(rule.timeout_ns, broker_heartbeat_timeout_ns(scenario) + 1);
-            /* An expired heartbeat also aborts its dial (NodeToControllerRequestThread). */
-            rule.dial_ns = min_u64(rule.dial_ns, rule.timeout_ns);
-        }
         add_channel(connections, rule);
     }
     for (const struct channel_rule *row = connections->style->channels; row->name; row++) {
