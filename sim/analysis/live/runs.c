@@ -213,6 +213,9 @@ static void advance_batch(struct pool *pool)
 static bool was_disturbed(const struct live_study *study, const struct run_summary *outcome,
                           size_t calm_before)
 {
+    /* A JVM answers its first requests slowly in a batch of any size. */
+    if (study->plan.server->system->starts_slowly)
+        return outcome->spoiled;
     size_t calm = figure_named("calm_wait_ms");
     double noise_ms = value_ms(outcome->lateness.max_ns).number;
     if (study->real[calm].count > calm_before && study->simulated[calm].count)
