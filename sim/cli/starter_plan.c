@@ -8,7 +8,6 @@
 
 /* Between two writes of the client, unless metrics say how often the real log was synced. */
 #define EVERY_NS (100 * NS_PER_MS)
-#define SLOW_SYNC_NS (200 * NS_PER_MS)
 #define RESTART_NS (3 * NS_PER_S)  /* from SIGTERM to the next start */
 #define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
 
@@ -111,6 +110,13 @@ static void add_begin(struct text *text, const char *when, uint64_t first_ns, ui
              duration_write(first_ns + spread_ns).text, when ? "\n     " : " ");
 }
 
+/* A hashicorp/raft leader's reply can wait for many syncs, and must still come within the client's
+ * timeout. */
+static uint64_t slow_sync_ns(const struct starter *given)
+{
+    return (given->setup.options.host.applies_between_writes ? 40 : 200) * NS_PER_MS;
+}
+
 /* Writes the fault's action and closes the item that add_begin opened. `node` is the target of a
  * crash or a partition. */
 static void add_fault(struct text *text, const struct starter *given, const char *node,
@@ -122,7 +128,7 @@ static void add_fault(struct text *text, const struct starter *given, const char
         text_add(text, "\"do\": \"loss\", \"probability\": 0.05");
     else if (given->fault == STARTER_SLOW_DISK)
         text_add(text, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%s\"",
-                 duration_write(SLOW_SYNC_NS).text);
+                 duration_write(slow_sync_ns(given)).text);
     else if (given->fault == STARTER_ZONE) /* a machine without power resets no connection */
         text_add(text, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true",
                  failing_zone(given));
@@ -159,7 +165,7 @@ static void describe(struct text *text, const struct starter *given)
     else if (given->fault == STARTER_SLOW_DISK)
         text_add(text, "each sync of the %s takes %s for a while",
                  given->brokers ? "active controller" : "leader",
-                 short_duration(SLOW_SYNC_NS).text);
+                 short_duration(slow_sync_ns(given)).text);
     else if (given->fault == STARTER_ZONE && failing_zone(given) == given->zones.names[0])
         text_add(text, "zone %s loses power", given->zones.names[0]);
     else if (given->fault == STARTER_ZONE)

@@ -37,6 +37,10 @@ metrics "a Nomad leader's replies wait for its next write, which makes an outage
     '."client.outage_ms" >= 1200 and ."outage.total_ms" >= 1200' nomad
 metrics "  but not without applies_between_writes" \
     '."client.outage_ms" < 700 and ."outage.total_ms" == 0' nomad --set cluster.raft.applies_between_writes=false
+always=(--set 'timeline=[]' --set 'clients[0].propose.every=20ms')
+metrics "  and both syncs of a write count towards its 25 ms" '."client.outage_ms" > 160' nomad "${always[@]}" --set disk.fsync=20ms
+"$program" explain "$folder/nomad.json" --runs 1 "${always[@]}" --set disk.fsync=150ms >"$folder/out"
+tells "explain advises a faster disk for such outages" "Use faster, healthy disks"
 
 cluster etcd etcd-3.6 "$slow"': "800ms"'
 metrics "etcd is down while its database delays all replies for over a second" '."outage.total_ms" > 6000' etcd

@@ -116,12 +116,15 @@ static void put_options(struct draft *draft)
     put_favourites(draft);
     for (size_t i = 0; i < option_count(); i++) {
         struct dice before = draft->dice;
+        const char *name = option_at(i)->name;
+        bool own_dice =
+            strcmp(name, "apply_syncs") == 0 || strcmp(name, "applies_between_writes") == 0;
+        if (own_dice)
+            draft->dice.key = chance_draw(~before.key, i);
         if (once_in(draft, rarity))
             draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
         /* Users keep schedule numbers. An option newer than those must not shift later draws. */
-        const char *name = option_at(i)->name;
-        if (strcmp(name, "batch_interval") == 0 || strcmp(name, "apply_syncs") == 0 ||
-            strcmp(name, "applies_between_writes") == 0)
+        if (own_dice || strcmp(name, "batch_interval") == 0)
             draft->dice = before;
     }
 }

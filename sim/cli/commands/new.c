@@ -273,7 +273,7 @@ static const struct usage usage = {
     .examples = "faults:  crash            the leader crashes (for Kafka, a broker)\n"
                 "         partition        the leader (for Kafka, a broker) is cut off\n"
                 "         loss             all links lose 5 % of their packets\n"
-                "         slow-disk        each sync of the leader or controller takes 200 ms\n"
+                "         slow-disk        the leader's syncs take 200 ms (hashicorp/raft: 40)\n"
                 "         zone             the leader's zone loses power (Kafka: the first zone)\n"
                 "         rolling-restart  each node in turn gets SIGTERM and starts again\n"
                 "\n"

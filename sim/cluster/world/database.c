@@ -71,8 +71,9 @@ static void begin_commit(struct world *world, struct node *node)
 static bool loop_is_writing(const struct world *world, const struct node *node)
 {
     const struct disk *disk = &node->state.disk;
+    uint64_t fast_ns = FAST_COMMIT_NS / (disk->syncs_left + 1U); /* for the syncs begun so far */
     if (!node->state.host.applies_between_writes || node->state.role != RAFT_LEADER ||
-        disk->batch == 0 || (disk->stalls == 0 && disk->due_ns - disk->began_ns <= FAST_COMMIT_NS))
+        disk->batch == 0 || (disk->stalls == 0 && disk->due_ns - disk->began_ns <= fast_ns))
         return false;
     uint64_t key = rng_key(world->seed, RNG_DISK, node->state.id, 0);
     return disk->began_ns < world->state.now_ns || chance_draw(key, SELECT_DRAWS + disk->sync) & 1;

@@ -147,7 +147,10 @@ static void mend_disks(struct cures *cures)
     struct cure *cure = mend_items(cures, DISKS);
     if (cures->aim->of_partitions)
         cure_say(cure, does, "Use faster, healthy disks: a slow or stalled disk holds up its node");
-    if (!is_slow(cures, fsync))
+    /* Such a leader can put off its replies for many writes in a row. */
+    bool adds_up = cures->scenario->nodes[1].host.applies_between_writes &&
+                   distribution_median(fsync) > FAST_COMMIT_NS / 2;
+    if (!is_slow(cures, fsync) && !adds_up)
         return;
     uint64_t fast_ns = min_u64(least_election_ns(cures->options) / 10, FAST_WRITE_NS);
     cure_set(cure, "disk.fsync=%s",
