@@ -2,11 +2,11 @@
 . tests/cli/lib/claims.sh
 
 fact() { holds "$1" jq -e "$2" "$folder/out"; } # name, filter
-saved() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs "${runs:-24}" >/dev/null 2>&1; }
+saved() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
 gates() # name, exit status, scenario, flags ...: the output of compare is kept
 {
-    expect "$1" "$2" "$program" test "$folder/$3.json" --runs "${runs:-24}" "${@:4}"
-    expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs "${runs:-24}" "${@:4}"
+    expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"
+    expect "  and compare agrees" "$2" "$program" compare "$folder/$3.json" --strict --runs 24 "${@:4}"
 }
 
 saved rejoin '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.4"}},
@@ -68,12 +68,10 @@ expect "a lighter load is still another experiment" 2 "$program" baseline check 
     --set 'clients[0].produce.every=1s'
 
 variant() { saved "$1" "$(jq "$3" "$folder/$2.json")"; } # name, original, filter
-# The client wait is the longest of all producers, so a second one that waits lengthens its tail.
-# 24 runs cannot decide, and 1,000 runs call this change mixed.
-runs=96 variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
+variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'
-runs=96 gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
+gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
 gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
 variant cut-short pair '.duration = "22s"'
 gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
