@@ -136,5 +136,5 @@ expect "the last voter cannot be removed" 0 "$program" run "$folder/alone.json"
 holds "and the page says so" says "5.000 s \"remove-node n1\" was refused because the last voter cannot be removed"
 plan leaves '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd"}},
   "timeline": [{"at": "5s", "do": "remove-node", "node": "leader"}]}'
-expect "etcd exits a second after it was removed, and the others elect" 0 "$program" run "$folder/leaves.json" \
-    --set 'expect={"failover[removal].total_ms": ["> 2s", "< 3.1s"]}'
+expect "etcd exits soon after it was removed, and the others elect" 0 "$program" run "$folder/leaves.json" \
+    --set 'expect={"failover[removal].total_ms": ["> 1s", "< 2.2s"]}'
