@@ -78,6 +78,9 @@ for end in 'timeline[0].for=80s' 'clients[2].consume.until=90s'; do
 done
 run_has "a brief silence of the coordinator is no harm" 'light == "green"' "${silent[@]}" 'timeline[0].for=8s'
 
+run_has "a partition that stays unwritable keeps its consumers waiting" \
+    'm["consume.stall_ms"] > 29000 and m["consume.stalled_partitions"] == 6' 'topics[0].min_insync_replicas=3' 'timeline[0].do=stop'
+
 for at in 25s 37s; do
     run_has "a pause at $at is an ordinary failover, wherever the run ends" 'light == "green"' \
         "timeline[0].at=$at" 'timeline[0].do=pause'

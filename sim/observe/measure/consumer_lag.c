@@ -98,3 +98,12 @@ uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_stat
             return lag->items[i].produced_ns;
     return NS_MAX;
 }
+
+uint64_t lag_pending_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
+{
+    for (size_t i = lag->first; i < lag->end; i++)
+        if (lag->items[i].produced_ns != NS_MAX &&
+            produced_at(cluster->brokers, lag->items[i].number)->outcome == PRODUCE_PENDING)
+            return lag->items[i].produced_ns;
+    return NS_MAX;
+}

@@ -26,5 +26,7 @@ uint64_t lag_receive(struct consumer_lag *lag, const struct cluster_state *clust
                      uint32_t number);
 /* Returns when the oldest record that is stored was produced, or NS_MAX. */
 uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster);
+/* The same for the oldest record that its producer is still trying to deliver. */
+uint64_t lag_pending_ns(const struct consumer_lag *lag, const struct cluster_state *cluster);
 
 #endif

@@ -426,12 +426,16 @@ static void open_consumers(struct service *service)
                       (struct subscription){.observe = observe_consumers, .state = service});
 }
 
+/* A record that is not stored yet counts too. Otherwise an outage that never ends would look
+ * shorter than one that does. */
 static void finish_consumer(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
     const struct consumer_flow *flow = &service->consumers[number];
+    uint64_t oldest_ns =
+        min_u64(lag_oldest_ns(&flow->lag, cluster), lag_pending_ns(&flow->lag, cluster));
     struct interval wait = {
-        wait_start_ns(flow, lag_oldest_ns(&flow->lag, cluster)),
+        wait_start_ns(flow, oldest_ns),
         min_u64(cluster->now_ns, cluster->scenario->clients[flow->client - 1].until_ns)};
     if (wait.to_ns < cluster->now_ns)
         coordinator_wait_end(&service->coordinators[flow->client - 1], wait.to_ns);
@@ -439,11 +443,9 @@ static void finish_consumer(struct service *service, uint32_t number)
         return;
     service->any[FLOW_CONSUMER] = true;
     measure_wait(service, FLOW_CONSUMER, wait);
-    list_wait(service,
-              (struct service_wait){wait.from_ns,
-                                    wait.to_ns,
-                                    {number, FLOW_CONSUMER},
-                                    .open = consumer_waits_since_ns(service, number) != NS_MAX});
+    bool open = wait.to_ns == cluster->now_ns || consumer_waits_since_ns(service, number) != NS_MAX;
+    list_wait(service, (struct service_wait){
+                           wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
 }
 
 static void close_consumers(struct service *service)
