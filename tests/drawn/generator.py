@@ -20,7 +20,7 @@ OPTION_NEEDS = {"priority": {"flavor": "raft-rs"}, "read_lease": {"read": "lease
                 "leader_writes_first": {"async_storage": False}}
 # These need topics, which the schema does not say.
 BROKER_ACTIONS = {"heartbeat-stop"}
-BROKER_MESSAGES = re.compile("broker_|replicate|produce|fetch|alter_partition|metadata(_reply)?$")
+BROKER_MESSAGES = re.compile("broker_|replicate|produce|consume|group|fetch|alter_partition|metadata(_reply)?$")
 # A scenario may be large in one of these, with at most so many.
 LARGE = {"nodes": 130, "items": 150, "clients": 80, "topics": 70, "partitions": 300, "windows": 100,
          "expectations": 120, "links": 70, "zones": 30, "names": 0}
@@ -358,7 +358,9 @@ class Draw:
         given: dict = dict.fromkeys(["propose", "read", "produce", "consume"])
         if kinds == ["produce"]:
             timeout, give_up = self.a_range() if self.maybe(0.5) else (None, None)
-            given |= {"produce": self.requests("produce", timeout=timeout, give_up=give_up), "timeout": None}
+            buffer = self.chance.choice([None, None, "80KiB", "2MiB"])
+            given |= {"produce": self.requests("produce", timeout=timeout, give_up=give_up, buffer=buffer),
+                      "timeout": None}
         else:
             given |= {kind: self.requests(kind) for kind in kinds}
         self.reads |= "read" in kinds
