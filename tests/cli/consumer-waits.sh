@@ -73,6 +73,8 @@ run_has "a distant consumer that keeps up has none" 'light == "green"' "${far[@]
 silent=(duration=120s 'clients[2].at=n3' 'timeline[0]={"at": "10s", "do": "drop", "kinds": ["group"]}')
 run_has "a group that cannot reach its coordinator is unserved" \
     '"group g2 could not commit" in harms["clients-unserved"]' "${silent[@]}"
+run_has "frequent waits for the coordinator are an outage" '"client-outage" in harms' duration=300s 'clients[2].at=n3' \
+    'timeline=[]' 'chaos=[{"every": "40s", "until": "250s", "do": "drop", "kinds": ["group"], "for": "30s"}]'
 for end in 'timeline[0].for=80s' 'clients[2].consume.until=90s'; do
     run_has "that outage still counts after $end" '"group g2 could not commit" in harms["client-outage"]' "${silent[@]}" "$end"
 done

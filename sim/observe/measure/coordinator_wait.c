@@ -19,6 +19,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (record->message == RAFT_MSG_GROUP) {
         wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
+        struct intervals *all = &wait->answered;
+        if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S) {
+            all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+            all->items[all->count++] = (struct interval){wait->since_ns, cluster->now_ns};
+        }
         coordinator_wait_end(wait, cluster->now_ns);
     }
 }

@@ -403,6 +403,7 @@ static void open_consumers(struct service *service)
     const struct scenario *scenario = service->cluster->scenario;
     size_t room = 0;
     service->coordinators = coordinator_waits_open(service->cluster);
+    service->coordinator_count = scenario->client_count;
     for (uint32_t client = 1; client <= scenario->client_count; client++) {
         const struct client_plan *plan = &scenario->clients[client - 1];
         const struct metadata_topic *topic = &scenario->topics[plan->topic];
@@ -453,6 +454,8 @@ static void close_consumers(struct service *service)
     while (service->consumer_flows)
         free(service->consumers[--service->consumer_flows].lag.items);
     free(service->consumers);
+    while (service->coordinator_count)
+        intervals_close(&service->coordinators[--service->coordinator_count].answered);
     free(service->coordinators);
     service->consumers = NULL;
     service->coordinators = NULL;

@@ -119,6 +119,7 @@ struct service {
     struct consumer_flow *consumers; /* by client, then by partition */
     uint32_t consumer_flows;
     struct coordinator_wait *coordinators; /* [client - 1]; NULL: there is no consumer */
+    uint32_t coordinator_count;
     struct service_wait *waits; /* those of LONG_WAIT_NS or more, in the order of their ends */
     uint64_t (*longest_ns)[FLOW_KINDS]; /* of waits: [0] in the run, [1 + window] */
     size_t wait_count, wait_room, client_room, partition_room, window_room;

@@ -116,12 +116,17 @@ static void judge_gaps(struct search *search, const struct partition_gap *gaps, 
 static void judge_coordinators(struct search *search, const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++)
-        if (flow_consumer(scenario, id))
-            judge(search, &search->series[id.number][id.kind],
-                  service->coordinators[id.number - 1].longest,
-                  (struct harm_sign){.subject = flow_subject(id),
-                                     .limit_ns = flow_limit_ns(search->view, id)});
+    for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
+        if (!flow_consumer(scenario, id))
+            continue;
+        const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
+        struct harm_sign sign = {.subject = flow_subject(id),
+                                 .limit_ns = flow_limit_ns(search->view, id)};
+        struct outage_series alone = {0}, repeated = {0};
+        judge(search, &alone, wait->longest, sign);
+        for (size_t i = 0; i < wait->answered.count; i++)
+            judge(search, &repeated, wait->answered.items[i], sign);
+    }
 }
 
 /* The count is 1 for one long outage. Otherwise the length is that of so many together. */
