@@ -357,6 +357,7 @@ static bool read_file(struct deployment *deployment, struct deployed_file *found
     }
     if (ok && found) {
         found->is_empty = !any;
+        found->shape = lookup->shape;
         text_escape(&found->summary, lookup->file);
         text_add(&found->summary, ": %s", text_of(&told));
     }
@@ -405,6 +406,25 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
     text_close(&deployment->overridden);
     free(deployment);
     free(path);
+    return ok;
+}
+
+bool deployed_read_shape(const char *preset, const char *file, struct cluster_shape *shape,
+                         struct error *error)
+{
+    struct json json = {.file = "", .root = cJSON_Parse("{\"topics\": []}")};
+    struct deployment *deployment = allocate(1, sizeof *deployment);
+    struct text text = {0};
+    *deployment = (struct deployment){.json = &json, .lookup = {.file = file, .preset = preset}};
+    want_settings(deployment);
+    bool ok = saved_read(file, FILE_MAX, &text, error) &&
+              lookup_run(&deployment->lookup, text_of(&text), error);
+    *shape = deployment->lookup.shape;
+    lookup_close(&deployment->lookup);
+    free(deployment->topics);
+    free(deployment);
+    text_close(&text);
+    json_close(&json);
     return ok;
 }
 

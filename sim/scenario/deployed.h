@@ -8,6 +8,7 @@
 #define SIM_SCENARIO_DEPLOYED_H
 
 #include "sim/base/json.h"
+#include "sim/config/lookup/shape.h"
 #include "sim/scenario/system_settings.h"
 
 /* How the change begins that --settings FILE makes. */
@@ -17,6 +18,7 @@
 struct deployed_file {
     struct text summary; /* "etcd.yaml: election-timeout = 5000 (line 3)" */
     bool is_empty;       /* it has no known setting; only the command line may name such a file */
+    struct cluster_shape shape;
 };
 
 /* Replaces cluster.raft.settings by the raft options that it stands for, so that the scenario's
@@ -25,6 +27,10 @@ bool deployed_read(struct json *json, struct deployed_file *found, struct error 
 /* The same. `values` (or NULL) gets the file's value of each setting that it does not have yet. */
 bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_SETTINGS_MAX],
                           struct deployed_file *found, struct error *error);
+
+/* Reads only the shape that a file states, without a scenario. */
+bool deployed_read_shape(const char *preset, const char *file, struct cluster_shape *shape,
+                         struct error *error);
 
 /* Is the change NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a system's own name of a
  * setting and no raft option? */

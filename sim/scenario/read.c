@@ -346,6 +346,10 @@ bool scenario_read(struct scenario *scenario, const char *file, const struct set
               bind_scenario(scenario, &json, error);
     scenario->deployed = deployed.summary.data;
     scenario->deployed_is_empty = deployed.is_empty;
+    if (scenario->deployed) {
+        scenario->deployed_shape = allocate(1, sizeof deployed.shape);
+        *scenario->deployed_shape = deployed.shape;
+    }
     json_close(&json);
     return ok;
 }
@@ -411,5 +415,6 @@ void scenario_close(struct scenario *scenario)
     free(scenario->description);
     free(scenario->preset);
     free(scenario->deployed);
+    free(scenario->deployed_shape);
     *scenario = (struct scenario){0};
 }

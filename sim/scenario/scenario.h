@@ -229,6 +229,7 @@ struct scenario {
     const char *kraft_lacks; /* why a KRaft preset runs on the ordinary core; NULL: none does */
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
     bool deployed_is_empty;
+    struct cluster_shape *deployed_shape; /* what that file states, or NULL */
     bool names_leader_zone; /* some action has the target zone:leader */
     uint32_t zone_count;
     struct zone *zones;

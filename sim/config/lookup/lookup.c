@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sim/base/escape.h"
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
@@ -301,9 +302,11 @@ static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *
     struct map listed = {0};
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
-        if (mention->setting == MENTION_UNKNOWN &&
-            !owners_other(&walk->owners, mention->owner, false) &&
-            *map_put(&listed, name_hash(mention->word), 0, i) == i)
+        if (mention->setting != MENTION_UNKNOWN ||
+            owners_other(&walk->owners, mention->owner, false))
+            continue;
+        shape_leave_out(&lookup->shape, mention->word, mention->value, mention->line);
+        if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
             lookup_leave_out(lookup, mention->word, mention->line, "");
     }
     map_close(&listed);
@@ -361,6 +364,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);
     lookup->outline.file = lookup->file;
+    escape_into(lookup->shape.file, sizeof lookup->shape.file, lookup->file);
     struct parse parse = {.outline = &lookup->outline,
                           .source = excerpt_of_file(&lookup->outline, text),
                           .error = error};

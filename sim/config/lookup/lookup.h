@@ -5,6 +5,7 @@
 #ifndef SIM_CONFIG_LOOKUP_LOOKUP_H
 #define SIM_CONFIG_LOOKUP_LOOKUP_H
 
+#include "sim/config/lookup/shape.h"
 #include "sim/config/lookup/walk.h"
 
 /* With this text a file says that it is meant to set nothing. */
@@ -33,6 +34,7 @@ struct lookup {
     struct text unused; /* "snapshot-count (line 2), heartbeat-interval (line 7, of worker)" */
     size_t unused_count;
     uint32_t defaults_line; /* of DEFAULTS_MARK; 0: the file has none */
+    struct cluster_shape shape;
     struct outline outline;
 };
 

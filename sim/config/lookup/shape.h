@@ -1,0 +1,65 @@
+/* The shape of the cluster that a settings file states. A shape owns no memory, and {0} states
+ * nothing. */
+#ifndef SIM_CONFIG_LOOKUP_SHAPE_H
+#define SIM_CONFIG_LOOKUP_SHAPE_H
+
+#include "sim/base/text.h"
+
+enum shape_part {
+    SHAPE_VOTERS,   /* for Kafka, the controllers */
+    SHAPE_BROKERS,  /* including those that are also controllers */
+    SHAPE_COMBINED, /* 1: the controllers are also brokers; 0: they are separate */
+    SHAPE_ZONES,    /* or racks */
+    SHAPE_REPLICAS,
+    SHAPE_MIN_ISR,
+    SHAPE_OFFSETS_REPLICAS,
+    SHAPE_PARTS
+};
+
+enum shape_state {
+    SHAPE_NOT_STATED,
+    SHAPE_STATED,
+    SHAPE_DEFAULT,   /* the file is a whole configuration and omits the key, so there is no line */
+    SHAPE_AT_LEAST,  /* the value is only a lower bound, as a list of addresses to join is */
+    SHAPE_UNREADABLE /* a template, a variable or a contradiction; there is no value */
+};
+
+struct shape_fact {
+    enum shape_state state;
+    uint32_t value; /* may be more than raftsim can simulate */
+    uint32_t line;
+    char key[64];
+    char why[120]; /* if it is unreadable, a phrase that follows the key: "depends on a variable" */
+};
+
+enum { UNSIMULATED_MAX = 64 };
+
+struct unsimulated_setting {
+    char key[80], value[80]; /* long ones are shortened */
+    uint32_t line;
+    uint64_t hash; /* of all values that the file gives to the key */
+};
+
+struct cluster_shape {
+    char file[256];
+    struct shape_fact facts[SHAPE_PARTS];
+    /* Settings that seem to affect elections or replication, but are not simulated. They include
+     * each fact that is unreadable, only a bound, or overridden by the scenario. */
+    struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
+    uint32_t unsimulated_count;
+};
+
+static inline bool shape_is_known(const struct shape_fact *fact)
+{
+    return fact->state == SHAPE_STATED || fact->state == SHAPE_DEFAULT;
+}
+
+/* Notes a setting that is not simulated. `value` may be NULL. */
+void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value,
+                     uint32_t line);
+/* Adds the unsimulated settings in which two files differ, as in "replica.fetch.wait.max.ms (500 to
+ * 900), quorum-read (not set to true)", and returns their number. Either shape may be NULL. */
+uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
+                               struct text *text);
+
+#endif
