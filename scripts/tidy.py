@@ -25,6 +25,7 @@ LAYERS = """
     sim/analysis/explain sim/analysis/explain/trials
     sim/analysis/explain/advice sim/analysis/explain/page/picture
     sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
+    sim/analysis/starter
     sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
     sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
     sim/analysis/report sim/analysis/report/charts

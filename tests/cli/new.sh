@@ -61,7 +61,7 @@ refused "the leader's zone without zones" "needs cluster.zones" run scenarios/le
 "$program" new --nodes 3 --zones 2 --fault zone >"$folder/two.json" 2>/dev/null
 "$program" explain "$folder/two.json" --runs 2 >"$folder/out"
 tells "advice can move a node out of a listed zone" "Move a voter to a third site"
-refused "an unknown fault" "expected crash, partition, loss" new --fault fire
+refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 
 # ---- the schema for editors ----
 

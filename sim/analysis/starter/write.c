@@ -1,11 +1,12 @@
-#include "sim/cli/starter.h"
-
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/base/system.h"
+#include "sim/scenario/bind.h"
 
 /* Adds every step-th name from the first on: "n1", "n4". */
 static void add_names(struct text *text, char letter, uint64_t first, uint64_t step, uint64_t count)
@@ -116,15 +117,15 @@ static void add_network(struct text *text, const struct starter *given)
 {
     bool real = strcmp(given->preset->name, "paper") != 0;
     text_add(text, "  \"network\": {%s, ", real ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
-    if (given->metrics) {
+    if (given->rtt) {
         text_add(text, "\"rtt\": ");
-        add_histogram(text, text_of(&given->rtt));
+        add_histogram(text, given->rtt);
     } else {
         add_latency(text, given->zones.longest_ns);
     }
     if (!given->changes.count) /* an invented loss must not explain measured elections */
         text_add(text, ", \"loss\": 0.001");
-    if (!given->metrics)
+    if (!given->rtt)
         add_links(text, given);
     text_add(text, "},\n");
 }
@@ -132,8 +133,8 @@ static void add_network(struct text *text, const struct starter *given)
 static void add_disk(struct text *text, const struct starter *given)
 {
     text_add(text, "  \"disk\": {\"fsync\": ");
-    if (given->metrics)
-        add_histogram(text, text_of(&given->fsync));
+    if (given->fsync)
+        add_histogram(text, given->fsync);
     else
         text_add(text, "{\"uniform\": [\"1ms\", \"4ms\"]}");
     text_add(text, "},\n");
@@ -194,14 +195,81 @@ static void add_schema(struct text *text)
     text_close(&path);
 }
 
-void starter_write(struct text *text, const struct starter *given)
+static void add_given_objectives(struct text *text, const cJSON *objectives)
 {
-    struct starter_plan plan = starter_plan_of(given);
+    text_add(text, "  \"objectives\": {\n");
+    for (const cJSON *limit = objectives->child; limit; limit = limit->next) {
+        cJSON *name = cJSON_CreateString(limit->string);
+        char *key = json_text(name), *value = json_text(limit);
+        text_add(text, "    %s: %s%s\n", key, value, limit->next ? "," : "");
+        free(key);
+        free(value);
+        cJSON_Delete(name);
+    }
+    text_add(text, "  },\n");
+}
+
+/* These objectives have no percentile, so a sweep of any size decides them. */
+static void add_suggested_objectives(struct text *text, struct starter_limits limits)
+{
+    text_add(text, "  \"objectives\": {\n");
+    if (limits.failover_ns)
+        text_add(text, "    \"failover_ms\": \"<= %s\",\n",
+                 duration_write(whole_seconds(limits.failover_ns)).text);
+    text_add(text, "    \"client.wait_ms\": \"<= %s\"\n  },\n",
+             duration_write(whole_seconds(limits.wait_ns)).text);
+}
+
+/* "expect" bounds no time, because that would allow a fault that the cluster does not survive. */
+static void add_checks(struct text *text, const struct starter_plan *plan, enum starter_use use)
+{
+    const struct starter *given = plan->given;
+    if (use == STARTER_TO_EDIT && plan->churns)
+        text_add(text, "  \"expected_harms\": [\"term-churn\"],\n");
+    if (given->objectives)
+        add_given_objectives(text, given->objectives);
+    else if (use == STARTER_TO_EDIT && plan->limits.wait_ns)
+        add_suggested_objectives(text, plan->limits);
+    text_add(text,
+             "  \"expect\": {\"safety\": \"holds\"%s%s},\n"
+             "  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}",
+             given->changes.count ? "" : ", \"liveness\": \"holds\"",
+             given->brokers ? ", \"produce.lost\": \"== 0\"" : "", plan->seeds);
+}
+
+static void add_name(struct text *text, const struct starter *given, const struct starter_row *row)
+{
+    text_add(text, "  \"name\": \"");
     if (given->name)
-        text_add(text, "{\n  \"name\": \"%s\",\n", given->name);
+        text_add(text, "%s", given->name);
     else
-        text_add(text, "{\n  \"name\": \"%s-%s\",\n", given->preset->name,
-                 given->changes.count ? "no-fault" : starter_fault_name(given->fault));
+        text_add(text, "%s-%s", given->preset->name,
+                 given->changes.count ? "no-fault" : row->fault->name);
+    if (!given->name && row->fault->per_zone)
+        text_add(text, "-%s", given->zones.names[row->zone]);
+    text_add(text, "\",\n");
+}
+
+static bool check_text(const char *text, struct error *error)
+{
+    struct scenario scenario;
+    struct error why;
+    bool valid = scenario_parse(&scenario, "new", text, strlen(text), &why);
+    scenario_close(&scenario);
+    if (valid)
+        return true;
+    /* Skip "file:line:column: $.path: ", because the user never saw that file. */
+    const char *path = strstr(why.text, "$"), *reason = path ? strstr(path, ": ") : NULL;
+    return refuse(error, "cannot simulate these settings: %s", reason ? reason + 2 : why.text);
+}
+
+bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
+                   enum starter_use use, struct error *error)
+{
+    struct starter_plan plan = starter_plan_of(given, row);
+    size_t begin = text->count;
+    text_add(text, "{\n");
+    add_name(text, given, row);
     text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
     text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
     text_add(text, "  \"strict\": true,\n");
@@ -212,8 +280,17 @@ void starter_write(struct text *text, const struct starter *given)
     add_network(text, given);
     add_disk(text, given);
     text_add(text, "%s", text_of(&plan.keys));
-    add_schema(text);
+    add_checks(text, &plan, use);
+    if (use == STARTER_TO_EDIT)
+        add_schema(text);
     text_add(text, "\n}\n");
-    text_close(&plan.description);
-    text_close(&plan.keys);
+    starter_plan_close(&plan);
+    return check_text(text_of(text) + begin, error);
+}
+
+uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row)
+{
+    struct starter_plan plan = starter_plan_of(given, row);
+    starter_plan_close(&plan);
+    return given->objectives ? 0 : whole_seconds(plan.limits.failover_ns);
 }

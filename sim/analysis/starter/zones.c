@@ -1,4 +1,4 @@
-#include "sim/cli/zones.h"
+#include "sim/analysis/starter/zones.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The zones of a starter scenario and the round trips between them: --zones and --rtt. */
-#ifndef SIM_CLI_ZONES_H
-#define SIM_CLI_ZONES_H
+#ifndef SIM_ANALYSIS_STARTER_ZONES_H
+#define SIM_ANALYSIS_STARTER_ZONES_H
 
 #include "sim/base/text.h"
 

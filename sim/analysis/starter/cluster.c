@@ -1,0 +1,100 @@
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "sim/analysis/starter/starter.h"
+#include "sim/scenario/bind.h"
+
+uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
+{
+    uint64_t zones = given->zones.count;
+    return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
+}
+
+struct starter starter_reference(const struct starter *given)
+{
+    struct starter sound = {
+        .preset = given->preset,
+        .nodes = max_u64(given->nodes, 3),
+        .zones = {.count = given->zones.count ? max_u64(given->zones.count, 3) : 0,
+                  .shortest_ns = STARTER_RTT_NS,
+                  .longest_ns = STARTER_RTT_NS},
+        .setup.options = preset_options(given->preset),
+        .flags = "",
+    };
+    for (uint64_t zone = 0; zone < sound.zones.count; zone++)
+        sound.zones.names[zone][0] = (char)('a' + zone);
+    while (2 * starter_zone_voters(&sound, 0) >= sound.nodes)
+        sound.nodes++;
+    if (given->brokers) {
+        sound.brokers = max_u64(given->brokers, 3);
+        sound.replicas = sound.offsets_replicas = 3;
+        sound.min_isr = 2;
+    }
+    return sound;
+}
+
+static void add_zones(struct text *text, const struct zones *zones)
+{
+    for (uint64_t zone = 0; zone < zones->count; zone++)
+        text_add(text, "%s%s", zone ? ", " : "", zones->names[zone]);
+    if (!zones->count)
+        text_add(text, "none");
+}
+
+static void add_rtt(struct text *text, const struct starter *given)
+{
+    const struct zones *zones = &given->zones;
+    if (zones->shortest_ns < zones->longest_ns)
+        text_add(text, "%s to ", short_duration(zones->shortest_ns).text);
+    text_add(text, "%s", given->rtt ? "as measured" : short_duration(zones->longest_ns).text);
+}
+
+static void add_timers(struct text *text, const struct starter *given)
+{
+    if (given->origins[STARTER_TIMERS].kind != STARTER_ASSUMED)
+        system_add_changes(given->preset->name, NULL, &given->setup.options, text);
+    if (!text->count)
+        text_add(text, "the defaults of %s", given->preset->name);
+}
+
+size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES])
+{
+    struct {
+        const char *name;
+        uint64_t number;
+        struct text value;
+    } all[STARTER_PROPERTIES] = {
+        [STARTER_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
+        [STARTER_BROKERS] = {"brokers", .number = given->brokers},
+        [STARTER_REPLICAS] = {"replicas", .number = given->replicas},
+        [STARTER_MIN_ISR] = {"min ISR", .number = given->min_isr},
+        [STARTER_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
+        [STARTER_ZONES] = {.name = "zones"},
+        [STARTER_RTT] = {.name = "round trip"},
+        [STARTER_DISK] = {.name = "disk sync"},
+        [STARTER_TIMERS] = {.name = "timers"},
+    };
+    add_zones(&all[STARTER_ZONES].value, &given->zones);
+    add_rtt(&all[STARTER_RTT].value, given);
+    text_add(&all[STARTER_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
+    add_timers(&all[STARTER_TIMERS].value, given);
+    size_t count = 0;
+    for (enum starter_property i = 0; i < STARTER_PROPERTIES; i++) {
+        if (all[i].number)
+            text_add(&all[i].value, "%" PRIu64, all[i].number);
+        if (!all[i].value.count)
+            continue;
+        struct starter_fact *fact = &facts[count++];
+        *fact = (struct starter_fact){i, all[i].name, .origin = given->origins[i]};
+        snprintf(fact->value, sizeof fact->value, "%s", text_of(&all[i].value));
+        text_close(&all[i].value);
+    }
+    return count;
+}
+
+void starter_add_origin(struct text *text, const struct starter_origin *origin)
+{
+    text_escape(text, origin->kind == STARTER_ASSUMED ? "assumed" : origin->source);
+    if (origin->line)
+        text_add(text, ":%u", origin->line);
+}

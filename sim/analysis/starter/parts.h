@@ -1,0 +1,65 @@
+/* The tables of standard faults, and the helpers that their rows share (plan.c). */
+#ifndef SIM_ANALYSIS_STARTER_PARTS_H
+#define SIM_ANALYSIS_STARTER_PARTS_H
+
+#include "sim/analysis/starter/starter.h"
+
+#define RESTART_NS (3 * NS_PER_S) /* from SIGTERM to the next start */
+
+/* A p99 of failovers needs 368 samples. */
+enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
+
+struct starter_timing {
+    uint64_t heartbeat_ns;
+    uint64_t phase_ns;   /* the period within which a fault's instant affects the election: the
+                            time between heartbeats, or a timeout that heartbeats do not restart */
+    uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
+    uint64_t first_ns;   /* the greatest first timeout of a node that starts again */
+};
+
+/* The longest times that a starter accepts until its user edits them. 0 sets no limit. */
+struct starter_limits {
+    uint64_t failover_ns, wait_ns;
+};
+
+/* A plan says what happens in a scenario. A fault's `plan` function fills in the second half. */
+struct starter_plan {
+    const struct starter *given;
+    const struct starter_row *row;
+    struct starter_timing timing;
+
+    struct text description;
+    struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
+    struct starter_limits limits;
+    bool churns; /* the settings make term churn certain, so a scenario to edit expects it */
+    uint64_t end_ns, seeds;
+};
+
+struct starter_fault {
+    const char *name;  /* NULL ends the table */
+    const char *title; /* NULL: only `new` offers this fault */
+    void (*plan)(struct starter_plan *plan);
+    /* Returns why the fault cannot be tested on this cluster, or NULL. Optional. */
+    const char *(*why_not)(const struct starter *given);
+    bool per_zone; /* the rows are named "NAME:ZONE", with the title "zone ZONE TITLE" */
+};
+extern const struct starter_fault raft_faults[], kafka_faults[];
+
+struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row);
+void starter_plan_close(struct starter_plan *plan);
+/* Plans a run without faults, to compare its leader changes with the measured ones. */
+void plan_long_run(struct starter_plan *plan);
+
+static inline uint64_t whole_seconds(uint64_t ns)
+{
+    return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
+}
+
+/* Begins an item of the timeline at a random instant in [first_ns, first_ns + spread_ns]. The time
+ * counts from `when`, or for NULL from the start. */
+void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns);
+/* Stops the brokers and then the voters, one at a time. Returns when the last turn is over. */
+uint64_t plan_restarts(struct text *text, const struct starter *given, uint64_t at_ns,
+                       uint64_t turn_ns);
+
+#endif

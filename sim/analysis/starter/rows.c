@@ -1,0 +1,65 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/analysis/starter/parts.h"
+#include "sim/base/suggest.h"
+
+static struct starter_row row_of(const struct starter *given, const struct starter_fault *fault,
+                                 uint64_t zone)
+{
+    struct starter_row row = {.fault = fault, .zone = zone};
+    const char *title = fault->title ? fault->title : "";
+    if (fault->per_zone && given->zones.count) {
+        snprintf(row.name, sizeof row.name, "%s:%s", fault->name, given->zones.names[zone]);
+        snprintf(row.title, sizeof row.title, "zone %s %s", given->zones.names[zone], title);
+    } else {
+        snprintf(row.name, sizeof row.name, "%s", fault->name);
+        snprintf(row.title, sizeof row.title, "%s%s", fault->per_zone ? "a zone " : "", title);
+    }
+    if (fault->per_zone && !given->zones.count)
+        row.why_not = "needs --zones";
+    else if (fault->why_not)
+        row.why_not = fault->why_not(given);
+    return row;
+}
+
+static size_t list_rows(const struct starter *given, bool untitled_too, struct starter_row *rows)
+{
+    size_t count = 0;
+    for (const struct starter_fault *fault = given->brokers ? kafka_faults : raft_faults;
+         fault->name; fault++) {
+        uint64_t copies = fault->per_zone ? max_u64(given->zones.count, 1) : 1;
+        for (uint64_t zone = 0; zone < copies && (fault->title || untitled_too); zone++) {
+            must(count < STARTER_ROWS_MAX);
+            rows[count++] = row_of(given, fault, zone);
+        }
+    }
+    return count;
+}
+
+size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
+{
+    return list_rows(given, false, rows);
+}
+
+bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
+                      struct error *error)
+{
+    struct starter_row rows[STARTER_ROWS_MAX];
+    struct suggestion nearest = {.word = name};
+    for (size_t i = 0, count = list_rows(given, true, rows); i < count; i++) {
+        *row = rows[i];
+        if (strcmp(name, row->name) == 0)
+            return !row->why_not || refuse(error, "--fault %s: %s", name, row->why_not);
+        suggest_try(&nearest, rows[i].name);
+    }
+    return refuse(error, "--fault: expected a fault of this cluster (see --help), got '%.60s'%s",
+                  name, suggest_hint(&nearest).text);
+}
+
+void starter_add_command(struct text *text, const char *program, const struct starter *given,
+                         const struct starter_row *row)
+{
+    text_shell(text, program);
+    text_add(text, " new%s --fault %s", given->flags, row->name);
+}

@@ -1,0 +1,102 @@
+/* A cluster that flags and a settings file describe, and a scenario for each standard fault.
+ * `new` prints one of these scenarios; `test --preset` and `compare --preset` run all of them. */
+#ifndef SIM_ANALYSIS_STARTER_STARTER_H
+#define SIM_ANALYSIS_STARTER_STARTER_H
+
+#include "sim/analysis/starter/zones.h"
+#include "sim/base/json.h"
+#include "sim/scenario/leader_changes.h"
+#include "sim/scenario/system_settings.h"
+
+/* ---- the cluster (cluster.c) ---- */
+
+enum starter_property {
+    STARTER_VOTERS,
+    STARTER_BROKERS,
+    STARTER_REPLICAS,
+    STARTER_MIN_ISR,
+    STARTER_OFFSETS_REPLICAS,
+    STARTER_ZONES,
+    STARTER_RTT,
+    STARTER_DISK,
+    STARTER_TIMERS,
+    STARTER_PROPERTIES
+};
+
+struct starter_origin {
+    enum { STARTER_ASSUMED, STARTER_FROM_FLAG, STARTER_FROM_FILE } kind;
+    const char *source; /* the flag or the unescaped path; NULL if assumed */
+    uint32_t line;      /* 0 if the value has no single line */
+};
+
+#define STARTER_RTT_NS (2 * NS_PER_MS)
+
+/* A starter borrows everything that it points to, so it can be copied. */
+struct starter {
+    const struct preset *preset;
+    uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
+    uint64_t replicas, min_isr, offsets_replicas;
+    struct zones zones;
+    const char *rtt, *fsync;      /* the buckets from --metrics, or NULL */
+    struct system_setup setup;    /* the preset's options, with the user's settings */
+    const cJSON *topic, *elector; /* Kafka: the keys that --settings gives them, or NULL */
+    const cJSON *objectives;      /* from --objective, or NULL */
+    struct starter_origin origins[STARTER_PROPERTIES];
+    const char *settings_summary; /* what was read from --settings, escaped; or NULL */
+    const char *flags;            /* the quoted flags with which `new` describes this cluster */
+
+    /* Only `new` sets these. */
+    const char *name;              /* NULL: the scenario is named after preset and fault */
+    struct leader_changes changes; /* with any, the scenario is a long run without faults */
+};
+
+struct starter_fact {
+    enum starter_property property;
+    const char *name; /* "voters" */
+    char value[200];  /* "3" */
+    struct starter_origin origin;
+};
+/* Lists the facts that apply to this system, and returns their number. */
+size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES]);
+/* Adds "etcd.yaml:3", "--nodes" or "assumed". */
+void starter_add_origin(struct text *text, const struct starter_origin *origin);
+
+/* Returns the same system with default settings, the default network and a sound shape. Each row
+ * that applies to `given` also applies to the result, which has no objectives and no flags. */
+struct starter starter_reference(const struct starter *given);
+/* Returns the number of voters in a zone. The first zone is the largest. */
+uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
+
+/* ---- the standard faults (rows.c) ---- */
+
+struct starter_row {
+    char name[48];       /* as --fault takes it: "crash", "zone:eu" */
+    char title[64];      /* "leader crashes" */
+    const char *why_not; /* why the row cannot be tested on this cluster; NULL if it can */
+    const struct starter_fault *fault;
+    uint64_t zone; /* for a fault with one row per zone */
+};
+
+enum { STARTER_ROWS_MAX = 24 + ZONES_MAX };
+/* Lists the rows of the table, including those that do not apply, and returns their number. */
+size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX]);
+/* Finds the row that --fault names. Refuses an unknown name, and a row that does not apply. */
+bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
+                      struct error *error);
+/* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
+void starter_add_command(struct text *text, const char *program, const struct starter *given,
+                         const struct starter_row *row);
+
+/* ---- the scenario of a row (write.c) ---- */
+
+enum starter_use {
+    STARTER_TO_TEST, /* has only the user's objectives, and excuses no harm */
+    STARTER_TO_EDIT, /* suggests objectives if the user gave none, and names the schema */
+};
+/* Adds the scenario's text. Returns false if no scenario can have the cluster's values. */
+bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
+                   enum starter_use use, struct error *error);
+/* Returns the suggested objective for failovers, or 0 if there is none. */
+uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row);
+
+#endif

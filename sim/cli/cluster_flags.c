@@ -1,0 +1,279 @@
+#include "sim/cli/cluster_flags.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/bind.h"
+#include "sim/scenario/histogram.h"
+#include "sim/scenario/settings.h"
+
+enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
+
+bool take_preset(void *field, const char *argument, struct error *error)
+{
+    struct suggestion suggestion = {.word = argument};
+    preset_suggest(&suggestion);
+    *(const struct preset **)field = preset_find(argument);
+    return preset_find(argument) ||
+           refuse(error, "expected a preset (see raftsim list presets), got '%.60s'%s", argument,
+                  suggest_hint(&suggestion).text);
+}
+
+const char *settings_flag_file(const struct settings_flag *flag)
+{
+    return *flag->deployed_item ? flag->deployed_item + strlen(SETTING_DEPLOYED) : NULL;
+}
+
+bool cluster_flags_check(const struct cluster_flags *flags, struct error *error)
+{
+    const char *flag = flags->nodes     ? "nodes"
+                       : flags->brokers ? "brokers"
+                       : flags->zones   ? "zones"
+                       : flags->rtt     ? "rtt"
+                       : flags->metrics ? "metrics"
+                                        : NULL;
+    return flags->preset || !flag ||
+           refuse(error, "--%s needs --preset; to change a scenario, use --set", flag);
+}
+
+/* ---- the system's own flags: --election-timeout 5000, --raft-multiplier=1 ---- */
+
+/* The value of --preset, before all flags are read; NULL: not given. */
+static const char *preset_word(int argc, char **argv)
+{
+    const char *word = NULL;
+    for (int i = 1; i < argc; i++)
+        if (strncmp(argv[i], "--preset=", strlen("--preset=")) == 0)
+            word = strchr(argv[i], '=') + 1;
+        else if (strcmp(argv[i], "--preset") == 0 && i + 1 < argc)
+            word = argv[i + 1];
+    return word;
+}
+
+static size_t find_setting(const char *preset, const char *word)
+{
+    const char *name = word + strspn(word, "-");
+    size_t position = 0;
+    while (position < system_setting_count() &&
+           (*word != '-' || !system_setting_is(preset, position, name, strcspn(name, "="))))
+        position++;
+    return position;
+}
+
+bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
+                            struct error *error)
+{
+    const char *word = preset_word(*argc, argv);
+    const struct preset *system = word ? preset_find(word) : flags->preset;
+    if (!system)
+        return true;
+    const char *preset = system->name;
+    int left = 1;
+    for (int i = 1; i < *argc; i++) {
+        size_t position = find_setting(preset, argv[i]);
+        if (position == system_setting_count()) {
+            argv[left++] = argv[i];
+            continue;
+        }
+        const char *equals = strchr(argv[i], '='), *name = argv[i];
+        bool bare = system_setting_is_switch(position) && (i + 1 == *argc || *argv[i + 1] == '-');
+        const char *value = equals ? equals + 1 : bare ? "true" : i + 1 < *argc ? argv[++i] : "";
+        if (!system_value_parse(position, value, &(struct system_value){0}))
+            return refuse(error, "%.60s: expected a valid value for %s, got '%.60s'", name,
+                          system_setting_at(preset, position), value);
+        flags->own[position] = value;
+    }
+    *argc = left;
+    argv[left] = NULL;
+    return true;
+}
+
+/* ---- the cluster ---- */
+
+static struct starter_origin from_flag(const char *flag)
+{
+    return (struct starter_origin){STARTER_FROM_FLAG, flag, 0};
+}
+
+static struct starter_origin from_file(const char *file, uint32_t line)
+{
+    return (struct starter_origin){STARTER_FROM_FILE, file, line};
+}
+
+static bool is_kafka(const struct starter *starter)
+{
+    return preset_is_of("kraft", starter->preset->name);
+}
+
+/* Reads the file into a small scenario, and into the `values` that are not given yet. */
+static bool read_file(struct described_cluster *cluster, const char *file,
+                      struct system_value *values, struct error *error)
+{
+    struct starter *starter = &cluster->starter;
+    cJSON *root = cJSON_Parse(is_kafka(starter) ? "{\"topics\": [{\"name\": \"orders\"}]}" : "{}");
+    cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
+    cJSON_AddStringToObject(raft, "preset", starter->preset->name);
+    cJSON_AddStringToObject(raft, "settings", file);
+    cluster->deployed = (struct json){.file = "new", .root = root};
+    json_adopt(&cluster->deployed, root, &(struct json_mark){0});
+    if (!deployed_read_values(&cluster->deployed, values, &cluster->found, error))
+        return false;
+    starter->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
+    starter->elector = json_member(root, "elector");
+    starter->settings_summary = text_of(&cluster->found.summary);
+    return true;
+}
+
+static bool take_settings(struct described_cluster *cluster, const struct cluster_flags *flags,
+                          const char *file, struct error *error)
+{
+    struct starter *starter = &cluster->starter;
+    struct starter_origin *origin = &starter->origins[STARTER_TIMERS];
+    struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
+    if (file && !read_file(cluster, file, values, error))
+        return false;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        if (flags->own[i]) {
+            must(system_value_parse(i, flags->own[i], &values[i]));
+            *origin = from_flag("flags");
+        } else if (values[i].given && origin->kind == STARTER_ASSUMED) {
+            *origin = from_file(file, 0);
+        }
+    }
+    starter->setup.options = preset_options(starter->preset);
+    return (!file && origin->kind == STARTER_ASSUMED) ||
+           system_set_up(starter->preset->name, values, &starter->setup, error);
+}
+
+static bool take_sizes(struct starter *starter, const struct cluster_flags *flags, const char *file,
+                       struct error *error)
+{
+    bool kafka = is_kafka(starter);
+    if (flags->brokers && !kafka)
+        return refuse(error, "--brokers: only Kafka has brokers; add --preset kraft");
+    if (flags->brokers == 1 || flags->brokers > BROKERS_MAX)
+        return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
+                      flags->brokers);
+    if (flags->nodes > NODES_MAX)
+        return refuse(error, "--nodes: expected at most %d, got %" PRIu64, NODES_MAX, flags->nodes);
+    starter->nodes = flags->nodes                     ? flags->nodes
+                     : kafka || !flags->assumed_nodes ? 3
+                                                      : flags->assumed_nodes;
+    if (flags->nodes)
+        starter->origins[STARTER_VOTERS] = from_flag("--nodes");
+    if (!kafka)
+        return true;
+    starter->brokers = flags->brokers ? flags->brokers : 3;
+    if (flags->brokers)
+        starter->origins[STARTER_BROKERS] = from_flag("--brokers");
+    starter->replicas = starter->offsets_replicas = min_u64(starter->brokers, 3);
+    const cJSON *min_isr = json_member(starter->topic, "min_insync_replicas");
+    starter->min_isr = min_isr ? strtoull(json_number(min_isr), NULL, 10) : starter->replicas - 1;
+    if (min_isr)
+        starter->origins[STARTER_MIN_ISR] = from_file(file, 0);
+    return true;
+}
+
+static bool take_zones(struct starter *starter, const char *zones, struct error *error)
+{
+    if (!zones)
+        return true;
+    starter->origins[STARTER_ZONES] = from_flag("--zones");
+    return zones_read(&starter->zones, zones, error) &&
+           (starter->zones.count <= starter->nodes ||
+            refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
+                   starter->zones.count, starter->nodes));
+}
+
+static bool take_times(struct described_cluster *cluster, const struct cluster_flags *flags,
+                       struct error *error)
+{
+    static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
+    static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
+    struct starter *starter = &cluster->starter;
+    if (flags->metrics && flags->rtt)
+        return refuse(error, "expected --rtt or --metrics, got both");
+    if (flags->rtt && !zones_read_rtts(&starter->zones, flags->rtt, error))
+        return false;
+    if (starter->zones.longest_ns)
+        starter->origins[STARTER_RTT] = from_flag("--rtt");
+    else
+        starter->zones.shortest_ns = starter->zones.longest_ns = STARTER_RTT_NS;
+    if (!flags->metrics)
+        return true;
+    if (!histogram_read(flags->metrics, &rtt, &cluster->rtt, error) ||
+        !histogram_read(flags->metrics, &fsync, &cluster->fsync, error))
+        return false;
+    starter->rtt = text_of(&cluster->rtt);
+    starter->fsync = text_of(&cluster->fsync);
+    starter->origins[STARTER_RTT] = starter->origins[STARTER_DISK] = from_file(flags->metrics, 0);
+    return true;
+}
+
+static void add_flag(struct text *text, const char *name, const char *value)
+{
+    if (!value)
+        return;
+    text_add(text, " --%s ", name);
+    text_shell(text, value);
+}
+
+/* An assumed size is spelled out, because `new` would assume another one. */
+static void add_flags(struct described_cluster *cluster, const struct cluster_flags *flags,
+                      const char *file)
+{
+    const struct starter *starter = &cluster->starter;
+    struct text *text = &cluster->flags;
+    add_flag(text, "preset", starter->preset->name);
+    add_flag(text, "settings", file);
+    if (flags->nodes ||
+        (!starter->brokers && starter->origins[STARTER_VOTERS].kind == STARTER_ASSUMED))
+        text_add(text, " --nodes %" PRIu64, starter->nodes);
+    if (flags->brokers)
+        text_add(text, " --brokers %" PRIu64, flags->brokers);
+    add_flag(text, "zones", flags->zones);
+    add_flag(text, "rtt", flags->rtt);
+    add_flag(text, "metrics", flags->metrics);
+    for (size_t i = 0; i < system_setting_count(); i++)
+        add_flag(text, system_setting_at(starter->preset->name, i), flags->own[i]);
+}
+
+static bool take_objectives(struct described_cluster *cluster, const struct settings *changes,
+                            struct error *error)
+{
+    struct settings objectives = {.items = cluster->objective_items};
+    for (uint32_t i = 0; changes && i < changes->count && objectives.count < OBJECTIVES_MAX; i++)
+        if (starts_with(changes->items[i], SETTING_OBJECTIVE))
+            cluster->objective_items[objectives.count++] = changes->items[i];
+    must(json_open(&cluster->objectives, "new", "{}", 2, error));
+    if (!settings_apply(&cluster->objectives, &objectives, error))
+        return false;
+    cluster->starter.objectives = json_member(cluster->objectives.root, "objectives");
+    settings_add_flags(&objectives, &cluster->flags);
+    return true;
+}
+
+bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
+                      const char *file, const struct settings *changes, struct error *error)
+{
+    *cluster = (struct described_cluster){.starter.preset = flags->preset};
+    struct starter *starter = &cluster->starter;
+    if (!take_settings(cluster, flags, file, error) || !take_sizes(starter, flags, file, error) ||
+        !take_zones(starter, flags->zones, error) || !take_times(cluster, flags, error))
+        return false;
+    add_flags(cluster, flags, file);
+    bool ok = take_objectives(cluster, changes, error);
+    starter->flags = text_of(&cluster->flags);
+    return ok;
+}
+
+void described_cluster_close(struct described_cluster *cluster)
+{
+    json_close(&cluster->deployed);
+    json_close(&cluster->objectives);
+    text_close(&cluster->found.summary);
+    text_close(&cluster->rtt);
+    text_close(&cluster->fsync);
+    text_close(&cluster->flags);
+}

@@ -1,0 +1,66 @@
+/* The flags that describe a cluster without a scenario, for `new`, `test` and `compare`. */
+#ifndef SIM_CLI_CLUSTER_FLAGS_H
+#define SIM_CLI_CLUSTER_FLAGS_H
+
+#include "sim/analysis/starter/starter.h"
+#include "sim/cli/shared_flags.h"
+#include "sim/scenario/deployed.h"
+
+/* A field is 0 or NULL if its flag was not given. */
+struct cluster_flags {
+    const struct preset *preset;
+    uint64_t nodes, brokers;
+    const char *zones, *rtt, *metrics;
+    const char *own[SYSTEM_SETTINGS_MAX]; /* the values of the system's own flags */
+    uint64_t assumed_nodes;               /* a Raft cluster's size if nothing states it; 0: three */
+};
+
+bool take_preset(void *field, const char *argument, struct error *error);
+
+/* `at` is the offset of the command's struct cluster_flags. */
+#define CLUSTER_ROW(name, argument, help, take, at)                                                \
+    FLAG_ROW(#name, argument, help, take, (at) + offsetof(struct cluster_flags, name),             \
+             REPEAT_REPLACES)
+#define FLAG_PRESET(at, help) CLUSTER_ROW(preset, "NAME", help, take_preset, at)
+#define FLAGS_CLUSTER(at)                                                                          \
+    CLUSTER_ROW(nodes, "N", "number of voters, or of Kafka's controllers", take_count, at),        \
+        CLUSTER_ROW(brokers, "N", "number of Kafka brokers", take_count, at),                      \
+        CLUSTER_ROW(                                                                               \
+            zones, "N|NAMES",                                                                      \
+            "spread the nodes over N zones, or over named ones such as us-east,eu-west,ap-south",  \
+            take_text, at),                                                                        \
+        CLUSTER_ROW(rtt, "TIMES",                                                                  \
+                    "median round-trip time between nodes or zones; default: 2ms. To give one "    \
+                    "per pair of zones, list them in the order a-b, a-c, b-c, or name them, as "   \
+                    "in a:b=30ms,b:c=100ms,a:c=70ms",                                              \
+                    take_text, at)
+#define FLAG_CLUSTER_METRICS(at)                                                                   \
+    CLUSTER_ROW(metrics, "FILE",                                                                   \
+                "take round trips and disk times from etcd's /metrics, saved as FILE", take_text,  \
+                at)
+
+/* Takes the system's own flags, such as --election-timeout, out of argv. Call it before flags_read.
+ * Without --preset in argv or a default in flags->preset, it does nothing. */
+bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
+                            struct error *error);
+/* Refuses flags that describe a cluster if --preset is missing. */
+bool cluster_flags_check(const struct cluster_flags *flags, struct error *error);
+
+/* A starter, and the memory that it points to. */
+struct described_cluster {
+    struct starter starter;
+    struct deployed_file found; /* what was read from the settings file */
+    struct json deployed, objectives;
+    const char *objective_items[OBJECTIVES_MAX];
+    struct text rtt, fsync, flags;
+};
+
+/* Combines the flags with a settings file, which they override. Of `changes`, only --objective is
+ * used. `file` and `changes` may be NULL, and must outlive `cluster`. Always close `cluster`. */
+bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
+                      const char *file, const struct settings *changes, struct error *error);
+void described_cluster_close(struct described_cluster *cluster);
+/* Returns the argument of FLAG_SETTINGS, or NULL. */
+const char *settings_flag_file(const struct settings_flag *flag);
+
+#endif
