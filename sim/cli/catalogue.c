@@ -401,6 +401,7 @@ static const struct {
 } target_forms[] = {
     {"zone:NAME", "the nodes of the zone"},
     {"partition-leader:TOPIC/NUMBER", "the broker that leads the partition"},
+    {"same-as:ID", "the nodes that the earlier timeline item with this id hit"},
 };
 
 static size_t target_count(void)

@@ -25,13 +25,16 @@ enum target_kind {
     TARGET_ALL,
     TARGET_OTHERS, /* all but those that the item's other targets name */
     TARGET_PARTITION_LEADER,
+    TARGET_SAME_AS, /* the nodes that an earlier item hit */
+    TARGET_EACH,    /* one node per turn, the leader last */
 };
 
 /* Who an action means; resolved to nodes when it begins. */
 struct target {
     enum target_kind kind;
-    struct raft_set nodes; /* TARGET_NODES */
+    struct raft_set nodes; /* TARGET_NODES, TARGET_EACH */
     uint32_t partition;    /* TARGET_PARTITION_LEADER */
+    uint32_t item;         /* TARGET_SAME_AS: a position in the scenario's items */
 };
 
 /* A target or a list of them; count 0: absent. */

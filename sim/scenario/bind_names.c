@@ -18,10 +18,14 @@ static const struct target_word words[] = {
     {"all", "every node", TARGET_ALL},
     {"others", "all nodes that the action's other targets do not include", TARGET_OTHERS},
     {"zone:leader", "the leader and all other nodes in its zone", TARGET_LEADER_ZONE},
+    {"each:node", "one node per turn, the leader last; needs \"every\"", TARGET_EACH},
+    {"each:broker", "like each:node, for brokers only", TARGET_EACH},
+    {"each:controller", "like each:node, for voters only", TARGET_EACH},
 };
 
 static const char zone_prefix[] = "zone:";
 static const char partition_prefix[] = "partition-leader:";
+static const char same_prefix[] = "same-as:";
 
 size_t target_word_count(void)
 {
@@ -185,6 +189,61 @@ static bool add_partition(struct reader *reader, const cJSON *value, const char 
     return true;
 }
 
+/* Returns the item that is being read. Only items have targets. */
+static struct item *current_item(const struct reader *reader)
+{
+    return &reader->scenario->items[reader->scenario->item_count - 1];
+}
+
+static bool add_each(struct reader *reader, const cJSON *value, struct targets *targets)
+{
+    const struct scenario *scenario = reader->scenario;
+    struct target target = {.kind = TARGET_EACH};
+    bool only_brokers = strcmp(value->valuestring, "each:broker") == 0;
+    bool only_voters = strcmp(value->valuestring, "each:controller") == 0;
+    if (!value->string || strcmp(value->string, "node") != 0)
+        return refuse_value(reader, value, "%s can be used only as the whole value of \"node\"",
+                            json_shown(value).text);
+    if (only_brokers && !scenario->layout.partition_count)
+        return refuse_value(reader, value, "%s needs \"topics\"", json_shown(value).text);
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].start == NODE_STARTS &&
+            (!only_brokers || raft_set_has(&scenario->brokers, id)) &&
+            (!only_voters || raft_set_has(&scenario->members.voters, id)))
+            raft_set_add(&target.nodes, id);
+    targets->items[targets->count++] = target;
+    current_item(reader)->turns = raft_set_count(&target.nodes);
+    return current_item(reader)->turns ||
+           refuse_value(reader, value, "%s matches no node that starts", json_shown(value).text);
+}
+
+static bool has_any_target(const struct item *item)
+{
+    for (const struct field *field = item->action->fields; field && field->name; field++) {
+        const struct targets *targets = item_param(item, field->name, FIELD_TARGETS);
+        if (field->kind == FIELD_SIDES || (targets && targets->count))
+            return true;
+    }
+    return false;
+}
+
+static bool add_same_as(struct reader *reader, const cJSON *value, const char *id,
+                        struct targets *targets)
+{
+    const struct item *items = reader->scenario->items;
+    struct suggestion suggestion = {.word = id};
+    for (uint32_t i = 0; &items[i] < current_item(reader); i++) {
+        suggest_try(&suggestion, items[i].id);
+        if (strcmp(items[i].id, id) != 0)
+            continue;
+        targets->items[targets->count++] = (struct target){.kind = TARGET_SAME_AS, .item = i};
+        return has_any_target(&items[i]) ||
+               refuse_value(reader, value, "the item %s has no target", text_shown(id).text);
+    }
+    return refuse_value(reader, value, "no earlier item has the id %s%s", text_shown(id).text,
+                        suggest_hint(&suggestion).text);
+}
+
 static bool add_target(struct reader *reader, const cJSON *value, struct targets *targets)
 {
     struct raft_set nodes = {0};
@@ -194,6 +253,14 @@ static bool add_target(struct reader *reader, const cJSON *value, struct targets
     if (starts_with(name, partition_prefix))
         return add_partition(reader, value, name + strlen(partition_prefix), targets);
     const struct target_word *word = find_word(name);
+    bool each = word && word->kind == TARGET_EACH, same = starts_with(name, same_prefix);
+    if ((each || same) && current_item(reader)->chaos)
+        return refuse_value(reader, value, "%s can be used only in \"timeline\"",
+                            json_shown(value).text);
+    if (each)
+        return add_each(reader, value, targets);
+    if (same)
+        return add_same_as(reader, value, name + strlen(same_prefix), targets);
     if (word && !scenario_node(reader->scenario, name))
         return add_word(reader, value, word, targets);
     if (!name_find(reader->scenario, name, &nodes))

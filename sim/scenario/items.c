@@ -47,6 +47,10 @@ const struct field timeline_fields[] = {
      .kind = FIELD_DISTRIBUTION,
      AT(after),
      .help = "delay between the \"when\" record and the action; default: 0s"},
+    {.name = "every",
+     .kind = FIELD_DISTRIBUTION,
+     AT(every),
+     .help = "with a target such as each:node, the time from the start of one turn to the next"},
     FOR_ROW,
     {.name = "optional",
      .kind = FIELD_BOOL,
@@ -390,6 +394,28 @@ static bool check_turns(const struct reader *reader, const cJSON *value, const s
     return true;
 }
 
+static bool check_each(const struct reader *reader, const cJSON *value, const struct item *item)
+{
+    const struct scenario *scenario = reader->scenario;
+    const cJSON *every = json_member(value, "every"), *node = json_member(value, "node");
+    if (!item->turns)
+        return item->chaos || !every ||
+               refuse_key(reader, every,
+                          "\"every\" requires a target such as \"each:node\"; to repeat an "
+                          "action, move it to \"chaos\"");
+    if (!every)
+        return refuse_value(reader, node, "%s requires \"every\", the time between turns",
+                            json_shown(node).text);
+    uint64_t gap_ns = min_u64(distribution_min(&item->every), NS_MAX / item->turns);
+    uint64_t last_ns =
+        distribution_min(item->at_given ? &item->at : &item->after) + (item->turns - 1) * gap_ns;
+    uint64_t end_ns = last_ns + distribution_min(&item->length);
+    return !scenario->duration_given ||
+           (last_ns < scenario->duration_ns && end_ns <= scenario->duration_ns) ||
+           refuse_value(reader, every, "the turns of %s need a \"duration\" of more than %s",
+                        short_counted(item->turns, "node").text, duration_write(end_ns).text);
+}
+
 /* ---- items ---- */
 
 /* Its id keys its chance, so two items of one id would do the same at random. */
@@ -415,8 +441,9 @@ static bool read_item(struct reader *reader, const cJSON *value, const struct fi
     item->until_ns = NS_MAX;
     return bind_item(reader, value, fields, item) &&
            (item->chaos ? check_turns(reader, value, item) : check_begin(reader, value, item)) &&
-           check_length(reader, value, item) && check_params(reader, value, item) &&
-           check_changes(reader, value, item) && check_support(reader, value, item);
+           check_length(reader, value, item) && check_each(reader, value, item) &&
+           check_params(reader, value, item) && check_changes(reader, value, item) &&
+           check_support(reader, value, item);
 }
 
 static bool read_items(struct reader *reader, const cJSON *value, const struct field *fields,

@@ -129,7 +129,8 @@ struct item {
     bool at_given, for_given;
     struct distribution at, after, length; /* length: `for` */
     struct condition when;
-    struct distribution every;  /* chaos */
+    struct distribution every;  /* chaos, and between turns */
+    uint32_t turns;             /* the number of nodes of an "each:" target; 0 without one */
     uint64_t from_ns, until_ns; /* chaos */
     uint32_t max_down;          /* chaos; 0: no limit */
 };
@@ -230,7 +231,7 @@ struct scenario {
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
     bool deployed_is_empty;
     struct cluster_shape *deployed_shape; /* what that file states, or NULL */
-    bool names_leader_zone; /* some action has the target zone:leader */
+    bool names_leader_zone;               /* some action has the target zone:leader */
     uint32_t zone_count;
     struct zone *zones;
     uint32_t class_count;

@@ -45,6 +45,8 @@ static uint64_t calm_from_ns(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         uint64_t end_ns = item->chaos ? item->until_ns : distribution_high(&item->at);
+        if (item->turns)
+            end_ns += (item->turns - 1) * distribution_high(&item->every);
         if (item->for_given)
             end_ns += distribution_high(&item->length);
         if (end_ns < scenario->duration_ns && end_ns > last_ns)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/analysis/shrink/parts.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/world/world.h"
 
@@ -25,6 +26,9 @@ struct history {
 static bool is_drawn_word(const cJSON *value)
 {
     static const char *const words[] = {"random", "follower", "candidate", "minority", "majority"};
+    if (cJSON_IsString(value) &&
+        (starts_with(value->valuestring, "each:") || starts_with(value->valuestring, "same-as:")))
+        return true;
     for (size_t i = 0; cJSON_IsString(value) && i < countof(words); i++)
         if (strcmp(value->valuestring, words[i]) == 0)
             return true;
@@ -97,6 +101,8 @@ static bool is_timing(const cJSON *item, const cJSON *member)
     uint64_t ns;
     if (strcmp(member->string, "from") == 0)
         return json_member(item, "every") && tree_duration(member, &ns);
+    if (strcmp(member->string, "when") == 0 || strcmp(member->string, "after") == 0)
+        return json_member(item, "every") != NULL;
     for (size_t i = 0; i < countof(keys); i++)
         if (strcmp(member->string, keys[i]) == 0)
             return true;
@@ -120,7 +126,7 @@ static cJSON *happened(const struct cluster_state *cluster, const cJSON *item,
     cJSON *value = cJSON_CreateObject();
     bool drawn = draws_targets(item);
     put_id(value, item, world_of(cluster)->item_turns[deed->item] - 1);
-    if (!json_member(item, "when"))
+    if (!json_member(item, "when") || json_member(item, "every"))
         tree_put(value, "at", duration_write(deed->began_ns).text);
     for (const cJSON *member = item->child; member; member = member->next) {
         if (is_timing(item, member))

@@ -39,6 +39,8 @@ void plan_open(struct world *world)
     world->state.sender_count = world->state.writer_count = world->state.stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
     world->item_seen = zeroed(world->item_seen, scenario->item_count);
+    free(world->item_visited);
+    world->item_visited = allocate(scenario->item_count + 1u, sizeof *world->item_visited);
     world->when_kinds[0] = RECORD_KINDS;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (scenario->items[i].when.given && !scenario->items[i].chaos)
@@ -59,6 +61,7 @@ void plan_free(struct world *world)
     free(world->state.steppers);
     free(world->item_turns);
     free(world->item_seen);
+    free(world->item_visited);
 }
 
 static void schedule(struct world *world, uint32_t item, uint64_t at_ns)
@@ -66,9 +69,9 @@ static void schedule(struct world *world, uint32_t item, uint64_t at_ns)
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_BEGIN, .number = item});
 }
 
-/* The next occurrence of chaos, if it still falls before the item's end. One every 0 ns would
- * never get there. */
-static void schedule_chaos(struct world *world, uint32_t index, uint64_t from_ns)
+/* The next turn or occurrence of chaos, if it still falls before the item's end. One every 0 ns
+ * would never get there. */
+static void schedule_next(struct world *world, uint32_t index, uint64_t from_ns)
 {
     const struct item *item = &world->state.scenario->items[index];
     uint64_t wait_ns = sample(world, &item->every, item, world->item_turns[index], ITEM_EVERY);
@@ -82,7 +85,7 @@ void plan_begin(struct world *world)
     for (uint32_t i = 0; i < world->state.scenario->item_count; i++) {
         const struct item *item = &world->state.scenario->items[i];
         if (item->chaos)
-            schedule_chaos(world, i, item->from_ns);
+            schedule_next(world, i, item->from_ns);
         else if (!item->when.given)
             schedule(world, i,
                      sample(world, &item->at, item, 0, ITEM_AT) +
@@ -107,7 +110,7 @@ static void begin_item(struct world *world, uint32_t index)
         return;
     uint32_t turn = world->item_turns[index]++;
     if (item->chaos)
-        schedule_chaos(world, index, world->state.now_ns);
+        schedule_next(world, index, world->state.now_ns);
     struct deed *deed = deed_new(world, index, turn);
     if (item->for_given)
         deed->planned_end_ns =
@@ -129,7 +132,11 @@ static void begin_item(struct world *world, uint32_t index)
 void plan_event(struct world *world, const struct event *event)
 {
     if (event->kind == EVENT_BEGIN) {
-        begin_item(world, (uint32_t)event->number);
+        uint32_t index = (uint32_t)event->number;
+        begin_item(world, index);
+        /* The turn's end is already queued, so it precedes a next turn at the same instant. */
+        if (world->item_turns[index] < world->state.scenario->items[index].turns)
+            schedule_next(world, index, world->state.now_ns);
         return;
     }
     must(event->number < world->state.deed_count);

@@ -1,3 +1,4 @@
+#include "sim/cluster/faults.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/deed.h"
 
@@ -87,6 +88,31 @@ static void add_leader(const struct world *world, bool with_zone, struct raft_se
         set_join(more, &scenario->zones[scenario->nodes[leader].zone - 1].nodes);
 }
 
+/* Leadership can move between turns, so each turn avoids the current leader if it can. */
+static uint32_t take_turn(struct world *world, const struct deed *deed, struct raft_set waiting)
+{
+    set_cut(&waiting, &world->item_visited[deed->item]);
+    uint32_t id = raft_set_next(&waiting, 0);
+    if (id == cluster_leader(&world->state) && raft_set_next(&waiting, id))
+        id = raft_set_next(&waiting, id);
+    raft_set_add(&world->item_visited[deed->item], id);
+    return id;
+}
+
+/* Returns the nodes that the item hit last, or an empty set if the item has not begun. */
+static struct raft_set hit_by(const struct cluster_state *cluster, uint32_t item)
+{
+    const struct deed *deed = fault_find(cluster, (struct fault_query){.item = item + 1});
+    const struct targets *from = item_param(&cluster->scenario->items[item], "from", FIELD_TARGETS);
+    if (!deed)
+        return (struct raft_set){0};
+    if (deed->side_count)
+        return deed->sides[0];
+    if (!set_empty(&deed->hit))
+        return deed->hit;
+    return from && from->count ? deed->from : deed->to;
+}
+
 /* Adds what a target means to `more`, which is empty. What is in `named` is not drawn again. */
 static bool find_target(struct world *world, const struct deed *deed, const struct target *target,
                         const struct raft_set *named, struct raft_set *more)
@@ -115,6 +141,12 @@ static bool find_target(struct world *world, const struct deed *deed, const stru
         break;
     case TARGET_ALL:
         *more = everyone(world);
+        break;
+    case TARGET_SAME_AS:
+        *more = hit_by(&world->state, target->item);
+        break;
+    case TARGET_EACH:
+        raft_set_add(more, take_turn(world, deed, target->nodes));
         break;
     case TARGET_OTHERS:
         return true;

@@ -13,7 +13,8 @@ static bool timeline_has_begun(const struct world *world, uint64_t except)
     const struct scenario *scenario = world->state.scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
-        if (!item->chaos && !action_does(item->action, except) && world->item_turns[i] == 0)
+        if (!item->chaos && !action_does(item->action, except) &&
+            world->item_turns[i] < max_u64(item->turns, 1))
             return false;
     }
     return true;

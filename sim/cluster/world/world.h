@@ -212,7 +212,8 @@ struct world {
     struct packet *pool[32];  /* free blocks by size class */
     /* Plan. */
     uint32_t deed_room, active_room;
-    uint32_t *item_turns;                 /* chaos: how often each item came up */
+    uint32_t *item_turns;                 /* how often each item came up */
+    struct raft_set *item_visited;        /* the nodes that have had their turn in each item */
     uint32_t *item_seen;                  /* `when`: records counted so far; the last is `until` */
     uint8_t when_kinds[RECORD_KINDS + 1]; /* record kinds that some `when` waits for */
     bool until_met;

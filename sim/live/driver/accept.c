@@ -249,7 +249,8 @@ static bool may_hit_broker(const struct scenario *scenario, const struct item *i
     const struct targets *targets = (const void *)((const char *)item->params + node->offset);
     for (uint32_t i = 0; scenario->layout.partition_count > 0 && i < targets->count; i++) {
         const struct target *target = &targets->items[i];
-        const struct raft_set *hit = target->kind == TARGET_NODES    ? &target->nodes
+        bool listed = target->kind == TARGET_NODES || target->kind == TARGET_EACH;
+        const struct raft_set *hit = listed                          ? &target->nodes
                                      : target->kind == TARGET_LEADER ? &scenario->members.voters
                                                                      : &scenario->brokers;
         for (uint32_t id = raft_set_next(hit, 0); id; id = raft_set_next(hit, id))

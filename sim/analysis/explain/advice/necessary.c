@@ -50,8 +50,10 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
     const struct raft_set nodes = necessary_nodes(advice, deed, budget);
     uint32_t count = raft_set_count(&nodes);
     struct text *text = lines_add(&advice->necessary, "fault");
-    if (advice->scenario.items[deed->item].chaos) {
-        text_add(text, "the recurring %s", deed_noun(deed));
+    const struct item *item = &advice->scenario.items[deed->item];
+    if (item->chaos || item->turns > 1) {
+        text_add(text, item->chaos ? "the recurring %s" : "the %s of one node after another",
+                 deed_noun(deed));
         item_text(explain, deed->item + 1, text);
     } else {
         deed_words(explain, deed, text);

@@ -298,6 +298,29 @@ static uint64_t move_aftermath(const struct cures *cures, const struct turns *tu
     return end_ns - step->began_ns;
 }
 
+/* An item with an "each:" target has one interval for all turns, so its first deed stands for all.
+ */
+static void widen_turns(const struct cures *cures, struct turns *turns, const struct deed *deed)
+{
+    const struct item *item = item_of(cures, deed);
+    const struct fault_query query = {.item = deed->item + 1};
+    if (fault_previous(cures->run->cluster, &query, deed) || fault_end_ns(deed) == NS_MAX)
+        return;
+    uint64_t step_ns = length_of(cures, deed) + distribution_high(&cures->scenario->startup);
+    uint64_t old_ns = distribution_min(&item->every);
+    uint64_t every_ns = max_u64(old_ns, round_up(step_ns + turns->wait_ns, 2));
+    uint64_t first_ns = max_u64(item->at_given ? turns->free_ns : 0, deed->began_ns);
+    note_guess(cures, turns->cure, deed);
+    if (first_ns > deed->began_ns)
+        postpone(cures, turns->cure, deed, first_ns);
+    if (every_ns > old_ns)
+        cure_set(turns->cure, "%s.every=%s", path_of(cures, deed).text,
+                 duration_write(every_ns).text);
+    turns->free_ns = first_ns + item->turns * every_ns;
+    turns->late_ns =
+        max_u64(turns->late_ns, turns->free_ns - deed->began_ns - item->turns * old_ns);
+}
+
 static void add_turns(struct cures *cures, const struct cure_kind *kind, struct turns turns)
 {
     const struct scenario *scenario = cures->scenario;
@@ -306,7 +329,12 @@ static void add_turns(struct cures *cures, const struct cure_kind *kind, struct 
     if (turns.retires)
         say_command(turns.cure, commands_of(cures).leave);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, 0, deed));) {
-        if (!is_planned(cures, deed) || !item_of(cures, deed)->at_given)
+        const struct item *item = item_of(cures, deed);
+        if (!is_planned(cures, deed))
+            continue;
+        if (item->turns)
+            widen_turns(cures, &turns, deed);
+        if (item->turns || !item->at_given)
             continue;
         bool each = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
         uint32_t id = each ? raft_set_next(&deed->hit, 0) : 0;

@@ -219,6 +219,15 @@ static const char *why_no_change(const struct evidence *run, const struct item *
                      : "its parameters change nothing";
 }
 
+static bool has_turns_left(const struct cluster_state *cluster, uint32_t index)
+{
+    const struct fault_query query = {.item = index + 1};
+    uint32_t left = cluster->scenario->items[index].turns;
+    for (const struct deed *deed = NULL; left && (deed = fault_next(cluster, &query, deed));)
+        left--;
+    return left > 0;
+}
+
 /* Why the item could hit nothing. NULL: it could; "": it is of the timeline, and never began. */
 static const char *why_idle(const struct evidence *run, uint32_t index)
 {
@@ -227,6 +236,8 @@ static const char *why_idle(const struct evidence *run, uint32_t index)
         return NULL;
     if (!run->outcomes->items[index].began)
         return item->chaos ? why_no_turn(run, item, index) : "";
+    if (has_turns_left(run->cluster, index))
+        return "the run ended before their turn";
     const struct deed *first =
         fault_next(run->cluster, &(struct fault_query){.item = index + 1}, NULL);
     const uint64_t *probability = item_param(item, "probability", FIELD_PROBABILITY);
@@ -281,6 +292,8 @@ static void say(const struct harm_view *view, const struct harm_sign *sign, stru
     if (!*why && item->when.given)
         text_add(text, " (its trigger is %s event number %u)", record_info(item->when.kind)->name,
                  item->when.count ? item->when.count : 1);
+    if (*why && has_turns_left(view->cluster, sign->subject))
+        text_add(text, " on some nodes");
     if (*why)
         text_add(text, " because %s", why);
     if (sign->count > 1)
