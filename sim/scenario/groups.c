@@ -70,8 +70,7 @@ void offsets_topic_complete(struct json *json)
 
 /* ---- groups ---- */
 
-/* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
-static uint32_t group_hash(const char *group)
+uint32_t group_hash(const char *group)
 {
     uint32_t hash = 0;
     for (; *group; group++)

@@ -11,6 +11,8 @@
 cJSON *offsets_topic_add(struct json *json);
 /* Also fills in Kafka's defaults. Call it after all settings have been applied. */
 void offsets_topic_complete(struct json *json);
+/* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
+uint32_t group_hash(const char *group);
 /* Checks the consumers against the other clients, and finds their coordinators' partitions. */
 bool groups_complete(const struct reader *reader, const cJSON *clients);
 
