@@ -28,7 +28,7 @@ LAYERS = """
     sim/analysis/starter
     sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
     sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
-    sim/analysis/report sim/analysis/report/charts
+    sim/analysis/standard sim/analysis/report sim/analysis/report/charts
     sim/analysis/live sim/cli sim/cli/commands
     tests/*
 """.split()

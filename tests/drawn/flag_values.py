@@ -148,8 +148,10 @@ class Case:
             self.draw_stores("b.db") if command == "report" else self.draw_scenario("b.json")
         if command == "bench" and pair & {"--scenario", "--max-events"}:
             return ["--scenario", self.draw_scenario("a.json")]
-        if command == "new" and "--brokers" in pair:
+        if command in ("new", "test") and "--brokers" in pair:
             return ["--preset", "kraft"]
+        if command == "test" and pair & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:
+            return ["--preset", "etcd"]
         if command in ("new", "schema", "bench") or "--swarm" in pair or (command == "test" and "--schedule" in pair):
             return []
         if command == "test" and self.maybe(0.1):

@@ -78,6 +78,7 @@ struct suite_harm {
 struct suite_case {
     struct scenario scenario; /* of a refused one only `file` is good */
     bool swarm;               /* each seed is a drawn scenario; `scenario` is the first */
+    bool generated;           /* the scenario has no file, and so no baseline or accepted run */
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
@@ -99,6 +100,7 @@ struct suite_case {
     /* Sets, without the harms that only follow from a graver one. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
+    uint64_t harm_runs[HARM_COUNT];      /* in the sweep, also where a graver harm implies it */
     struct silent_node silence;          /* of the own seed */
     struct results results;              /* of the sweep, or else of the own seed */
     struct objective_answers objectives; /* the same */

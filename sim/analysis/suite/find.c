@@ -133,6 +133,23 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
     one->weight = weigh(scenario);
 }
 
+bool suite_add_text(struct suite *suite, const char *name, const char *text, uint64_t seeds,
+                    struct error *error)
+{
+    struct suite_case *one = add_case(suite);
+    struct scenario *scenario = &one->scenario;
+    one->generated = true;
+    if (!variant_read(scenario, name, text, suite->settings, error))
+        return false;
+    scenario->seeds_given = true;
+    one->seeds = suite->runs ? suite->runs : objectives_default_runs(scenario, seeds);
+    scenario->sweep_first = suite->runs ? suite->first_seed : 1;
+    scenario->sweep_last = scenario->sweep_first + one->seeds - 1;
+    scenario->seed = scenario->sweep_first;
+    one->weight = weigh(scenario);
+    return true;
+}
+
 static void add_left_out(struct suite *suite, const struct paths *paths, enum suite_kind kind,
                          struct error (*why)(const char *path))
 {

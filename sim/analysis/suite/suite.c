@@ -395,10 +395,12 @@ static void prepare(struct suite *suite)
         if (one->refusal)
             continue;
         if (one->seeds > 0 && !one->swarm) {
-            objectives_note_runs(&one->scenario, one->seeds);
+            if (!one->generated)
+                objectives_note_runs(&one->scenario, one->seeds);
             columns_open(&one->columns, &one->scenario);
         }
-        suite_baseline_open(suite, one);
+        if (!one->generated)
+            suite_baseline_open(suite, one);
         one->jobs = 1 + one->seeds;
         if (one->baseline)
             one->jobs += one->baseline->runs->last - one->baseline->runs->first + 1 - one->shared;

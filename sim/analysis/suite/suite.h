@@ -25,6 +25,9 @@ struct suite_plan {
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* The same without an operand: scenarios/, or the shipped scenarios for the user's code. */
 bool suite_add_default(struct suite *suite, struct error *error);
+/* Adds a generated scenario, with this many seeds unless --runs or an objective needs others. */
+bool suite_add_text(struct suite *suite, const char *name, const char *text, uint64_t seeds,
+                    struct error *error);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */
 void suite_run(struct suite *suite, const struct suite_plan *plan);
 void suite_close(struct suite *suite);

@@ -262,6 +262,7 @@ static void keep_harms(struct suite_case *one, const struct sweep *sweep)
     one->outweighed |= sweep->outweighed;
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm_runs *harm = &sweep->news[id];
+        one->harm_runs[id] = sweep->harms[id].runs;
         if (!harm->runs || (!harm->unexpected && harms_have(one->unexpected, id)))
             continue;
         struct text words = {0};

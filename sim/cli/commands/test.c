@@ -4,6 +4,8 @@
 #include <time.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/standard/print.h"
+#include "sim/analysis/standard/run.h"
 #include "sim/analysis/suite/junit.h"
 #include "sim/analysis/suite/page.h"
 #include "sim/analysis/suite/smallest.h"
@@ -19,6 +21,7 @@
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 #include "sim/base/workers.h"
+#include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
@@ -33,12 +36,13 @@ struct test_flags {
     uint64_t jobs, schedule;
     struct seeds_flag seeds;
     bool quick;
-    double tolerance;
+    double tolerance; /* negative if not given */
     const char *junit, *summary;
     struct folder_flag folder;
     enum format format;
     bool verbose;
     struct settings_flag settings;
+    struct cluster_flags cluster;
 };
 
 static bool take_format(void *field, const char *argument, struct error *error)
@@ -55,6 +59,9 @@ static bool take_format(void *field, const char *argument, struct error *error)
 #define AT(member) offsetof(struct test_flags, member)
 
 static const struct flag flags[] = {
+    FLAG_PRESET(AT(cluster), "test a cluster of this system against the standard faults"),
+    FLAGS_CLUSTER(AT(cluster)),
+    FLAG_CLUSTER_METRICS(AT(cluster)),
     FLAG_JOBS(AT(jobs)),
     {"seeds", "A..B", "run these seeds of every scenario instead of its sweep.seeds", take_seeds,
      .offset = AT(seeds)},
@@ -81,7 +88,7 @@ static const struct exit_row exits[] = {
     {0, "all scenarios passed"},
     {1, "an objective or check failed, the results are worse than the baseline, a trace hash "
         "changed or, with "
-        "--strict, there was an unexpected harm"},
+        "--strict or --preset, there was an unexpected harm"},
     EXIT_INPUT,
     EXIT_SAFETY,
     EXIT_LIVENESS,
@@ -102,8 +109,11 @@ static const struct usage usage = {
             "own Raft implementation on built-in and random scenarios, use `raftsim test library "
             "--backend FILE`. This is also the default with --backend if there is no scenarios/ "
             "folder. "
-            "Scenarios are skipped if they need a feature that your library lacks.",
+            "Scenarios are skipped if they need a feature that your library lacks. "
+            "With --preset, no scenario is needed: --settings and the flags of `raftsim new` "
+            "describe a cluster, which must survive each standard fault.",
     .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
+                "         raftsim test --preset kubeadm --settings etcd.yaml\n"
                 "         raftsim test library --backend ./libmine.so\n\n"
                 "If several scenarios fail, the most serious failure sets the exit status.\n"
                 "From most to least serious, the statuses are 2, 70, 5, 3, 4, 1 and 6.\n",
@@ -119,7 +129,8 @@ struct session {
     struct out_folder folder;
     struct text page; /* its path, if there is a folder */
     struct progress progress;
-    bool of_library; /* --backend was given */
+    struct standard standard; /* used only with --preset */
+    bool of_library;          /* --backend was given */
     double began_s;
     char timestamp[32];
 };
@@ -256,12 +267,9 @@ static int fault(const struct error *error, int status)
     return status;
 }
 
-static int run_suite(struct session *session, struct suite *suite)
+static int open_outputs(struct session *session)
 {
     struct error error;
-    uint32_t workers = session->given->jobs ? (uint32_t)session->given->jobs : system_processors();
-    struct suite_plan plan = {
-        .workers = workers, .context = session, .show = show_case, .tick = tick};
     session->folder.path = session->given->folder.path;
     overview_declare_files(&session->folder);
     int status = check_output_folder(&session->folder, &session->given->folder);
@@ -269,8 +277,32 @@ static int run_suite(struct session *session, struct suite *suite)
         return status;
     if (session->folder.path)
         text_add(&session->page, "%s/index.html", session->folder.path);
-    if (!open_files(session, &error))
-        return fault(&error, STATUS_OUTPUT);
+    return open_files(session, &error) ? STATUS_HELD : fault(&error, STATUS_OUTPUT);
+}
+
+static uint32_t workers_of(const struct test_flags *given)
+{
+    return given->jobs ? (uint32_t)given->jobs : system_processors();
+}
+
+/* `error` says why the files were not written. */
+static int exit_status(const struct suite *suite, int signal, bool written, struct error *error)
+{
+    if (written && suite->store_error[0])
+        written = refuse(error, "%s", suite->store_error);
+    int status = signal ? STATUS_SIGNAL + signal : suite_kind_status(suite_gravest(suite));
+    return written ? status : fault(error, status_with_files(status, false));
+}
+
+static int run_suite(struct session *session, struct suite *suite)
+{
+    struct error error;
+    uint32_t workers = workers_of(session->given);
+    struct suite_plan plan = {
+        .workers = workers, .context = session, .show = show_case, .tick = tick};
+    int status = open_outputs(session);
+    if (status != STATUS_HELD)
+        return status;
     interrupt_watch();
     if (session->given->format == FORMAT_TEXT)
         suite_page_head(suite, workers, session->given->verbose, stdout);
@@ -290,11 +322,97 @@ static int run_suite(struct session *session, struct suite *suite)
         memset((void *)end.files, 0, sizeof end.files);
     print_end(&overview, &end, session->given->format);
     overview_close(&overview);
-    if (written && suite->store_error[0])
-        written = refuse(&error, "%s", suite->store_error);
-    status = end.signal ? STATUS_SIGNAL + end.signal : suite_kind_status(suite_gravest(suite));
-    return written ? status : fault(&error, status_with_files(status, false));
+    return exit_status(suite, end.signal, written, &error);
 }
+
+/* ---- --preset ---- */
+
+/* A row is printed only when all rows have been judged. */
+static void show_nothing(void *context, const struct suite *suite, uint32_t number)
+{
+    (void)context;
+    (void)suite;
+    (void)number;
+}
+
+static bool tick_faults(void *context, const struct suite *suite)
+{
+    static const char bar[] = "####################";
+    const int width = sizeof bar - 1;
+    struct session *session = context;
+    double share = (double)suite->ended / (double)suite->jobs;
+    progress_line(&session->progress, "[%-*.*s] %3d %% %.*s%s", width, (int)(share * width), bar,
+                  (int)(100 * share), NAME_COLUMNS, suite->cases[suite->shown].scenario.file,
+                  suite == session->standard.suite ? "" : " (default cluster)");
+    return true;
+}
+
+static void print_faults(const struct standard *standard, const struct test_flags *given)
+{
+    struct doc doc = doc_terminal();
+    if (given->format == FORMAT_JSON) {
+        cJSON *tree = standard_tree(standard);
+        tree_print(tree, stdout);
+        cJSON_Delete(tree);
+    } else if (given->format == FORMAT_CSV) {
+        standard_print_facts(standard, &doc);
+        doc_write(&doc, stderr);
+        table_csv(&standard->table, stdout);
+    } else {
+        doc.colour = colour_wanted(COLOUR_AUTO);
+        standard_print(standard, given->verbose, &doc);
+        doc_write(&doc, stdout);
+    }
+}
+
+static int run_faults(struct session *session)
+{
+    struct standard *standard = &session->standard;
+    struct error error;
+    struct suite_plan plan = {.workers = workers_of(session->given),
+                              .context = session,
+                              .show = show_nothing,
+                              .tick = tick_faults};
+    int status = open_outputs(session);
+    if (status != STATUS_HELD)
+        return status;
+    interrupt_watch();
+    standard_run(standard, &plan);
+    progress_end(&session->progress);
+    print_faults(standard, session->given);
+    return exit_status(standard->suite, interrupt_signal(), true, &error);
+}
+
+static bool check_preset_flags(const struct test_flags *given, int operands, struct error *error)
+{
+    const struct settings *settings = &given->settings.settings;
+    const char *other = operands                          ? "scenarios"
+                        : given->schedule                 ? "--schedule"
+                        : given->tolerance >= 0           ? "--tolerance"
+                        : *given->settings.accept_item    ? "--accept"
+                        : settings_elector(settings)      ? "--elector"
+                        : settings_have_backend(settings) ? "--backend"
+                                                          : NULL;
+    return !other || refuse(error, "expected --preset or %s, got both", other);
+}
+
+static int test_cluster(struct session *session, struct suite *suite, int operands)
+{
+    const struct test_flags *given = session->given;
+    struct described_cluster cluster = {0};
+    struct error error;
+    if (given->quick)
+        suite->first_seed = suite->runs = 1;
+    bool ready = check_preset_flags(given, operands, &error) &&
+                 cluster_describe(&cluster, &given->cluster, settings_flag_file(&given->settings),
+                                  suite->settings, &error) &&
+                 standard_open(&session->standard, &cluster.starter, suite, &error);
+    int status = ready ? run_faults(session) : fault(&error, STATUS_USAGE);
+    described_cluster_close(&cluster);
+    return status;
+}
+
+/* ---- the command ---- */
 
 static bool add_all(struct suite *suite, char **paths, int count, struct error *error)
 {
@@ -319,22 +437,26 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
 
 static int command(int argc, char **argv)
 {
-    struct test_flags given = {.tolerance = BASELINE_TOLERANCE};
+    struct test_flags given = {.tolerance = -1};
     struct session session = {.given = &given, .began_s = wall_s()};
     struct suite suite = {.program = argv[0], .settings = &given.settings.settings};
     struct error error;
     struct tm date;
     time_t now = (time_t)date_s();
     int operands, status = STATUS_USAGE;
+    if (!cluster_flags_take_own(&given.cluster, &argc, argv, &error))
+        return fault(&error, STATUS_USAGE);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
+    if (!cluster_flags_check(&given.cluster, &error))
+        return fault(&error, STATUS_USAGE);
     strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
              gmtime_r(&now, &date));
     suite.first_seed = given.seeds.first;
     suite.runs = given.seeds.given ? given.seeds.last - given.seeds.first + 1 : 0;
     suite.quick = given.quick;
-    suite.tolerance = given.tolerance;
+    suite.tolerance = given.tolerance < 0 ? BASELINE_TOLERANCE : given.tolerance;
     if (settings_elector(suite.settings))
         elector_program_skip_after_hang(library_find_elector(settings_elector(suite.settings)));
     session.of_library = settings_have_backend(suite.settings);
@@ -347,6 +469,8 @@ static int command(int argc, char **argv)
         refuse(&error, "expected --quick or %s, got both",
                given.seeds.by == SEEDS_RUNS ? "--runs" : "--seeds"),
             fault(&error, 0);
+    else if (given.cluster.preset)
+        status = test_cluster(&session, &suite, argc - operands);
     else if (given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
                             : add_all(&suite, argv + operands, argc - operands, &error))
         status = run_suite(&session, &suite);
@@ -357,6 +481,7 @@ static int command(int argc, char **argv)
     out_folder_close(&session.folder);
     text_close(&session.page);
     suite_close(&suite);
+    standard_close(&session.standard);
     return status;
 }
 

@@ -1,0 +1,320 @@
+#include "sim/analysis/standard/print.h"
+
+#include <string.h>
+
+#include "sim/analysis/standard/parts.h"
+#include "sim/show/default_limit.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/notes.h"
+#include "sim/show/objectives.h"
+
+enum { LABEL_COLUMNS = 12 };
+
+/* Only text has a column for labels. */
+static struct text *labelled(struct doc *doc, const char *label)
+{
+    struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
+    if (doc->format != DOC_TEXT)
+        text_add(text, "%s: ", label);
+    return text;
+}
+
+/* ---- the verdict ---- */
+
+static void add_size(struct text *text, uint64_t count, const char *noun,
+                     struct starter_origin origin)
+{
+    text_add(text, "%s%s", short_counted(count, noun).text,
+             origin.kind == STARTER_ASSUMED ? " (assumed)" : "");
+}
+
+void standard_headline(const struct standard *standard, struct text *text)
+{
+    const struct starter *cluster = standard->cluster;
+    uint32_t tested = standard->suite->count;
+    uint32_t failed = standard_count(standard, STANDARD_FAILED);
+    uint32_t undecided = standard_count(standard, STANDARD_UNDECIDED);
+    uint32_t weak = standard_count(standard, STANDARD_WEAKNESS);
+    text_add(text, "%s: %s with ",
+             failed      ? "FAILED"
+             : undecided ? "UNDECIDED"
+                         : "PASSED",
+             cluster->preset->name);
+    add_size(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
+             cluster->origins[STARTER_VOTERS]);
+    if (cluster->brokers) {
+        text_add(text, ", ");
+        add_size(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
+        text_add(text, " and ");
+        add_size(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
+    }
+    if (failed)
+        text_add(text, " failed under %u of %u faults", failed, tested);
+    else if (undecided || weak)
+        text_add(text, " survived %u of %u faults", tested - undecided - weak, tested);
+    else
+        text_add(text, " survived all %u faults", tested);
+    if (undecided)
+        text_add(text, "; %u %s undecided", undecided, undecided == 1 ? "is" : "are");
+    if (weak && !failed)
+        text_add(text, "; %u %s a weakness of the system itself", weak,
+                 weak == 1 ? "shows" : "show");
+    text_add(text, ".");
+}
+
+static bool are_alike(const struct standard_row *a, const struct standard_row *b)
+{
+    return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0;
+}
+
+static uint32_t count_alike(const struct standard_row *row, const struct standard_row *from,
+                            const struct standard_row *end)
+{
+    uint32_t count = 0;
+    for (; from < end; from++)
+        count += are_alike(row, from);
+    return count;
+}
+
+static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
+{
+    static const char *const labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
+                                                          "Survived", "Not tested"};
+    struct text *text = labelled(doc, labels[row->verdict]);
+    text_add(text, "%s", row->title);
+    if (others)
+        text_add(text, " (and %s)", short_counted(others, "more fault").text);
+    text_add(text, ": %s", text_of(&row->reason));
+}
+
+void standard_print_reasons(const struct standard *standard, enum standard_verdict verdict,
+                            struct doc *doc)
+{
+    const struct standard_row *end = standard->rows + standard->count;
+    if (verdict == STANDARD_FAILED)
+        standard_flaws(standard, doc_paragraph(doc, "", 0));
+    for (const struct standard_row *row = standard->rows; row < end; row++)
+        if (row->verdict == verdict && !count_alike(row, standard->rows, row))
+            print_reason(row, count_alike(row, row + 1, end), doc);
+    if (verdict == STANDARD_WEAKNESS && standard_count(standard, verdict))
+        text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
+                 "A default cluster does the same. To fail on it, add --strict.");
+}
+
+/* ---- the cluster ---- */
+
+static void print_facts_of(const struct starter *cluster, unsigned kind, const char *label,
+                           struct doc *doc)
+{
+    struct starter_fact facts[STARTER_PROPERTIES];
+    struct text *text = NULL;
+    for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
+        if (facts[i].origin.kind != kind)
+            continue;
+        if (text)
+            text_add(text, "; ");
+        else
+            text = labelled(doc, label);
+        text_add(text, "%s: %s", facts[i].name, facts[i].value);
+        if (kind != STARTER_FROM_FILE)
+            continue;
+        text_add(text, " (");
+        starter_add_origin(text, &facts[i].origin);
+        text_add(text, ")");
+    }
+}
+
+void standard_print_facts(const struct standard *standard, struct doc *doc)
+{
+    const struct starter *cluster = standard->cluster;
+    if (cluster->settings_summary)
+        text_add(labelled(doc, "Settings"), "%s", cluster->settings_summary);
+    print_facts_of(cluster, STARTER_FROM_FILE, "Read", doc);
+    print_facts_of(cluster, STARTER_FROM_FLAG, "Given", doc);
+    print_facts_of(cluster, STARTER_ASSUMED, "Assumed", doc);
+    if (standard->change_flags.count)
+        text_add(labelled(doc, "Changed by"), "%s", text_of(&standard->change_flags) + 1);
+    notes_print(&standard->suite->cases->scenario, NULL, doc);
+}
+
+/* ---- the table ---- */
+
+static struct table_figure longest_wait(const struct suite_case *one)
+{
+    struct result_time wait = one->results.waits.longest;
+    return (struct table_figure){wait.known && standard_is_complete(one), wait.at_least,
+                                 .value = wait.ms};
+}
+
+static bool loses_data(const struct suite_case *one)
+{
+    return one->harm_runs[HARM_data_lost] || harms_have(one->harms, HARM_data_lost) ||
+           suite_loses(one);
+}
+
+static void print_row(const struct standard_row *row, const struct table_row *line, struct doc *doc)
+{
+    doc_row(doc, row->title);
+    doc_cell(doc, row->verdict == STANDARD_FAILED ? "FAILED" : text_of(&line->verdict));
+    doc_paint(doc, light_paint(line->light));
+    doc_link(doc, text_of(&line->link));
+    doc_cell(doc, figure_text(line->figures[QUANTITY_FAILOVER][FIGURE_TYPICAL], true).text);
+    doc_cell(doc, figure_text(line->figures[QUANTITY_CONVERGENCE][FIGURE_TYPICAL], true).text);
+    doc_cell(doc, line->runs ? short_number(line->figures[QUANTITY_CHURN]->value, 1).text : "-");
+    doc_cell(doc, figure_text(longest_wait(row->one), true).text);
+    doc_cell(doc, loses_data(row->one) ? "LOST" : line->runs ? "kept" : "-");
+}
+
+void standard_print_table(const struct standard *standard, struct doc *doc)
+{
+    static const struct doc_column columns[] = {{.title = "fault"},
+                                                {"verdict", 31, 26, .breaks = true},
+                                                {"failover", 49, 45, .right = true},
+                                                {"converge", 59, DOC_HIDDEN, .right = true},
+                                                {"churn", 65, DOC_HIDDEN, .right = true},
+                                                {"wait", 74, 54, .right = true},
+                                                {"data", 80, 60, .right = true},
+                                                {0}};
+    bool kafka = standard->cluster->brokers;
+    uint64_t seeds = 1;
+    doc_table(doc, columns);
+    for (uint32_t i = 0; i < standard->count; i++)
+        if (standard->rows[i].one) {
+            print_row(&standard->rows[i], &standard->table.rows[i], doc);
+            seeds = max_u64(seeds, standard->rows[i].one->seeds);
+        }
+    text_add(doc_paragraph(doc, "\n", 0),
+             "%s per fault. Failover and convergence are medians, churn is %s per run, and wait "
+             "is the longest of any %s.",
+             short_counted(seeds, "run").text, kafka ? "partition leader changes" : "terms",
+             kafka ? "producer or consumer" : "client");
+}
+
+/* ---- the screen ---- */
+
+static void print_objectives(const struct suite *suite, struct doc *doc)
+{
+    for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
+        uint32_t met = 0;
+        for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+            met += one->objectives.count && one->objectives.items[i].state == OBJECTIVE_MET;
+        struct text *text = labelled(doc, "Objective");
+        objective_name_text(&suite->cases->objectives.items[i], text);
+        text_add(text, " is met under %u of %u faults.", met, suite->count);
+    }
+}
+
+static void print_command(const struct standard_row *row, struct doc *doc)
+{
+    text_add(doc_command(doc, "Explain", LABEL_COLUMNS), "%s", text_of(&row->command));
+}
+
+/* Prints one command for each cause of the most serious verdict. */
+static void print_commands(const struct standard *standard, struct doc *doc)
+{
+    enum standard_verdict worst = 0;
+    uint32_t omitted = 0;
+    while (worst < STANDARD_WEAKNESS && !standard_count(standard, worst))
+        worst++;
+    for (uint32_t i = 0; i < standard->count; i++) {
+        const struct standard_row *row = &standard->rows[i];
+        if (row->verdict == worst && !count_alike(row, standard->rows, row))
+            print_command(row, doc);
+        else
+            omitted += row->verdict < STANDARD_SURVIVED;
+    }
+    if (omitted)
+        doc_print(doc, "Add -v for the reason and the command of each fault.\n");
+}
+
+static void print_details(const struct standard_row *row, struct doc *doc)
+{
+    doc_print(doc, "\n");
+    text_add(labelled(doc, standard_verdict_name(row->verdict)), "%s%s%s", row->title,
+             row->reason.count ? ": " : "", text_of(&row->reason));
+    objectives_write(&row->one->objectives, NULL, doc);
+    print_command(row, doc);
+}
+
+void standard_print(const struct standard *standard, bool verbose, struct doc *doc)
+{
+    standard_headline(standard, doc_paragraph(doc, "", 0));
+    doc_paint(doc, light_paint(standard_light(standard)));
+    for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
+        standard_print_reasons(standard, verdict, doc);
+    print_objectives(standard->suite, doc);
+    doc_print(doc, "\n");
+    standard_print_facts(standard, doc);
+    standard_print_reasons(standard, STANDARD_NOT_TESTED, doc);
+    doc_print(doc, "\n");
+    standard_print_table(standard, doc);
+    if (standard_light(standard) != LIGHT_RED)
+        default_limit_print(&standard->suite->cases->scenario, LIGHT_GREEN, doc);
+    if (!verbose)
+        print_commands(standard, doc);
+    for (uint32_t i = 0; verbose && i < standard->count; i++)
+        if (standard->rows[i].one)
+            print_details(&standard->rows[i], doc);
+}
+
+/* ---- JSON ---- */
+
+static void add_facts(cJSON *list, const struct starter *cluster)
+{
+    static const char *const origins[] = {
+        [STARTER_ASSUMED] = "assumed", [STARTER_FROM_FLAG] = "flag", [STARTER_FROM_FILE] = "file"};
+    struct starter_fact facts[STARTER_PROPERTIES];
+    for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
+        cJSON *fact = cJSON_CreateObject();
+        tree_add_text(fact, "name", facts[i].name);
+        tree_add_text(fact, "value", facts[i].value);
+        tree_add_text(fact, "origin", origins[facts[i].origin.kind]);
+        tree_add_text(fact, "source", facts[i].origin.source);
+        if (facts[i].origin.line)
+            tree_add_count(fact, "line", facts[i].origin.line);
+        cJSON_AddItemToArray(list, fact);
+    }
+}
+
+static void add_runs(cJSON *object, const struct standard_row *row)
+{
+    const struct suite_case *one = row->one;
+    tree_add_count(object, "exit_status", (uint64_t)suite_kind_status(one->kind));
+    tree_add_count(object, "seed", row->seed);
+    cJSON_AddBoolToObject(object, "data_lost", loses_data(one));
+    objectives_add_json(object, &one->objectives);
+    cJSON *harms = cJSON_AddArrayToObject(object, "harms");
+    for (uint32_t left = one->harms; left;) {
+        enum harm_id id = harms_take(&left, one->outweighed);
+        cJSON *harm = tree_of_harm(id, false);
+        tree_add_count(harm, "runs", max_u64(one->harm_runs[id], 1));
+        cJSON_AddItemToArray(harms, harm);
+    }
+    if (standard_is_complete(one))
+        tree_add_results(object, &one->results);
+}
+
+cJSON *standard_tree(const struct standard *standard)
+{
+    cJSON *object = cJSON_CreateObject();
+    struct text headline = {0};
+    standard_headline(standard, &headline);
+    standard_flaws(standard, &headline);
+    tree_add_text(object, "schema", "raftsim-faults/1");
+    tree_add_text(object, "headline", text_of(&headline));
+    tree_add_text(object, "light", light_name(standard_light(standard)));
+    tree_add_text(object, "preset", standard->cluster->preset->name);
+    tree_add_text(object, "settings", standard->cluster->settings_summary);
+    add_facts(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
+    notes_add_json(object, &standard->suite->cases->scenario);
+    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
+    for (uint32_t i = 0; i < standard->count; i++) {
+        cJSON *row = tree_of_table_row(&standard->table, &standard->table.rows[i]);
+        tree_add_text(row, "title", standard->rows[i].title);
+        if (standard->rows[i].one)
+            add_runs(row, &standard->rows[i]);
+        cJSON_AddItemToArray(rows, row);
+    }
+    text_close(&headline);
+    return object;
+}

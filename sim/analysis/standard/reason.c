@@ -1,0 +1,147 @@
+/* Why a cluster did not survive a fault, in sentences. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/standard/parts.h"
+#include "sim/base/interrupt.h"
+#include "sim/observe/run/run.h"
+#include "sim/show/objectives.h"
+
+static struct text *next_sentence(struct text *text)
+{
+    text_add(text, "%s", text->count ? " " : "");
+    return text;
+}
+
+/* A sweep keeps only the names of harms, so the seed runs again for the details. */
+static void add_run(struct standard_row *row, enum harm_id id)
+{
+    if (interrupt_signal())
+        return;
+    struct run *run = run_new();
+    struct text words = {0};
+    run_execute(run, &row->one->scenario, row->seed, NULL);
+    if (harms_have(run->account.harms, id))
+        account_harm_text(run, id, &words);
+    else
+        text_add(&words, "%s", run->liveness_absent ? run_liveness(run).text : run->why);
+    /* The previous sentence already has the predicate. */
+    const char *repeated = id < HARM_COUNT ? strstr(text_of(&words), harm_at(id)->predicate) : NULL;
+    const char *rest = repeated ? strstr(repeated, ": ") : NULL;
+    if (words.count)
+        text_add(next_sentence(&row->reason), "On seed %" PRIu64 ", %s.", row->seed,
+                 rest ? rest + strlen(": ") : text_of(&words));
+    text_close(&words);
+    run_free(run);
+}
+
+static void add_harm(struct standard_row *row, uint32_t harms)
+{
+    const struct suite_case *one = row->one;
+    enum harm_id id = harms_most_serious(harms, one->outweighed);
+    row->cause = harm_at(id)->name;
+    row->seed = one->harm[id].seed;
+    if (one->harm_runs[id])
+        text_add(&row->reason, "In %s of %s, the cluster %s.", short_count(one->harm_runs[id]).text,
+                 short_counted(one->seeds, "run").text, harm_at(id)->predicate);
+    add_run(row, id);
+}
+
+static void add_objective(struct standard_row *row, const struct objective_answer *answer)
+{
+    bool missed = answer->state == OBJECTIVE_MISSED;
+    if (!row->cause) {
+        row->cause = answer->objective->text;
+        row->seed = answer->has_seed ? answer->seed : row->seed;
+    }
+    text_add(next_sentence(&row->reason), "The objective ");
+    objective_name_text(answer, &row->reason);
+    text_add(&row->reason, " is %s: %s.", objective_state_name(answer->state),
+             missed ? answer->value_text : answer->reason);
+}
+
+/* Describes the most serious failure of single runs, among the kinds from `first` on. */
+static void add_failure(struct standard_row *row, enum suite_kind first)
+{
+    for (uint32_t i = 0; i < row->one->failure_count && !row->cause; i++) {
+        const struct suite_failure *failure = &row->one->failures[i];
+        if (failure->source != SUITE_OF_RUNS || failure->kind < first)
+            continue;
+        row->cause = suite_kind_name(failure->kind);
+        row->seed = failure->seed;
+        text_add(&row->reason, "The result of %s is \"%s\".",
+                 short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
+        if (failure->kind != SUITE_FAULT) /* that seed would crash this process too */
+            add_run(row, HARM_COUNT);
+    }
+}
+
+void standard_find_reason(struct standard_row *row)
+{
+    const struct suite_case *one = row->one;
+    const struct objective_answer *answer = objectives_deciding(&one->objectives);
+    bool undecided = row->verdict == STANDARD_UNDECIDED;
+    uint32_t harms = undecided ? one->harms & HARMS_OF_SCENARIO : standard_harms(one);
+    row->seed = one->scenario.seed;
+    if (row->verdict == STANDARD_SURVIVED)
+        return;
+    if (harms && one->kind >= SUITE_SAFETY)
+        add_harm(row, harms);
+    else if (one->kind != SUITE_OBJECTIVE)
+        add_failure(row, undecided ? SUITE_UNDECIDED : SUITE_REFUSED);
+    if (answer && (!row->cause || answer->state == OBJECTIVE_MISSED))
+        add_objective(row, answer);
+    if (!row->cause) {
+        row->cause = "stopped";
+        text_add(&row->reason, "The test stopped before this fault was judged.");
+    }
+}
+
+/* ---- flaws of the cluster ---- */
+
+static void add_quorum_flaw(const struct starter *cluster, struct text *text)
+{
+    const char *voter = cluster->brokers ? "controller" : "voter";
+    uint64_t in_zone = starter_zone_voters(cluster, 0);
+    if (cluster->nodes < 3)
+        text_add(next_sentence(text), "With %s, no quorum is left when one fails: run at least 3.",
+                 short_counted(cluster->nodes, voter).text);
+    else if (2 * in_zone >= cluster->nodes)
+        text_add(next_sentence(text),
+                 "Zone %s holds %" PRIu64 " of %s, so no quorum is left without it.",
+                 cluster->zones.names[0], in_zone, short_counted(cluster->nodes, voter).text);
+}
+
+static void add_replica_flaws(const struct starter *cluster, struct text *text)
+{
+    if (cluster->replicas <= cluster->min_isr)
+        text_add(next_sentence(text),
+                 "With replication factor %" PRIu64 " and min ISR %" PRIu64
+                 ", writes stop when one replica is down.",
+                 cluster->replicas, cluster->min_isr);
+    if (cluster->offsets_replicas <= cluster->min_isr)
+        text_add(next_sentence(text),
+                 "The offsets topic has %s, so consumers cannot commit when one is down.",
+                 short_counted(cluster->offsets_replicas, "replica").text);
+}
+
+static void add_timeout_flaw(const struct starter *cluster, struct text *text)
+{
+    const struct raft_options *options = &cluster->setup.options.raft;
+    uint64_t timeout_ns = options->election_base * timer_unit_ns(options);
+    if (timeout_ns <= cluster->zones.longest_ns)
+        text_add(next_sentence(text),
+                 "The election timeout (%s) is not above the round trip (%s), so nodes time out "
+                 "before replies arrive.",
+                 short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
+}
+
+void standard_flaws(const struct standard *standard, struct text *text)
+{
+    if (!standard_count(standard, STANDARD_FAILED))
+        return;
+    add_quorum_flaw(standard->cluster, text);
+    if (standard->cluster->brokers)
+        add_replica_flaws(standard->cluster, text);
+    add_timeout_flaw(standard->cluster, text);
+}

@@ -1,0 +1,175 @@
+#include "sim/analysis/standard/run.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/analysis/standard/parts.h"
+#include "sim/base/interrupt.h"
+#include "sim/scenario/settings.h"
+#include "sim/show/objectives.h"
+
+enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
+
+/* ---- the rows ---- */
+
+/* A change to these keys would make the printed cluster, or a verdict, untrue. */
+static bool check_change(const char *item, struct error *error)
+{
+    static const char *const fixed[] = {"cluster.nodes",  "cluster.controllers",
+                                        "cluster.zones",  "cluster.raft.preset",
+                                        DEPLOYED_KEY,     "topics",
+                                        "timeline",       "expect",
+                                        "expected_harms", "accept",
+                                        "sweep",          "seed",
+                                        STRICT_KEY};
+    for (size_t i = 0; i < countof(fixed); i++)
+        if (setting_affects(item, fixed[i]))
+            return refuse(error,
+                          "cannot change \"%s\" with --preset; `raftsim new` writes a "
+                          "scenario that you can edit",
+                          fixed[i]);
+    return true;
+}
+
+/* The scenarios are already strict, and have the values of the settings file. */
+static bool take_changes(struct standard *standard, struct error *error)
+{
+    const struct settings *all = standard->suite->settings;
+    standard->strict = settings_are_strict(all);
+    standard->change_items = allocate(all->count + 1U, sizeof *standard->change_items);
+    standard->changes.items = standard->change_items;
+    standard->suite->settings = &standard->changes;
+    for (uint32_t i = 0; i < all->count; i++) {
+        const char *item = all->items[i];
+        if (starts_with(item, SETTING_DEPLOYED) || strcmp(item, SETTING_STRICT) == 0)
+            continue;
+        standard->change_items[standard->changes.count++] = item;
+        if (starts_with(item, SETTING_OBJECTIVE))
+            continue;
+        if (!check_change(item, error))
+            return false;
+        settings_add_flags(&(struct settings){1, &item}, &standard->change_flags);
+    }
+    return true;
+}
+
+bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
+                   struct error *error)
+{
+    *standard = (struct standard){
+        .cluster = cluster, .suite = suite, .table = {.keys = {"fault"}, .key_count = 1}};
+    standard->count = (uint32_t)starter_rows(cluster, standard->faults);
+    standard->rows = allocate(standard->count, sizeof *standard->rows);
+    if (!take_changes(standard, error))
+        return false;
+    for (uint32_t i = 0; i < standard->count; i++) {
+        const struct starter_row *fault = &standard->faults[i];
+        struct standard_row *row = &standard->rows[i];
+        *row = (struct standard_row){fault->name, fault->title, .verdict = STANDARD_NOT_TESTED};
+        if (fault->why_not)
+            text_add(&row->reason, "%s", fault->why_not);
+        else if (!starter_write(&row->scenario, cluster, fault, STARTER_TO_TEST, error) ||
+                 !suite_add_text(suite, fault->name, text_of(&row->scenario),
+                                 cluster->brokers ? KAFKA_SEEDS : RAFT_SEEDS, error))
+            return false;
+    }
+    for (uint32_t i = 0, next = 0; i < standard->count; i++)
+        if (!standard->faults[i].why_not)
+            standard->rows[i].one = &suite->cases[next++];
+    objectives_note_runs(&suite->cases->scenario, suite->cases->seeds);
+    return true;
+}
+
+/* ---- running them ---- */
+
+/* The reference needs more runs to show a harm that is rare. */
+static uint64_t reference_seeds(const struct suite_case *one)
+{
+    enum { WANTED_HITS = 10 };
+    uint64_t hits = WANTED_HITS;
+    for (uint32_t left = standard_harms(one); left; left &= left - 1)
+        hits = min_u64(hits, max_u64(one->harm_runs[harms_gravest(left)], 1));
+    return one->seeds * WANTED_HITS / hits;
+}
+
+static void judge_row(struct standard *standard, uint32_t number, const struct suite_plan *plan)
+{
+    struct standard_row *row = &standard->rows[number];
+    if (standard->strict || !standard_may_be_weakness(row->one)) {
+        standard_judge(row, NULL);
+        return;
+    }
+    const struct starter sound = starter_reference(standard->cluster);
+    const struct settings unchanged = {0};
+    struct suite reference = {.program = standard->suite->program,
+                              .settings = &unchanged,
+                              .first_seed = row->one->scenario.sweep_first,
+                              .runs = reference_seeds(row->one)};
+    struct text text = {0};
+    struct error error;
+    bool valid = starter_write(&text, &sound, &standard->faults[number], STARTER_TO_TEST, &error) &&
+                 suite_add_text(&reference, row->name, text_of(&text), 0, &error);
+    bool same = !standard->changes.count && strcmp(text_of(&text), text_of(&row->scenario)) == 0;
+    if (valid && !same && !interrupt_signal())
+        suite_run(&reference, plan);
+    standard_judge(row, same ? row->one : valid ? reference.cases : NULL);
+    suite_close(&reference);
+    text_close(&text);
+}
+
+static void set_command(struct standard *standard, uint32_t number)
+{
+    struct standard_row *row = &standard->rows[number];
+    const char *program = standard->suite->program;
+    starter_add_command(&row->command, program, standard->cluster, &standard->faults[number]);
+    text_add(&row->command, " | ");
+    text_shell(&row->command, program);
+    text_add(&row->command, " explain - --seed %" PRIu64, row->seed);
+    if (!standard->cluster->objectives) /* the limits that `new` suggests could excuse the harm */
+        text_add(&row->command, " --set objectives=null");
+    text_add(&row->command, "%s", text_of(&standard->change_flags));
+}
+
+static void add_figures(struct results_table *table, const struct standard_row *row)
+{
+    const struct results none = {0};
+    const struct results *results =
+        row->one && standard_is_complete(row->one) ? &row->one->results : &none;
+    struct table_row *line = table_add(table, results, results_main_failover(results));
+    if (!line->cause) /* the cold start says nothing about the fault */
+        memset(line->figures[QUANTITY_CONVERGENCE], 0, sizeof line->figures[QUANTITY_CONVERGENCE]);
+    line->light = light_of(row->verdict > STANDARD_UNDECIDED, row->verdict != STANDARD_SURVIVED);
+    text_add(&line->keys[0], "%s", row->name);
+    text_add(&line->verdict, "%s", standard_verdict_name(row->verdict));
+    text_add(&line->details, "%s", text_of(&row->reason));
+    text_add(&line->command, "%s", text_of(&row->command));
+}
+
+void standard_run(struct standard *standard, const struct suite_plan *plan)
+{
+    suite_run(standard->suite, plan);
+    standard_settle_objectives(standard->suite);
+    for (uint32_t i = 0; i < standard->count; i++) {
+        struct standard_row *row = &standard->rows[i];
+        if (row->one) {
+            judge_row(standard, i, plan);
+            standard_find_reason(row);
+            set_command(standard, i);
+        }
+        add_figures(&standard->table, row);
+    }
+}
+
+void standard_close(struct standard *standard)
+{
+    for (uint32_t i = 0; i < standard->count; i++) {
+        text_close(&standard->rows[i].scenario);
+        text_close(&standard->rows[i].reason);
+        text_close(&standard->rows[i].command);
+    }
+    free(standard->rows);
+    free(standard->change_items);
+    text_close(&standard->change_flags);
+    table_close(&standard->table);
+}

@@ -1,0 +1,23 @@
+#include "sim/analysis/standard/standard.h"
+
+const char *standard_verdict_name(enum standard_verdict verdict)
+{
+    static const char *const names[STANDARD_VERDICTS] = {"failed", "undecided", "weakness",
+                                                         "survived", "not tested"};
+    return names[verdict];
+}
+
+uint32_t standard_count(const struct standard *standard, enum standard_verdict verdict)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < standard->count; i++)
+        count += standard->rows[i].verdict == verdict;
+    return count;
+}
+
+enum light standard_light(const struct standard *standard)
+{
+    return light_of(!standard_count(standard, STANDARD_FAILED) &&
+                        !standard_count(standard, STANDARD_UNDECIDED),
+                    standard_count(standard, STANDARD_WEAKNESS));
+}
