@@ -93,12 +93,12 @@ bool cluster_flags_take_own(struct cluster_flags *flags, int *argc, char **argv,
 
 static struct starter_origin from_flag(const char *flag)
 {
-    return (struct starter_origin){STARTER_FROM_FLAG, flag, 0};
+    return (struct starter_origin){STARTER_FROM_FLAG, .source = flag};
 }
 
 static struct starter_origin from_file(const char *file, uint32_t line)
 {
-    return (struct starter_origin){STARTER_FROM_FILE, file, line};
+    return (struct starter_origin){STARTER_FROM_FILE, file, .line = line};
 }
 
 static bool is_kafka(const struct starter *starter)
@@ -146,42 +146,113 @@ static bool take_settings(struct described_cluster *cluster, const struct cluste
            system_set_up(starter->preset->name, values, &starter->setup, error);
 }
 
-static bool take_sizes(struct starter *starter, const struct cluster_flags *flags, const char *file,
-                       struct error *error)
+/* Returns the number that the settings file states, or else `assumed`, and notes its origin. */
+static uint64_t stated(struct described_cluster *cluster, enum starter_property property,
+                       enum shape_part part, uint64_t assumed)
 {
-    bool kafka = is_kafka(starter);
-    if (flags->brokers && !kafka)
-        return refuse(error, "--brokers: only Kafka has brokers; add --preset kraft");
+    const struct shape_fact *fact = &cluster->found.shape.facts[part];
+    struct starter_origin *origin = &cluster->starter.origins[property];
+    if (shape_is_known(fact)) {
+        *origin = from_file(cluster->starter.file, fact->line);
+        return fact->value;
+    }
+    if (fact->state != SHAPE_NOT_STATED)
+        origin->unclear = fact;
+    return fact->state == SHAPE_AT_LEAST ? max_u64(fact->value, assumed) : assumed;
+}
+
+static bool check_count(const struct starter_origin *origin, uint64_t count, uint64_t most,
+                        const char *what, struct error *error)
+{
+    if (count >= 1 && count <= most)
+        return true;
+    struct text place = {0};
+    starter_add_origin(&place, origin);
+    refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64, text_of(&place),
+           count ? "most" : "least", count ? most : 1, what, count);
+    text_close(&place);
+    return false;
+}
+
+static bool take_voters(struct described_cluster *cluster, const struct cluster_flags *flags,
+                        struct error *error)
+{
+    struct starter *starter = &cluster->starter;
+    struct starter_origin *origin = &starter->origins[STARTER_VOTERS];
+    starter->nodes =
+        stated(cluster, STARTER_VOTERS, SHAPE_VOTERS, flags->to_edit && !is_kafka(starter) ? 5 : 3);
+    if (flags->nodes) {
+        starter->nodes = flags->nodes;
+        *origin = from_flag("--nodes");
+    }
+    return check_count(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters", error);
+}
+
+static bool take_replicas(struct described_cluster *cluster, bool to_edit, struct error *error)
+{
+    struct starter *starter = &cluster->starter;
+    uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
+    starter->replicas = stated(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
+    starter->offsets_replicas =
+        stated(cluster, STARTER_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
+    if (to_edit) {
+        starter->replicas = min_u64(starter->replicas, brokers);
+        starter->offsets_replicas = min_u64(starter->offsets_replicas, brokers);
+    }
+    starter->min_isr =
+        stated(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR, starter->replicas > 2 ? 2 : 1);
+    /* A value for this topic overrides the brokers' default. */
+    const cJSON *key = json_member(starter->topic, "min_insync_replicas");
+    uint64_t of_topic = key ? strtoull(json_number(key), NULL, 10) : starter->min_isr;
+    if (of_topic != starter->min_isr) {
+        starter->min_isr = of_topic;
+        starter->origins[STARTER_MIN_ISR] = from_file(starter->file, 0);
+    }
+    return check_count(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
+                       " (the number of brokers) as replication factor", error) &&
+           check_count(&starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas,
+                       brokers, " (the number of brokers) as offsets.topic.replication.factor",
+                       error);
+}
+
+static bool take_brokers(struct described_cluster *cluster, const struct cluster_flags *flags,
+                         struct error *error)
+{
+    struct starter *starter = &cluster->starter;
+    struct starter_origin *origin = &starter->origins[STARTER_BROKERS];
+    const struct shape_fact *facts = cluster->found.shape.facts;
+    if (!is_kafka(starter))
+        return !flags->brokers ||
+               refuse(error, "--brokers: only Kafka has brokers; add --preset kraft");
     if (flags->brokers == 1 || flags->brokers > BROKERS_MAX)
         return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
                       flags->brokers);
-    if (flags->nodes > NODES_MAX)
-        return refuse(error, "--nodes: expected at most %d, got %" PRIu64, NODES_MAX, flags->nodes);
-    starter->nodes = flags->nodes                     ? flags->nodes
-                     : kafka || !flags->assumed_nodes ? 3
-                                                      : flags->assumed_nodes;
-    if (flags->nodes)
-        starter->origins[STARTER_VOTERS] = from_flag("--nodes");
-    if (!kafka)
-        return true;
-    starter->brokers = flags->brokers ? flags->brokers : 3;
-    if (flags->brokers)
-        starter->origins[STARTER_BROKERS] = from_flag("--brokers");
-    starter->replicas = starter->offsets_replicas = min_u64(starter->brokers, 3);
-    const cJSON *min_isr = json_member(starter->topic, "min_insync_replicas");
-    starter->min_isr = min_isr ? strtoull(json_number(min_isr), NULL, 10) : starter->replicas - 1;
-    if (min_isr)
-        starter->origins[STARTER_MIN_ISR] = from_file(file, 0);
-    return true;
+    starter->combined = shape_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
+    uint64_t needed = max_u64(facts[SHAPE_REPLICAS].value, facts[SHAPE_OFFSETS_REPLICAS].value);
+    uint64_t assumed =
+        max_u64(min_u64(needed, BROKERS_MAX), starter->combined ? starter->nodes : 3);
+    starter->brokers = stated(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
+    if (flags->brokers) {
+        starter->brokers = flags->brokers;
+        *origin = from_flag("--brokers");
+    }
+    return check_count(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
+           take_replicas(cluster, flags->to_edit, error);
 }
 
-static bool take_zones(struct starter *starter, const char *zones, struct error *error)
+static bool take_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
+                       struct error *error)
 {
-    if (!zones)
+    struct starter *starter = &cluster->starter;
+    uint64_t most = min_u64(max_u64(starter->nodes, starter->brokers), ZONES_MAX);
+    if (!flags->zones) {
+        uint64_t count = stated(cluster, STARTER_ZONES, SHAPE_ZONES, flags->needs_zones ? 3 : 0);
+        zones_set_count(&starter->zones, min_u64(count, most));
         return true;
+    }
     starter->origins[STARTER_ZONES] = from_flag("--zones");
-    return zones_read(&starter->zones, zones, error) &&
-           (starter->zones.count <= starter->nodes ||
+    return zones_read(&starter->zones, flags->zones, error) &&
+           (starter->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
                    starter->zones.count, starter->nodes));
 }
@@ -257,10 +328,11 @@ static bool take_objectives(struct described_cluster *cluster, const struct sett
 bool cluster_describe(struct described_cluster *cluster, const struct cluster_flags *flags,
                       const char *file, const struct settings *changes, struct error *error)
 {
-    *cluster = (struct described_cluster){.starter.preset = flags->preset};
+    *cluster = (struct described_cluster){.starter = {flags->preset, .file = file}};
     struct starter *starter = &cluster->starter;
-    if (!take_settings(cluster, flags, file, error) || !take_sizes(starter, flags, file, error) ||
-        !take_zones(starter, flags->zones, error) || !take_times(cluster, flags, error))
+    if (!take_settings(cluster, flags, file, error) || !take_voters(cluster, flags, error) ||
+        !take_brokers(cluster, flags, error) || !take_zones(cluster, flags, error) ||
+        !take_times(cluster, flags, error))
         return false;
     add_flags(cluster, flags, file);
     bool ok = take_objectives(cluster, changes, error);

@@ -12,7 +12,10 @@ struct cluster_flags {
     uint64_t nodes, brokers;
     const char *zones, *rtt, *metrics;
     const char *own[SYSTEM_SETTINGS_MAX]; /* the values of the system's own flags */
-    uint64_t assumed_nodes;               /* a Raft cluster's size if nothing states it; 0: three */
+    /* `new` writes a scenario to edit: it assumes five Raft voters instead of three, and reduces
+     * the replicas to the number of brokers instead of refusing them. */
+    bool to_edit;
+    bool needs_zones; /* three zones are assumed if nothing states any */
 };
 
 bool take_preset(void *field, const char *argument, struct error *error);

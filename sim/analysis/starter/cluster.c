@@ -15,20 +15,19 @@ struct starter starter_reference(const struct starter *given)
     struct starter sound = {
         .preset = given->preset,
         .nodes = max_u64(given->nodes, 3),
-        .zones = {.count = given->zones.count ? max_u64(given->zones.count, 3) : 0,
-                  .shortest_ns = STARTER_RTT_NS,
-                  .longest_ns = STARTER_RTT_NS},
+        .zones = {.shortest_ns = STARTER_RTT_NS, .longest_ns = STARTER_RTT_NS},
         .setup.options = preset_options(given->preset),
         .flags = "",
     };
-    for (uint64_t zone = 0; zone < sound.zones.count; zone++)
-        sound.zones.names[zone][0] = (char)('a' + zone);
+    if (given->zones.count)
+        zones_set_count(&sound.zones, max_u64(given->zones.count, 3));
     while (2 * starter_zone_voters(&sound, 0) >= sound.nodes)
         sound.nodes++;
     if (given->brokers) {
         sound.brokers = max_u64(given->brokers, 3);
         sound.replicas = sound.offsets_replicas = 3;
         sound.min_isr = 2;
+        sound.combined = given->combined;
     }
     return sound;
 }
@@ -74,6 +73,8 @@ size_t starter_facts(const struct starter *given, struct starter_fact facts[STAR
         [STARTER_DISK] = {.name = "disk sync"},
         [STARTER_TIMERS] = {.name = "timers"},
     };
+    if (given->combined)
+        all[STARTER_VOTERS].name = "combined controllers";
     add_zones(&all[STARTER_ZONES].value, &given->zones);
     add_rtt(&all[STARTER_RTT].value, given);
     text_add(&all[STARTER_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
@@ -97,4 +98,11 @@ void starter_add_origin(struct text *text, const struct starter_origin *origin)
     text_escape(text, origin->kind == STARTER_ASSUMED ? "assumed" : origin->source);
     if (origin->line)
         text_add(text, ":%u", origin->line);
+    const struct shape_fact *fact = origin->unclear;
+    if (!fact)
+        return;
+    text_add(text, ": ");
+    text_escape(text, fact->key);
+    text_add(text, " (line %u) ", fact->line);
+    text_escape(text, fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why);
 }

@@ -9,12 +9,16 @@
 /* A p99 of failovers needs 368 samples. */
 enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
 
+/* All times of a plan derive from these values, which both sides of a comparison share. */
 struct starter_timing {
     uint64_t heartbeat_ns;
     uint64_t phase_ns;   /* the period within which a fault's instant affects the election: the
                             time between heartbeats, or a timeout that heartbeats do not restart */
     uint64_t slowest_ns; /* the greatest timeout of followers and candidates */
     uint64_t first_ns;   /* the greatest first timeout of a node that starts again */
+    uint64_t request_ns; /* the timeout of a Raft client */
+    uint64_t session_ns, broker_heartbeat_ns;
+    uint64_t nodes; /* voters plus brokers */
 };
 
 /* The longest times that a starter accepts until its user edits them. 0 sets no limit. */
@@ -49,6 +53,12 @@ struct starter_plan starter_plan_of(const struct starter *given, const struct st
 void starter_plan_close(struct starter_plan *plan);
 /* Plans a run without faults, to compare its leader changes with the measured ones. */
 void plan_long_run(struct starter_plan *plan);
+
+/* Does the scenario state this value, rather than read it from the settings file? */
+static inline bool starter_copies(const struct starter *given, enum starter_property property)
+{
+    return !given->follows || given->origins[property].kind != STARTER_FROM_FILE;
+}
 
 static inline uint64_t whole_seconds(uint64_t ns)
 {

@@ -4,8 +4,23 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
-static struct starter_timing timing_of(const struct node_options *options)
+static uint64_t elector_ns(const struct starter *given, const char *key, uint64_t default_ns)
 {
+    const char *time = cJSON_GetStringValue(json_member(given->elector, key));
+    uint64_t ns;
+    return time && duration_parse(time, &ns) ? ns : default_ns;
+}
+
+static void raise_to(uint64_t *value, uint64_t least)
+{
+    *value = max_u64(*value, least);
+}
+
+/* Raises each value to what this cluster needs. */
+static void fit_timing(struct starter_timing *timing, const struct starter *given)
+{
+    const struct node_options *options = &given->setup.options;
+    const struct elector_options *kafka = &elector_kraft.options;
     /* etcd skips all but two ticks of its shortest timeout, and takes up to one more to connect. */
     enum { TICKS_LEFT = 3 };
     const struct raft_options *raft = &options->raft;
@@ -13,11 +28,14 @@ static struct starter_timing timing_of(const struct node_options *options)
     uint64_t slowest = max_u64(raft->candidate_max, raft->election_max);
     bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
     bool skips = options->host.skip_first_ticks && raft->election_min > TICKS_LEFT;
-    return (struct starter_timing){
-        .heartbeat_ns = raft->heartbeat * unit,
-        .phase_ns = (restarts ? raft->heartbeat : raft->election_max) * unit,
-        .slowest_ns = slowest * unit,
-        .first_ns = (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit};
+    raise_to(&timing->heartbeat_ns, raft->heartbeat * unit);
+    raise_to(&timing->phase_ns, (restarts ? raft->heartbeat : raft->election_max) * unit);
+    raise_to(&timing->slowest_ns, slowest * unit);
+    raise_to(&timing->first_ns, (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit);
+    raise_to(&timing->request_ns, client_timeout_ns(&options->host, raft));
+    raise_to(&timing->session_ns, elector_ns(given, "timeout", kafka->timeout_ns));
+    raise_to(&timing->broker_heartbeat_ns, elector_ns(given, "heartbeat", kafka->heartbeat_ns));
+    raise_to(&timing->nodes, given->nodes + given->brokers);
 }
 
 void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns)
@@ -47,8 +65,10 @@ uint64_t plan_restarts(struct text *text, const struct starter *given, uint64_t 
 
 struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row)
 {
-    struct starter_plan plan = {given, row, timing_of(&given->setup.options),
-                                .seeds = SEEDS_WITH_FAILOVER};
+    struct starter_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
+    fit_timing(&plan.timing, given);
+    if (given->other)
+        fit_timing(&plan.timing, given->other);
     if (given->changes.count)
         plan_long_run(&plan);
     else

@@ -7,20 +7,18 @@
 
 /* Between two writes of the client, unless metrics say how often the real log was synced. */
 #define EVERY_NS (100 * NS_PER_MS)
+/* However short the timeouts are, a lost quorum and a stuck leader must last long enough to count
+ * as not survived. */
+#define CRASH_MIN_NS (3 * NS_PER_S)
+#define FAULT_MIN_NS (8 * NS_PER_S)
 #define SERVING "\"record\": \"serving\""
-
-static uint64_t request_timeout_ns(const struct starter_plan *plan)
-{
-    const struct node_options *options = &plan->given->setup.options;
-    return client_timeout_ns(&options->host, &options->raft);
-}
 
 /* With a timeout the client waits for its answers, like a real client and the one in `live`. */
 static void add_client(struct starter_plan *plan, uint64_t every_ns)
 {
     text_add(&plan->keys,
              "  \"clients\": [{\"propose\": {\"every\": \"%s\"}, \"timeout\": \"%s\"}],\n",
-             duration_write(every_ns).text, duration_write(request_timeout_ns(plan)).text);
+             duration_write(every_ns).text, duration_write(plan->timing.request_ns).text);
 }
 
 static void begin_timeline(struct starter_plan *plan)
@@ -28,7 +26,13 @@ static void begin_timeline(struct starter_plan *plan)
     add_client(plan, EVERY_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
     plan->limits.failover_ns = 5 * plan->timing.slowest_ns;
-    plan->limits.wait_ns = plan->limits.failover_ns + request_timeout_ns(plan);
+    plan->limits.wait_ns = plan->limits.failover_ns + plan->timing.request_ns;
+}
+
+static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
+{
+    text_add(&plan->keys, "\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n",
+             duration_write(recovered_ns).text);
 }
 
 /* The run is as short as its question allows. The leader crashes soon after it first works, and
@@ -39,20 +43,19 @@ static void begin_timeline(struct starter_plan *plan)
 static void plan_crash(struct starter_plan *plan)
 {
     const struct starter_timing *at = &plan->timing;
+    uint64_t for_ns = max_u64(whole_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
     begin_timeline(plan);
     plan_begin_item(&plan->keys, SERVING, 3 * at->heartbeat_ns, at->phase_ns);
     text_add(&plan->keys,
              "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"},\n"
              "    {\"id\": \"return after the failover\", \"do\": \"heal\",\n"
-             "     \"when\": {" SERVING ", \"count\": 3}, \"after\": \"%s\"}\n"
-             "  ],\n"
-             "  \"until\": {\"recovered\": \"%s\"},\n",
-             duration_write(whole_seconds(3 * at->slowest_ns)).text,
-             duration_write(at->heartbeat_ns).text, duration_write(at->first_ns).text);
+             "     \"when\": {" SERVING ", \"count\": 3}, \"after\": \"%s\"}",
+             duration_write(for_ns).text, duration_write(at->heartbeat_ns).text);
+    end_timeline(plan, at->first_ns);
     plan->limits.wait_ns =
-        max_u64(plan->limits.failover_ns, 3 * at->slowest_ns + request_timeout_ns(plan));
-    plan->end_ns = whole_seconds(15 * at->slowest_ns);
+        max_u64(plan->limits.failover_ns, 3 * at->slowest_ns + plan->timing.request_ns);
+    plan->end_ns = max_u64(whole_seconds(15 * at->slowest_ns), 3 * for_ns);
     plan->seeds = 1000;
 }
 
@@ -64,40 +67,74 @@ static void begin_fault(struct starter_plan *plan)
     plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
 }
 
+enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
+
 /* The fault outlasts the longest expected wait, so that its end does not cut that wait short. */
-static void end_fault(struct starter_plan *plan)
+static void end_fault(struct starter_plan *plan, enum fault_reach reach)
 {
     uint64_t for_ns = whole_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
-    /* TCP doubles its wait, so a connection can stay silent for as long again. */
-    text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n",
-             duration_write(for_ns).text, duration_write(for_ns).text);
+    for_ns = max_u64(for_ns, FAULT_MIN_NS);
+    text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
+    /* TCP doubles its wait, so a link that was cut can stay silent for as long again. */
+    end_timeline(plan, reach == CUTS_LINKS
+                           ? for_ns
+                           : max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
+    /* Without pre-vote, a node that hears no leader begins a term with each timeout. That is not
+     * excused if the user turned pre-vote off. */
+    plan->churns = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote &&
+                   !preset_options(plan->given->preset).raft.pre_vote;
     plan->end_ns = 2 * for_ns + whole_seconds(25 * plan->timing.slowest_ns);
 }
 
-static void plan_fault(struct starter_plan *plan, const char *description, const char *action)
+static void plan_fault(struct starter_plan *plan, enum fault_reach reach, const char *description,
+                       const char *action)
 {
     text_add(&plan->description, "%s", description);
     begin_fault(plan);
     text_add(&plan->keys, "%s", action);
-    end_fault(plan);
-}
-
-/* Without pre-vote, a node that hears no leader begins a term with each timeout. */
-static void plan_cut(struct starter_plan *plan, const char *description, const char *action)
-{
-    plan_fault(plan, description, action);
-    plan->churns = !plan->given->setup.options.raft.pre_vote;
+    end_fault(plan, reach);
 }
 
 static void plan_partition(struct starter_plan *plan)
 {
-    plan_cut(plan, "the leader is cut off from all other nodes",
-             "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
+    plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
+               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
+}
+
+static void plan_one_way(struct starter_plan *plan)
+{
+    plan_fault(plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
+               "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
+}
+
+static void plan_rejoin(struct starter_plan *plan)
+{
+    plan_fault(plan, CUTS_LINKS, "a follower is cut off from all other nodes, and then returns",
+               "\"do\": \"isolate\", \"node\": \"follower\"");
+    plan->seeds = SEEDS_WITHOUT_FAILOVER;
+}
+
+static void plan_power(struct starter_plan *plan)
+{
+    plan_fault(plan, CUTS_LINKS, "the leader loses power, which resets no connection",
+               "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
+}
+
+static void plan_pause(struct starter_plan *plan)
+{
+    plan_fault(plan, KEEPS_LINKS, "the leader's process freezes, and then resumes",
+               "\"do\": \"pause\", \"node\": \"leader\"");
+}
+
+static void plan_hung_disk(struct starter_plan *plan)
+{
+    plan_fault(plan, KEEPS_LINKS, "the leader's disk writes hang for a while",
+               "\"do\": \"disk-stall\", \"node\": \"leader\"");
 }
 
 static void plan_loss(struct starter_plan *plan)
 {
-    plan_fault(plan, "all links lose 5 % of their packets for a while",
+    plan_fault(plan, KEEPS_LINKS, "all links lose 5 % of their packets for a while",
                "\"do\": \"loss\", \"probability\": 0.05");
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
@@ -111,7 +148,7 @@ static void plan_slow_disk(struct starter_plan *plan)
     begin_fault(plan);
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
              sync_ms);
-    end_fault(plan);
+    end_fault(plan, KEEPS_LINKS);
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
@@ -124,12 +161,16 @@ static void plan_zone(struct starter_plan *plan)
     bool named = plan->row->fault->per_zone || 2 * voters >= given->nodes;
     const char *zone = named ? given->zones.names[plan->row->zone] : "leader";
     text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
-    begin_fault(plan);
+    begin_timeline(plan);
+    if (plan->row->fault->per_zone) /* the worst case is that the zone holds the leader */
+        text_add(&plan->keys,
+                 "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64 "\"},\n",
+                 duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
+    plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* The client may wait out its timeout at each silent node. */
-    plan->limits.wait_ns += (voters - 1) * request_timeout_ns(plan);
-    end_fault(plan);
-    plan->churns = !given->setup.options.raft.pre_vote;
+    plan->limits.wait_ns += (plan->timing.nodes - 1) / given->zones.count * plan->timing.request_ns;
+    end_fault(plan, CUTS_LINKS);
 }
 
 /* ---- maintenance ---- */
@@ -138,10 +179,37 @@ static void plan_zone(struct starter_plan *plan)
 static void plan_rolling_restart(struct starter_plan *plan)
 {
     uint64_t elect_ns = whole_seconds(3 * plan->timing.slowest_ns);
-    text_add(&plan->description, "each node in turn is stopped and started again");
+    uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
+    text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
     begin_timeline(plan);
-    plan->end_ns = plan_restarts(&plan->keys, plan->given, elect_ns, 2 * RESTART_NS + elect_ns);
-    text_add(&plan->keys, "\n  ],\n");
+    plan_begin_item(&plan->keys, SERVING, plan->timing.slowest_ns, plan->timing.phase_ns);
+    text_add(&plan->keys,
+             "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",
+             duration_write(turn_ns).text, duration_write(RESTART_NS).text);
+    end_timeline(plan, elect_ns);
+    /* The duration leaves room for a larger cluster. */
+    plan->end_ns = max_u64(plan->timing.nodes, 9) * turn_ns + 8 * elect_ns;
+}
+
+/* The empty machine starts only after the removal, which is the first action to end. If it started
+ * as a member, it could vote twice. */
+static void plan_replace(struct starter_plan *plan)
+{
+    uint64_t step_ns = max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
+    text_add(&plan->description,
+             "a follower's machine is lost; it is removed, and an empty one joins");
+    begin_fault(plan);
+    text_add(&plan->keys,
+             "\"do\": \"destroy\", \"node\": \"follower\", \"id\": \"lost\"},\n"
+             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\", \"do\": "
+             "\"remove-node\", \"node\": \"same-as:lost\"},\n"
+             "    {\"when\": {\"record\": \"action_end\"}, \"after\": \"1s\", \"do\": \"heal\"},\n"
+             "    {\"when\": {\"record\": \"action_end\"}, \"after\": \"1s\", \"do\": "
+             "\"add-node\", \"node\": \"same-as:lost\"}",
+             duration_write(step_ns).text);
+    end_timeline(plan, whole_seconds(plan->limits.wait_ns));
+    plan->end_ns = whole_seconds(plan->limits.wait_ns) + 12 * step_ns;
+    plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
 /* ---- the table ---- */
@@ -153,12 +221,18 @@ static const char *needs_peer(const struct starter *given)
 
 const struct starter_fault raft_faults[] = {
     {"crash", "leader crashes", .plan = plan_crash},
+    {"power", "leader loses power", .plan = plan_power},
+    {"pause", "leader pauses", .plan = plan_pause},
     {"partition", "leader is cut off", plan_partition, .why_not = needs_peer},
+    {"one-way", "leader cut off one way", plan_one_way, .why_not = needs_peer},
+    {"rejoin", "cut-off follower returns", plan_rejoin, .why_not = needs_peer},
     {"loss", "5 % packet loss", .plan = plan_loss},
     {"slow-disk", "leader's disk is slow", .plan = plan_slow_disk},
+    {"hung-disk", "leader's disk hangs", .plan = plan_hung_disk},
     {"zone", .plan = plan_zone},
     {"zone", "fails", plan_zone, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
+    {"replace", "a member is replaced", plan_replace, .why_not = needs_peer},
     {0},
 };
 

@@ -61,5 +61,10 @@ void starter_add_command(struct text *text, const char *program, const struct st
                          const struct starter_row *row)
 {
     text_shell(text, program);
-    text_add(text, " new%s --fault %s", given->flags, row->name);
+    text_add(text, " new%s", given->flags);
+    if (given->other && given->other->file) {
+        text_add(text, " --also-for ");
+        text_shell(text, given->other->file);
+    }
+    text_add(text, " --fault %s", row->name);
 }

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/starter/zones.h"
 #include "sim/base/json.h"
+#include "sim/config/lookup/shape.h"
 #include "sim/scenario/leader_changes.h"
 #include "sim/scenario/system_settings.h"
 
@@ -25,8 +26,9 @@ enum starter_property {
 
 struct starter_origin {
     enum { STARTER_ASSUMED, STARTER_FROM_FLAG, STARTER_FROM_FILE } kind;
-    const char *source; /* the flag or the unescaped path; NULL if assumed */
-    uint32_t line;      /* 0 if the value has no single line */
+    const char *source;               /* the flag or the unescaped path; NULL if assumed */
+    uint32_t line;                    /* 0 if the value has no single line */
+    const struct shape_fact *unclear; /* if assumed: a bound or an unreadable value, or NULL */
 };
 
 #define STARTER_RTT_NS (2 * NS_PER_MS)
@@ -35,6 +37,7 @@ struct starter_origin {
 struct starter {
     const struct preset *preset;
     uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
+    bool combined;           /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
     struct zones zones;
     const char *rtt, *fsync;      /* the buckets from --metrics, or NULL */
@@ -42,10 +45,14 @@ struct starter {
     const cJSON *topic, *elector; /* Kafka: the keys that --settings gives them, or NULL */
     const cJSON *objectives;      /* from --objective, or NULL */
     struct starter_origin origins[STARTER_PROPERTIES];
+    const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
     const char *flags;            /* the quoted flags with which `new` describes this cluster */
+    /* The other side of a comparison, or NULL. Faults are timed to suit both clusters. */
+    const struct starter *other;
 
     /* Only `new` sets these. */
+    bool follows;                  /* the scenario refers to `file` instead of copying its values */
     const char *name;              /* NULL: the scenario is named after preset and fault */
     struct leader_changes changes; /* with any, the scenario is a long run without faults */
 };
@@ -58,7 +65,7 @@ struct starter_fact {
 };
 /* Lists the facts that apply to this system, and returns their number. */
 size_t starter_facts(const struct starter *given, struct starter_fact facts[STARTER_PROPERTIES]);
-/* Adds "etcd.yaml:3", "--nodes" or "assumed". */
+/* Adds "etcd.yaml:3", "--nodes" or "assumed", with the reason if the file is unclear. */
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
 
 /* Returns the same system with default settings, the default network and a sound shape. Each row

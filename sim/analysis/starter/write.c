@@ -8,33 +8,45 @@
 #include "sim/base/system.h"
 #include "sim/scenario/bind.h"
 
-/* Adds every step-th name from the first on: "n1", "n4". */
-static void add_names(struct text *text, char letter, uint64_t first, uint64_t step, uint64_t count)
+static void add_node(struct text *text, char letter, uint64_t id)
 {
-    for (uint64_t id = first; id <= count; id += step)
-        text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ",
-                 letter, id);
+    text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ", letter,
+             id);
 }
 
-/* Kafka's brokers, then its controllers. */
+static bool is_combined(const struct starter *given, uint64_t controller)
+{
+    return given->combined && controller <= given->brokers;
+}
+
+/* Adds every step-th of Kafka's brokers, and then of its separate controllers. */
 static void add_nodes(struct text *text, const struct starter *given, uint64_t first, uint64_t step)
 {
     text_add(text, "[");
-    add_names(text, 'b', first, step, given->brokers);
-    add_names(text, 'c', first, step, given->nodes);
+    for (uint64_t id = first; id <= given->brokers; id += step)
+        add_node(text, 'b', id);
+    for (uint64_t id = first; id <= given->nodes; id += step)
+        if (!is_combined(given, id))
+            add_node(text, 'c', id);
     text_add(text, "]");
 }
 
 static void add_members(struct text *text, const struct starter *given)
 {
     if (!given->brokers) {
-        text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
+        if (starter_copies(given, STARTER_VOTERS))
+            text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
         return;
     }
     text_add(text, "    \"nodes\": ");
     add_nodes(text, given, 1, 1);
     text_add(text, ",\n    \"controllers\": [");
-    add_names(text, 'c', 1, 1, given->nodes);
+    for (uint64_t id = 1; id <= given->nodes; id++)
+        add_node(text, is_combined(given, id) ? 'b' : 'c', id);
+    if (given->combined)
+        text_add(text, "],\n    \"brokers\": [");
+    for (uint64_t id = 1; given->combined && id <= given->brokers; id++)
+        add_node(text, 'b', id);
     text_add(text, "],\n");
 }
 
@@ -140,12 +152,25 @@ static void add_disk(struct text *text, const struct starter *given)
     text_add(text, "},\n");
 }
 
+static void add_string(struct text *text, const char *words)
+{
+    cJSON *string = cJSON_CreateString(words);
+    char *quoted = json_text(string);
+    text_add(text, "%s", quoted);
+    free(quoted);
+    cJSON_Delete(string);
+}
+
 static void add_raft(struct text *text, const struct starter *given)
 {
     const struct option_text *options = given->setup.texts;
     text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
+    if (given->follows) {
+        text_add(text, ", \"settings\": ");
+        add_string(text, given->file);
+    }
     struct text snapshot = {0};
-    for (uint32_t i = 0, told = 0; i < given->setup.count; i++) {
+    for (uint32_t i = 0, told = 0; !given->follows && i < given->setup.count; i++) {
         const char *dot = strchr(options[i].key, '.');
         if (dot)
             text_add(&snapshot, "%s\"%s\": %s", snapshot.count ? ", " : "", dot + 1,
@@ -199,12 +224,11 @@ static void add_given_objectives(struct text *text, const cJSON *objectives)
 {
     text_add(text, "  \"objectives\": {\n");
     for (const cJSON *limit = objectives->child; limit; limit = limit->next) {
-        cJSON *name = cJSON_CreateString(limit->string);
-        char *key = json_text(name), *value = json_text(limit);
-        text_add(text, "    %s: %s%s\n", key, value, limit->next ? "," : "");
-        free(key);
+        char *value = json_text(limit);
+        text_add(text, "    ");
+        add_string(text, limit->string);
+        text_add(text, ": %s%s\n", value, limit->next ? "," : "");
         free(value);
-        cJSON_Delete(name);
     }
     text_add(text, "  },\n");
 }

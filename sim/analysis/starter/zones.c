@@ -48,14 +48,19 @@ static bool add_zone(struct zones *zones, const char *name, struct error *error)
     return true;
 }
 
+void zones_set_count(struct zones *zones, uint64_t count)
+{
+    for (; zones->count < count; zones->count++)
+        zones->names[zones->count][0] = (char)('a' + zones->count);
+}
+
 bool zones_read(struct zones *zones, const char *list, struct error *error)
 {
     int64_t count;
     if (whole_parse(list, &count)) {
         if (count < 1 || count > ZONES_MAX)
             return refuse(error, "--zones: expected 1 to %d, got %" PRId64, ZONES_MAX, count);
-        for (; zones->count < (uint64_t)count; zones->count++)
-            zones->names[zones->count][0] = (char)('a' + zones->count);
+        zones_set_count(zones, (uint64_t)count);
         return true;
     }
     if (*list && strspn(list, "0123456789.") == strlen(list))

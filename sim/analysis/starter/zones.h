@@ -13,6 +13,8 @@ struct zones {
     uint64_t shortest_ns, longest_ns;      /* of all round trips */
 };
 
+/* Names the zones a, b, c and so on. */
+void zones_set_count(struct zones *zones, uint64_t count);
 /* "3" or "us-east,eu-west,ap-south". */
 bool zones_read(struct zones *zones, const char *list, struct error *error);
 /* One time, a time for each pair in the order A-B, A-C, B-C, or "A:B=70ms,..." for all pairs. */

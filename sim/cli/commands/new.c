@@ -2,13 +2,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/input.h"
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
 #include "sim/scenario/bind.h"
 
 struct new_flags {
     struct cluster_flags cluster;
-    const char *fault, *name;      /* NULL: not given */
+    const char *fault, *name, *also_for; /* NULL: not given */
+    bool follow;
     struct settings_flag settings; /* --settings and --objective */
 };
 
@@ -21,6 +23,12 @@ static const struct flag flags[] = {
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
     FLAG_SETTINGS(AT(settings)),
+    {"follow", NULL,
+     "make the scenario read the --settings file on every run, instead of copying its values",
+     take_switch, .offset = AT(follow)},
+    {"also-for", "FILE",
+     "time the fault to suit this settings file too, as `compare --preset` does", take_text,
+     .offset = AT(also_for)},
     FLAG_OBJECTIVE(AT(settings)),
     {"name", "NAME", "the scenario's name; default: preset and fault, such as etcd-3.7-crash",
      take_text, .offset = AT(name)},
@@ -95,6 +103,33 @@ static const struct usage usage = {
     .flags = flags,
 };
 
+static bool follow_file(struct starter *starter, struct error *error)
+{
+    if (!starter->file || input_is_stream(starter->file))
+        return refuse(error, "--follow needs --settings with a file that can be read again");
+    if (starter->origins[STARTER_TIMERS].kind == STARTER_FROM_FLAG)
+        return refuse(error, "--follow: put the system's own flags into the settings file");
+    starter->follows = true;
+    return true;
+}
+
+static void print_settings_note(const struct starter *starter)
+{
+    fprintf(stderr, "raftsim new: settings from %s\n", starter->settings_summary);
+    if (!starter->follows) {
+        fputs("The values were copied: the scenario does not read that file again.\n"
+              "To refer to the file instead, add --follow.\n",
+              stderr);
+        return;
+    }
+    fprintf(stderr,
+            "The scenario reads that file on every run%s.\nThe fault's times%s stay as written.\n",
+            *starter->file == '/' ? "" : ", so save it in the current folder",
+            starter->brokers || starter->origins[STARTER_VOTERS].kind != STARTER_FROM_FILE
+                ? " and the number of nodes"
+                : "");
+}
+
 static bool print_scenario(const struct new_flags *given, struct starter *starter,
                            struct error *error)
 {
@@ -113,12 +148,8 @@ static bool print_scenario(const struct new_flags *given, struct starter *starte
     if (ok)
         fputs(text_of(&text), stdout);
     text_close(&text);
-    if (ok && starter->settings_summary)
-        fprintf(stderr,
-                "raftsim new: settings from %s\n"
-                "The values were copied: the scenario does not read that file again.\n"
-                "To test later changes to it, pass the same --settings to `raftsim test`.\n",
-                starter->settings_summary);
+    if (ok && starter->file)
+        print_settings_note(starter);
     if (ok)
         print_notes(starter, &row);
     return ok;
@@ -136,7 +167,7 @@ static bool check_no_set(int argc, char **argv, struct error *error)
 
 static int make_new(int argc, char **argv)
 {
-    struct new_flags given = {.cluster = {.preset = preset_find("etcd"), .assumed_nodes = 5}};
+    struct new_flags given = {.cluster = {.preset = preset_find("etcd"), .to_edit = true}};
     struct error error;
     int operands;
     if (!check_no_set(argc, argv, &error) ||
@@ -147,15 +178,20 @@ static int make_new(int argc, char **argv)
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (!given.cluster.zones && given.fault && starts_with(given.fault, "zone"))
-        given.cluster.zones = "3";
-    struct described_cluster cluster;
+    given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
+    struct described_cluster cluster, other = {0};
     bool ok = cluster_describe(&cluster, &given.cluster, settings_flag_file(&given.settings),
-                               &given.settings.settings, &error) &&
-              print_scenario(&given, &cluster.starter, &error);
+                               &given.settings.settings, &error);
+    if (ok && given.also_for) {
+        ok = cluster_describe(&other, &given.cluster, given.also_for, NULL, &error);
+        cluster.starter.other = &other.starter;
+    }
+    ok = ok && (!given.follow || follow_file(&cluster.starter, &error)) &&
+         print_scenario(&given, &cluster.starter, &error);
     if (!ok)
         fprintf(stderr, "raftsim new: %s\n", error.text);
     described_cluster_close(&cluster);
+    described_cluster_close(&other);
     return ok ? STATUS_HELD : STATUS_USAGE;
 }
 
