@@ -4,9 +4,11 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
+#include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/lookup.h"
 #include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/deployed_shape.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/system_rows.h"
 #include "sim/scenario/system_tools.h"
@@ -24,6 +26,11 @@ static const struct broker_setting {
 } broker_settings[] = {
 #define BROKER_SETTING(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct shape_key shape_keys[] = {
+#define SHAPE(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -54,6 +61,8 @@ struct deployment {
     struct json_mark mark;  /* of new values: the place of "settings", or a --set */
     struct lookup lookup;
     struct wanted wanted[WANTED_MAX];
+    const struct shape_key *shape_keys[countof(shape_keys)];
+    bool only_values; /* the caller chooses the shape itself */
     struct row rows[WANTED_MAX];
     struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
@@ -97,6 +106,10 @@ static void want_settings(struct deployment *deployment)
     lookup->wanted = deployment->wanted;
     lookup->programs = system_programs();
     lookup->program = system_program(lookup->preset);
+    lookup->shape_keys = deployment->shape_keys;
+    for (size_t i = 0; lookup->program && i < countof(shape_keys); i++)
+        if (preset_has_row(shape_keys[i].systems, lookup->preset, INHERITS_SETTINGS))
+            deployment->shape_keys[lookup->shape_key_count++] = &shape_keys[i];
     for (size_t i = 0; i < system_setting_count(); i++) {
         const char *name = system_setting_at(lookup->preset, i);
         if (!name)
@@ -151,6 +164,8 @@ static struct hit *hit_of(struct deployment *deployment, const struct found_sett
     struct text why = {0};
     if (finding->topic)
         text_add(&why, "belongs to topic %.60s", finding->topic);
+    if (finding->topic)
+        shape_leave_out(&deployment->lookup.shape, row->name, finding->value, finding->line);
     lookup_leave_out(&deployment->lookup, row->name, finding->line,
                      finding->topic ? text_of(&why) : "applies only to topics");
     text_close(&why);
@@ -216,6 +231,7 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     const cJSON *own = json_member(object, key);
     if (own && (size_t)own->valueint < deployment->first_mark &&
         (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
+        shape_leave_out(&deployment->lookup.shape, key, value, 0);
         if (!strstr(text_of(&deployment->overridden), key))
             text_add(&deployment->overridden, "%s%s", deployment->overridden.count ? ", " : "",
                      key);
@@ -318,6 +334,10 @@ static bool add_hits(const struct deployment *deployment, struct text *text)
             add_hit(broker_settings[i].name, deployment->topics[t].hits[i].finding, text);
     if (!text->count && lookup->defaults_line)
         text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
+    for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
+        if (lookup->shape.facts[part].state)
+            text_add(text, "default timers");
+    shape_add_facts(&lookup->shape, text);
     if (text->count)
         return true;
     text_add(text, "no setting of %s found", lookup->preset);
@@ -344,6 +364,8 @@ static bool read_file(struct deployment *deployment, struct deployed_file *found
         for (uint32_t i = 0; i < setup.count; i++)
             set_option(deployment, &setup.texts[i]);
         add_of_brokers(deployment);
+        if (!deployment->only_values)
+            deployed_shape_apply(deployment->json, deployment->mark, &lookup->shape);
         any = add_hits(deployment, &told);
         if (deployment->overridden.count)
             text_add(&told, "; overridden by the scenario: %s", text_of(&deployment->overridden));
@@ -392,6 +414,7 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
     *deployment = (struct deployment){.json = json,
                                       .raft = raft,
                                       .settings = settings,
+                                      .only_values = values != NULL,
                                       .first_mark = json->mark_count,
                                       .mark = json->marks[settings->valueint],
                                       .lookup = {.file = path, .preset = system->name}};
@@ -668,5 +691,5 @@ bool deployed_set(struct json *json, const uint32_t *positions, uint32_t count, 
 
 bool deployed_check_found(const struct scenario *scenario, struct error *error)
 {
-    return !scenario->deployed_is_empty || refuse(error, "%.500s", scenario->deployed);
+    return !scenario->deployed_is_empty || refuse(error, "%s", scenario->deployed);
 }

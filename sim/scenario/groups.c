@@ -40,6 +40,9 @@ static cJSON *listed_topic(const cJSON *topics)
     return NULL;
 }
 
+/* A topic that raftsim added refers to this very string, unlike one that the user declared. */
+static const char added_name[] = OFFSETS_TOPIC;
+
 cJSON *offsets_topic_add(struct json *json)
 {
     const cJSON *consumer = first_consumer(json->root);
@@ -48,9 +51,12 @@ cJSON *offsets_topic_add(struct json *json)
         return NULL;
     if (listed_topic(topics))
         return listed_topic(topics);
-    cJSON *topic = new_value(json, consumer, "{\"name\": \"" OFFSETS_TOPIC "\"}");
-    json->marks[topic->valueint].parent = (uint32_t)topics->valueint;
-    json->marks[topic->valueint].position = (uint32_t)cJSON_GetArraySize(topics);
+    cJSON *topic = cJSON_CreateObject();
+    struct json_mark mark = json->marks[consumer->valueint];
+    mark.parent = (uint32_t)topics->valueint;
+    mark.position = (uint32_t)cJSON_GetArraySize(topics);
+    must(cJSON_AddItemToObject(topic, "name", cJSON_CreateStringReference(added_name)));
+    json_adopt(json, topic, &mark);
     must(cJSON_AddItemToArray(topics, topic));
     return topic;
 }
@@ -61,8 +67,10 @@ void offsets_topic_complete(struct json *json)
     cJSON *topic = offsets_topic_add(json);
     cJSON *topics = json_member(json->root, "topics"), *listed = listed_topic(topics);
     /* One --set may have added the topic before another removed the last consumer. */
-    if (!topic && listed && !json_member(listed, "partitions"))
+    if (!topic && listed && json_member(listed, "name")->valuestring == added_name)
         cJSON_Delete(cJSON_DetachItemViaPointer(topics, listed));
+    else if (listed && !json_member(listed, "partitions"))
+        topic = listed;
     for (size_t i = 0; topic && i < countof(defaults); i++)
         if (!json_member(topic, defaults[i][0]))
             cJSON_AddItemToObject(topic, defaults[i][0], new_value(json, topic, defaults[i][1]));

@@ -10,6 +10,7 @@
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/config/lookup/clues.h"
 
 enum { UNUSED_SHOWN = 20 };
 
@@ -296,23 +297,60 @@ static bool check_nodes(const struct judge *judge)
         node_name(owners, difference.with).text, node_name(owners, difference.without).text);
 }
 
+static bool is_ignored(const struct judge *judge, const struct clue *clue)
+{
+    const struct outline_walk *walk = judge->walk;
+    const struct mention *mention = &clue->mention;
+    if (clue->key->paths)
+        return !clue_is_in_place(walk, clue);
+    /* A container with KAFKA_PROCESS_ROLES is a server, whatever its name and its image are. */
+    if (clue->key->kind == CLUE_ROLES && mention->form == FORM_VARIABLE &&
+        kinship_of_prefix(walk, mention) == KIN_OURS)
+        return owners_nearest(&walk->owners, mention->owner, OWNER_PROSE) != NULL;
+    return why_unused(judge, mention, &(struct wanted){.name = clue->key->name}).given ||
+           owners_nearest(&walk->owners, mention->owner, OWNER_TOPIC);
+}
+
+/* Collects the keys that the shape reports, by their owner and name. */
+static void add_shape_keys(const struct outline_walk *walk, struct map *keys)
+{
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        if (!clue->is_ignored && clue->key->part <= SHAPE_REPLICAS)
+            map_put(keys, name_hash(clue->mention.word), clue->mention.owner, 0);
+    }
+}
+
+static bool is_source_of_fact(const struct cluster_shape *shape, const struct mention *mention)
+{
+    for (size_t part = 0; part <= SHAPE_REPLICAS; part++)
+        if (shape->facts[part].line == mention->line &&
+            strcmp(shape->facts[part].key, mention->word) == 0)
+            return true;
+    return false;
+}
+
 /* Settings of the system that raftsim does not simulate; each once, though every node has it. */
 static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *walk)
 {
-    struct map listed = {0};
+    struct map listed = {0}, of_shape = {0};
+    add_shape_keys(walk, &of_shape);
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         if (mention->setting != MENTION_UNKNOWN ||
-            owners_other(&walk->owners, mention->owner, false))
+            owners_other(&walk->owners, mention->owner, false) ||
+            map_find(&of_shape, name_hash(mention->word), mention->owner) ||
+            is_source_of_fact(&lookup->shape, mention))
             continue;
         shape_leave_out(&lookup->shape, mention->word, mention->value, mention->line);
         if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
             lookup_leave_out(lookup, mention->word, mention->line, "");
     }
     map_close(&listed);
+    map_close(&of_shape);
 }
 
-static bool judge_mentions(struct judge *judge)
+static bool judge_mentions(struct judge *judge, bool is_whole)
 {
     struct lookup *lookup = judge->lookup;
     const struct outline_walk *walk = judge->walk;
@@ -333,6 +371,9 @@ static bool judge_mentions(struct judge *judge)
         else if (!take(judge, mention))
             return false;
     }
+    for (size_t i = 0; i < walk->clue_count; i++)
+        walk->clues[i].is_ignored = is_ignored(judge, &walk->clues[i]);
+    clues_to_shape(walk, is_whole, &lookup->shape);
     leave_out_unknown(lookup, walk);
     const struct mention *flag = judge->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
@@ -372,7 +413,9 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
                                 .programs = lookup->programs,
                                 .program = lookup->program,
                                 .wanted = lookup->wanted,
-                                .wanted_count = lookup->wanted_count};
+                                .wanted_count = lookup->wanted_count,
+                                .shape_keys = lookup->shape_keys,
+                                .shape_key_count = lookup->shape_key_count};
     lookup->defaults_line = find_defaults_mark(parse.source);
     enum syntax syntax = syntax_parse_file(&parse);
     bool ok = syntax != SYNTAX_UNKNOWN;
@@ -380,7 +423,8 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
     struct judge judge = {.lookup = lookup, .walk = &walk, .error = error};
-    ok = ok && judge_mentions(&judge);
+    bool is_whole = walk.any_own_file && syntax == lookup->program->syntax && !strstr(text, "{{");
+    ok = ok && judge_mentions(&judge, is_whole);
     map_close(&judge.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,
@@ -388,6 +432,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
                     "cluster runs on defaults, add the comment \"" DEFAULTS_MARK "\"",
                     lookup->file);
     free(walk.mentions);
+    free(walk.clues);
     free(walk.owners.items);
     return ok;
 }

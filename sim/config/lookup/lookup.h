@@ -28,6 +28,8 @@ struct lookup {
     const struct program *program; /* the row of the preset; NULL: it is of a library */
     const struct wanted *wanted;
     size_t wanted_count; /* at most WANTED_MAX */
+    const struct shape_key *const *shape_keys;
+    size_t shape_key_count;
     /* Results: */
     struct found_setting *found;
     size_t found_count, found_room;

@@ -81,7 +81,20 @@ enum kinship kinship_of_path(struct program_table programs, const struct program
                              const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+    if (program && is_among(program->images, name, strcspn(name, ":@")))
+        return KIN_OURS;
     return kinship_of(programs, program, name, strcspn(name, ":@"));
+}
+
+bool has_word(const char *name, const char *words)
+{
+    size_t size = name ? strnlen(name, NAME_MAX_SIZE) : 0;
+    for (size_t at = 0, end; at < size; at = end) {
+        end = isalpha((unsigned char)name[at]) ? word_end(name, at, size) : at + 1;
+        if (is_among(words, name + at, end - at))
+            return true;
+    }
+    return false;
 }
 
 bool names_companion(const struct program *program, const char *name)

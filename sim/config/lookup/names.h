@@ -10,6 +10,7 @@
 struct program {
     const char *systems;    /* whose programs they are; only the caller reads it */
     const char *words;      /* of which its programs, images and prefixes are made */
+    const char *images;     /* its images that have other names */
     const char *companions; /* tools deployed beside it, whose settings have the same names */
     const char *variables;  /* the only prefixes with which it reads variables; NULL: any */
     bool exact_flags; /* it does not start with a flag that is misspelled or also a variable */
@@ -42,6 +43,8 @@ enum kinship kinship_of(struct program_table programs, const struct program *pro
 enum kinship kinship_of_path(struct program_table programs, const struct program *program,
                              const char *path);
 
+/* Is a word of the name, which may be NULL, one of `words`? */
+bool has_word(const char *name, const char *words);
 /* Is a word of the name one of the program's companions, as in "cruiseControlConfig"? */
 bool names_companion(const struct program *program, const char *name);
 

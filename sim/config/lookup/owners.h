@@ -24,10 +24,11 @@ struct owner {
     enum owner_kind kind;
     enum kinship kinship;
     uint32_t parent, line;
-    const char *name; /* NULL: it has none */
-    const char *uses; /* the ConfigMap or Secret that it refers to, or NULL */
-    uint64_t image;   /* of a container: a hash of its name, or 0 */
-    uint64_t peers;   /* nodes are compared where this and the sum of their roles are the same */
+    const char *name;          /* NULL: it has none */
+    const struct entry *entry; /* its map, or NULL */
+    const char *uses;          /* the ConfigMap or Secret that it refers to, or NULL */
+    uint64_t image;            /* of a container: a hash of its name, or 0 */
+    uint64_t peers; /* nodes are compared where this and the sum of their roles are the same */
     uint64_t role;
     uint64_t settings; /* a bit for each that is in force here */
     bool assumed;      /* to be the system's, though it has another name */

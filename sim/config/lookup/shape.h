@@ -29,7 +29,12 @@ struct shape_fact {
     uint32_t value; /* may be more than raftsim can simulate */
     uint32_t line;
     char key[64];
-    char why[120]; /* if it is unreadable, a phrase that follows the key: "depends on a variable" */
+    /* A phrase that follows the key, such as "depends on a variable". For a fact that is readable,
+     * it is a caveat or empty. */
+    char why[120];
+    uint64_t hash;      /* of the value's text */
+    bool is_overridden; /* the scenario has the value `simulated` instead */
+    uint32_t simulated;
 };
 
 enum { UNSIMULATED_MAX = 64 };
@@ -43,8 +48,7 @@ struct unsimulated_setting {
 struct cluster_shape {
     char file[256];
     struct shape_fact facts[SHAPE_PARTS];
-    /* Settings that seem to affect elections or replication, but are not simulated. They include
-     * each fact that is unreadable, only a bound, or overridden by the scenario. */
+    /* Settings that seem to affect elections or replication, but are not simulated. */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
     uint32_t unsimulated_count;
 };
@@ -54,11 +58,15 @@ static inline bool shape_is_known(const struct shape_fact *fact)
     return fact->state == SHAPE_STATED || fact->state == SHAPE_DEFAULT;
 }
 
+/* Adds "; 3 voters (initial-cluster, line 4)" and so on. Min ISR and offsets replicas are left out,
+ * because they are listed as settings. */
+void shape_add_facts(const struct cluster_shape *shape, struct text *text);
 /* Notes a setting that is not simulated. `value` may be NULL. */
 void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value,
                      uint32_t line);
-/* Adds the unsimulated settings in which two files differ, as in "replica.fetch.wait.max.ms (500 to
- * 900), quorum-read (not set to true)", and returns their number. Either shape may be NULL. */
+/* Adds the unsimulated facts and settings in which two files differ, as in
+ * "replica.fetch.wait.max.ms (500 to 900), quorum-read (not set to true)", and returns their
+ * number. Either shape may be NULL. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                struct text *text);
 

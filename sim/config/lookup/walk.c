@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
+#include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
 enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };
@@ -123,6 +124,24 @@ static void add_mention(struct outline_walk *walk, struct mention mention,
     walk->mentions[walk->mention_count++] = mention;
 }
 
+static void add_clues(struct outline_walk *walk, struct mention mention,
+                      const struct context *context)
+{
+    enum { WORK_OF_CLUE = 1000 };
+    size_t size = strlen(mention.word);
+    mention.owner = context->owner;
+    for (size_t i = 0; i < walk->shape_key_count && size <= WORD_MAX; i++) {
+        const struct shape_key *key = walk->shape_keys[i];
+        if (!ends_in_name(mention.word, size, key->name, &mention.prefix) ||
+            (key->paths && mention.prefix))
+            continue;
+        walk->work += key->paths ? WORK_OF_CLUE : 0;
+        walk->clues =
+            make_room(walk->clues, &walk->clue_room, walk->clue_count + 1, sizeof *walk->clues);
+        walk->clues[walk->clue_count++] = (struct clue){.key = key, .mention = mention};
+    }
+}
+
 /* Text that was not understood may still name a setting. */
 static void search_text(struct outline_walk *walk, struct excerpt text,
                         const struct context *context)
@@ -165,6 +184,7 @@ static bool note(struct outline_walk *walk, struct mention mention, const struct
         mention.value = trimmed.text;
         mention.line = (uint32_t)max_u64(mention.line, trimmed.size ? trimmed.lines[0] : 0);
     }
+    add_clues(walk, mention, context);
     if (mention.setting != MENTION_UNKNOWN || seems_relevant(&mention))
         add_mention(walk, mention, context);
     return wanted;
@@ -429,6 +449,7 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
         struct mention mention = {.form = FORM_KEY,
                                   .word = key + strspn(key, "-"),
                                   .line = member->line,
+                                  .items = member->first,
                                   .in_own_file = map->own_file,
                                   .misplaced = map->own_file && is_misplaced(walk, key, map)};
         bool text = member->kind == ENTRY_TEXT;
@@ -562,6 +583,7 @@ static void visit(struct outline_walk *walk, const struct entry *entry, const st
         return;
     struct owner owner = owner_of(walk, entry, &context);
     owner.line = entry->line;
+    owner.entry = entry->kind == ENTRY_MAP ? entry : NULL;
     /* A plain value, such as `etcd: true`, holds no settings and says nothing of its neighbours. */
     if (entry->kind != ENTRY_TEXT || owner.kind != OWNER_SECTION ||
         strpbrk(entry->value.text, " =\n"))

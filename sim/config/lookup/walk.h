@@ -32,9 +32,10 @@ enum { WANTED_MAX = 60, MENTION_CONFIG_FILE = WANTED_MAX, MENTION_ROLE, MENTION_
 struct mention {
     size_t setting;
     enum form form;
-    const char *word;  /* the name as it is written */
-    size_t prefix;     /* how much of it stands before the setting's name */
-    const char *value; /* NULL: none was read */
+    const char *word;          /* the name as it is written */
+    size_t prefix;             /* how much of it stands before the setting's name */
+    const char *value;         /* NULL: none was read */
+    const struct entry *items; /* the first, if the value is a list or a map */
     uint32_t line, owner;
     bool in_own_file; /* which the system reads itself */
     bool misplaced;   /* there, but not in the section from which the system reads it */
@@ -46,7 +47,11 @@ struct outline_walk {
     const struct program *program; /* NULL: a library */
     const struct wanted *wanted;
     size_t wanted_count;
+    const struct shape_key *const *shape_keys; /* see clues.h */
+    size_t shape_key_count;
     /* Results; the caller frees the arrays. */
+    struct clue *clues;
+    size_t clue_count, clue_room;
     struct owners owners;
     struct mention *mentions;
     size_t mention_count, mention_room;

@@ -1,0 +1,309 @@
+#include "sim/config/lookup/clues.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/escape.h"
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
+#include "sim/config/lookup/words.h"
+
+/* ---- one value ---- */
+
+struct shape_fact mention_fact(const struct mention *mention, uint32_t value)
+{
+    struct shape_fact fact = {.state = SHAPE_STATED, .value = value, .line = mention->line};
+    escape_into(fact.key, sizeof fact.key, mention->word);
+    fact.hash = name_hash(mention->value ? mention->value : "");
+    return fact;
+}
+
+struct shape_fact fact_unreadable(struct shape_fact fact, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(fact.why, sizeof fact.why, format, arguments);
+    va_end(arguments);
+    fact.state = SHAPE_UNREADABLE;
+    fact.value = 0;
+    return fact;
+}
+
+static struct shape_fact not_literal(const struct outline_walk *walk, const struct mention *mention)
+{
+    const char *value = mention->value ? mention->value : "$";
+    bool template = strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[mention->line];
+    return fact_unreadable(mention_fact(mention, 0), "%s",
+                           template             ? "depends on a template"
+                           : strchr(value, '$') ? "depends on a variable"
+                                                : "has a value that raftsim cannot count");
+}
+
+struct shape_fact mention_number(const struct outline_walk *walk, const struct mention *mention)
+{
+    enum { DIGITS_MAX = 5 };
+    const char *value = mention->value;
+    if (value && (!*value || is_one_of("null ~", value)))
+        return (struct shape_fact){0};
+    if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
+        walk->outline->conditional[mention->line])
+        return not_literal(walk, mention);
+    return mention_fact(mention, (uint32_t)strtoul(value, NULL, 10));
+}
+
+static unsigned roles_in(const char *text)
+{
+    if (!text || strchr(text, '$'))
+        return 0;
+    return (strstr(text, "controller") ? SERVER_VOTES : 0U) |
+           (strstr(text, "broker") ? SERVER_IS_BROKER : 0U);
+}
+
+unsigned mention_roles(const struct mention *mention)
+{
+    unsigned roles = roles_in(mention->value);
+    for (const struct entry *item = mention->items; item; item = item->next)
+        roles |= roles_in(word_of(item));
+    return roles;
+}
+
+/* ---- lists ---- */
+
+/* Adds the names in "a=URL,b=URL" or "1@HOST,2@HOST" to a set, since a member may have two URLs.
+ * Returns false if an item may stand for several members. */
+static bool add_members(const char *list, struct map *members)
+{
+    static const char between[] = ", \t\n\\\"'";
+    bool several = strchr(list, ',') != NULL, literal = !strstr(list, "provider=");
+    while (literal && *(list += strspn(list, between))) {
+        char item[300];
+        size_t size = strcspn(list, between);
+        snprintf(item, sizeof item, "%.*s", (int)size, list);
+        list += size;
+        size_t name = strcspn(item, "=@"), variable = strcspn(item, "$%<(`");
+        literal = item[variable]
+                      ? item[name] && (several || (name < variable && strchr(item + variable, ':')))
+                      : (item[name] && several) || !is_capitals(item, name);
+        item[name] = '\0';
+        map_put(members, name_hash(item), 0, 0);
+    }
+    return literal;
+}
+
+static bool is_voter(const struct entry *member)
+{
+    return !is_one_of("0", entry_text(member, "votes")) &&
+           !is_one_of("false 0", entry_text(member, "can_become_leader")) &&
+           (!member->key || member->kind == ENTRY_MAP);
+}
+
+/* Adds a list to `members`, and returns how many there are then. */
+static struct shape_fact count_list(const struct outline_walk *walk, const struct clue *clue,
+                                    struct map *members)
+{
+    const struct mention *mention = &clue->mention;
+    const bool *conditional = walk->outline->conditional;
+    bool literal = !conditional[mention->line] && (mention->value || mention->form == FORM_KEY);
+    if (literal && mention->value)
+        literal = add_members(mention->value, members) &&
+                  (clue->key->kind == CLUE_JOIN || !*mention->value || strchr(mention->value, ':'));
+    for (const struct entry *item = mention->items; literal && item; item = item->next) {
+        literal = !conditional[item->line];
+        if (literal && item->kind == ENTRY_TEXT && !item->key)
+            literal = add_members(item->value.text, members);
+        else if (is_voter(item))
+            map_put(members, members->count, 1, 0);
+    }
+    if (!literal)
+        return not_literal(walk, mention);
+    return members->count ? mention_fact(mention, (uint32_t)members->count)
+                          : (struct shape_fact){0};
+}
+
+/* ---- several clues ---- */
+
+static struct shape_fact contradiction(struct shape_fact a, struct shape_fact b)
+{
+    a.hash += b.value;
+    return fact_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
+                           b.value);
+}
+
+static void agree(struct shape_fact *fact, struct shape_fact next)
+{
+    if (fact->state == SHAPE_UNREADABLE)
+        fact->hash += next.hash;
+    else if (next.state == SHAPE_UNREADABLE || (next.value && !fact->state))
+        *fact = next;
+    else if (next.value && next.value != fact->value)
+        *fact = contradiction(*fact, next);
+}
+
+/* What the clues of each kind say together. */
+struct evidence {
+    struct shape_fact members, expected, join, doubt, roles, zones;
+    struct map joined, zone_sizes;
+    uint32_t zoned, largest_zone; /* numbers of servers */
+    const struct clue *cluster;
+    bool has_server, lists_differ;
+};
+
+static void take_members(const struct outline_walk *walk, const struct clue *clue,
+                         struct evidence *evidence)
+{
+    struct map members = {0};
+    struct shape_fact fact = count_list(walk, clue, &members);
+    if (fact.value && fact.value < 3 && clue->key->note)
+        snprintf(fact.why, sizeof fact.why, "%s", clue->key->note);
+    evidence->lists_differ |=
+        fact.value && evidence->members.value && fact.value != evidence->members.value;
+    agree(&evidence->members, fact);
+    map_close(&members);
+}
+
+static void take_zone(const struct outline_walk *walk, const struct mention *mention,
+                      struct evidence *evidence)
+{
+    if (!mention->value || strchr(mention->value, '$')) {
+        evidence->zones = not_literal(walk, mention);
+    } else if (*mention->value && evidence->zones.state != SHAPE_UNREADABLE) {
+        uint64_t size = ++*map_put(&evidence->zone_sizes, name_hash(mention->value), 0, 0);
+        evidence->largest_zone = (uint32_t)max_u64(evidence->largest_zone, size);
+        evidence->zones = mention_fact(mention, (uint32_t)evidence->zone_sizes.count);
+        evidence->zoned++;
+    }
+}
+
+static void take_clue(const struct outline_walk *walk, const struct clue *clue,
+                      struct evidence *evidence, struct cluster_shape *shape)
+{
+    const struct mention *mention = &clue->mention;
+    bool is_on = mention->value ? *mention->value && !is_one_of("false 0", mention->value) : true;
+    switch (clue->key->kind) {
+    case CLUE_MEMBERS:
+        take_members(walk, clue, evidence);
+        break;
+    case CLUE_EXPECTED:
+        agree(&evidence->expected, mention_number(walk, mention));
+        break;
+    case CLUE_JOIN:
+        evidence->join = count_list(walk, clue, &evidence->joined);
+        break;
+    case CLUE_FOUNDS:
+        if (is_on && !evidence->join.state)
+            evidence->join = mention_fact(mention, 1);
+        break;
+    case CLUE_NUMBER:
+        agree(&shape->facts[clue->key->part], mention_number(walk, mention));
+        break;
+    case CLUE_ROLES:
+        agree(&evidence->roles, mention_fact(mention, mention_roles(mention)));
+        break;
+    case CLUE_ZONE:
+        take_zone(walk, mention, evidence);
+        break;
+    case CLUE_CLUSTER:
+        if (mention->value && !evidence->cluster)
+            evidence->cluster = clue;
+        else if (mention->value && strcmp(mention->value, evidence->cluster->mention.value) != 0)
+            evidence->doubt = fact_unreadable(mention_fact(mention, 0), "names a second cluster");
+        break;
+    case CLUE_DOUBT:
+        if (clue->key->needs ? mention->items && mention->items->kind == ENTRY_MAP &&
+                                   !is_one_of(clue->key->needs, mention->items->key)
+                             : is_on)
+            evidence->doubt = fact_unreadable(mention_fact(mention, 0), "%s", clue->key->note);
+        break;
+    case CLUE_SERVER:
+        evidence->has_server |= is_on;
+        break;
+    case CLUE_REPLICAS:
+        break;
+    }
+}
+
+static struct shape_fact at_least(struct shape_fact fact)
+{
+    fact.state = fact.state == SHAPE_STATED ? SHAPE_AT_LEAST : fact.state;
+    return fact;
+}
+
+static struct shape_fact voters_of(const struct evidence *evidence,
+                                   const struct server_count *servers)
+{
+    struct shape_fact said = evidence->members.state ? evidence->members : evidence->expected;
+    struct shape_fact counted = servers->voters;
+    if (evidence->doubt.state)
+        return evidence->doubt;
+    if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
+        if (said.value > counted.value || (evidence->members.value && said.value != counted.value))
+            return contradiction(said, counted);
+        return evidence->lists_differ || said.value == counted.value ? said : counted;
+    }
+    if (!evidence->members.state && said.state &&
+        (evidence->join.value > said.value || counted.state == SHAPE_UNREADABLE))
+        return at_least(said);
+    if (said.state)
+        return said;
+    return evidence->join.state ? at_least(evidence->join) : counted;
+}
+
+static void set_brokers(const struct evidence *evidence, const struct server_count *servers,
+                        struct shape_fact *facts)
+{
+    const struct shape_fact *voters = &facts[SHAPE_VOTERS];
+    facts[SHAPE_BROKERS] = servers->brokers;
+    facts[SHAPE_COMBINED] = servers->combined;
+    if (!servers->combined.state && evidence->roles.value & SERVER_VOTES) {
+        facts[SHAPE_COMBINED] = evidence->roles;
+        facts[SHAPE_COMBINED].value = evidence->roles.value == SERVER_IS_BOTH;
+    }
+    bool lists_others = (evidence->members.state || evidence->join.value > 1) &&
+                        (!voters->value || voters->value > servers->voters.value);
+    if (servers->brokers.state && !(servers->may_be_one_host && lists_others))
+        return;
+    /* One node's file does not say how many other brokers there are. */
+    facts[SHAPE_BROKERS] =
+        at_least(facts[SHAPE_COMBINED].value && voters->value ? *voters : servers->brokers);
+}
+
+static struct shape_fact zones_of(const struct evidence *evidence, const struct shape_fact *servers)
+{
+    struct shape_fact zones = evidence->zones;
+    if (zones.state != SHAPE_STATED)
+        return zones;
+    if (servers->state != SHAPE_STATED || servers->value != evidence->zoned)
+        return fact_unreadable(zones, "is not given for each server");
+    if ((evidence->largest_zone - 1) * zones.value >= evidence->zoned)
+        return fact_unreadable(zones, "puts %u of %u servers into one zone", evidence->largest_zone,
+                               evidence->zoned);
+    return zones;
+}
+
+void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct cluster_shape *shape)
+{
+    struct evidence evidence = {0};
+    struct shape_fact *facts = shape->facts;
+    for (size_t i = 0; i < walk->clue_count; i++)
+        if (!walk->clues[i].is_ignored)
+            take_clue(walk, &walk->clues[i], &evidence, shape);
+    struct server_count servers = servers_count(walk);
+    if (!facts[SHAPE_VOTERS].state)
+        facts[SHAPE_VOTERS] = voters_of(&evidence, &servers);
+    set_brokers(&evidence, &servers, facts);
+    facts[SHAPE_ZONES] =
+        zones_of(&evidence, &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS]);
+    /* A controller's file does not show what the brokers' files set. */
+    is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;
+    for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
+        const struct shape_key *key = walk->shape_keys[i];
+        if (key->by_default && !facts[key->part].state) {
+            facts[key->part] = mention_fact(&(struct mention){.word = key->name}, key->by_default);
+            facts[key->part].state = SHAPE_DEFAULT;
+        }
+    }
+    map_close(&evidence.joined);
+    map_close(&evidence.zone_sizes);
+}

@@ -1,0 +1,112 @@
+#include "sim/scenario/deployed_shape.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/scenario/groups.h"
+#include "sim/scenario/scenario.h"
+
+static void add_value(struct json *json, struct json_mark mark, cJSON *object, const char *key,
+                      cJSON *value)
+{
+    mark.parent = (uint32_t)object->valueint;
+    must(cJSON_AddItemToObject(object, key, value));
+    json_adopt(json, value, &mark);
+}
+
+static void add_count(struct json *json, struct json_mark mark, cJSON *object, const char *key,
+                      uint32_t count)
+{
+    char text[16];
+    snprintf(text, sizeof text, "%u", count);
+    add_value(json, mark, object, key, cJSON_CreateRaw(text));
+}
+
+/* Reads a number or the length of a list. Invalid values are refused later, with the scenario. */
+static uint32_t count_of(const cJSON *object, const char *key, uint32_t otherwise)
+{
+    const cJSON *value = json_member(object, key);
+    if (!value)
+        return otherwise;
+    if (!json_number(value))
+        return (uint32_t)cJSON_GetArraySize(value);
+    return (uint32_t)min_u64(strtoull(json_number(value), NULL, 10), RAFT_NODES_MAX);
+}
+
+static void add_nodes(struct json *json, struct json_mark mark, cJSON *cluster,
+                      const struct shape_fact *facts)
+{
+    uint32_t voters = facts[SHAPE_VOTERS].value, brokers = 0, nodes = voters;
+    if (json_member(json->root, "topics")) {
+        brokers = facts[SHAPE_BROKERS].value;
+        if (!brokers)
+            return;
+        nodes = facts[SHAPE_COMBINED].value ? brokers : brokers + voters;
+    }
+    add_count(json, mark, cluster, "nodes", nodes);
+    if (brokers && !json_member(cluster, "brokers") && !json_member(cluster, "controllers") &&
+        !json_member(cluster, "voters")) {
+        add_count(json, mark, cluster, "brokers", brokers);
+        add_count(json, mark, cluster, "controllers", voters);
+    }
+    if (!shape_is_known(&facts[SHAPE_ZONES]) || json_member(cluster, "zones"))
+        return;
+    cJSON *zones = cJSON_CreateArray();
+    for (uint32_t i = 1; i <= facts[SHAPE_ZONES].value; i++) {
+        char name[16];
+        snprintf(name, sizeof name, "z%u", i);
+        cJSON_AddItemToArray(zones, cJSON_CreateString(name));
+    }
+    add_value(json, mark, cluster, "zones", zones);
+}
+
+static void note_simulated(struct shape_fact *fact, uint32_t value)
+{
+    if (shape_is_known(fact) ? value != fact->value : value < fact->value) {
+        fact->is_overridden = true;
+        fact->simulated = value;
+    }
+}
+
+static void add_factors(struct json *json, struct json_mark mark, uint32_t brokers,
+                        struct shape_fact *factor)
+{
+    cJSON *topics = json_member(json->root, "topics");
+    for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
+        const char *name = cJSON_GetStringValue(json_member(topic, "name"));
+        if (!name || strcmp(name, OFFSETS_TOPIC) == 0)
+            continue;
+        uint32_t possible =
+            (uint32_t)min_u64(min_u64(factor->value, brokers), METADATA_REPLICAS_MAX);
+        if (possible && !json_member(topic, "replication_factor"))
+            add_count(json, mark, topic, "replication_factor", possible);
+        note_simulated(factor, count_of(topic, "replication_factor", 0));
+    }
+    if (!topics)
+        note_simulated(factor, 0);
+}
+
+void deployed_shape_apply(struct json *json, struct json_mark mark, struct cluster_shape *shape)
+{
+    struct shape_fact *facts = shape->facts;
+    cJSON *cluster = json_member(json->root, "cluster");
+    if (!json_member(cluster, "nodes") && shape_is_known(&facts[SHAPE_VOTERS]))
+        add_nodes(json, mark, cluster, facts);
+    uint32_t nodes = count_of(cluster, "nodes", 0);
+    if (!nodes)
+        return;
+    uint32_t controllers = count_of(cluster, "controllers", 0);
+    uint32_t brokers =
+        count_of(cluster, "brokers", controllers < nodes ? nodes - controllers : nodes);
+    uint32_t members = brokers < nodes ? nodes - brokers : nodes;
+    uint32_t voters = count_of(cluster, controllers ? "controllers" : "voters",
+                               members - count_of(cluster, "learners", 0));
+    if (!json_member(json->root, "topics"))
+        brokers = 0;
+    note_simulated(&facts[SHAPE_VOTERS], voters);
+    note_simulated(&facts[SHAPE_BROKERS], brokers);
+    note_simulated(&facts[SHAPE_COMBINED], voters + brokers > nodes);
+    note_simulated(&facts[SHAPE_ZONES], count_of(cluster, "zones", 0));
+    add_factors(json, mark, brokers, &facts[SHAPE_REPLICAS]);
+}
