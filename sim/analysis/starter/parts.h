@@ -35,7 +35,8 @@ struct starter_plan {
     struct text description;
     struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
     struct starter_limits limits;
-    bool churns; /* the settings make term churn certain, so a scenario to edit expects it */
+    bool has_spare; /* a Raft cluster gets one more node, which is down until it is added */
+    bool churns;    /* the settings make term churn certain, so a scenario to edit expects it */
     uint64_t end_ns, seeds;
 };
 

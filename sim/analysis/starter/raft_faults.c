@@ -25,6 +25,7 @@ static void begin_timeline(struct starter_plan *plan)
 {
     add_client(plan, EVERY_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
+    plan->seeds = 100;
     plan->limits.failover_ns = 5 * plan->timing.slowest_ns;
     plan->limits.wait_ns = plan->limits.failover_ns + plan->timing.request_ns;
 }
@@ -99,6 +100,7 @@ static void plan_partition(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
                "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
+    plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
 static void plan_one_way(struct starter_plan *plan)
@@ -111,7 +113,6 @@ static void plan_rejoin(struct starter_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "a follower is cut off from all other nodes, and then returns",
                "\"do\": \"isolate\", \"node\": \"follower\"");
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
 static void plan_power(struct starter_plan *plan)
@@ -164,13 +165,16 @@ static void plan_zone(struct starter_plan *plan)
     begin_timeline(plan);
     if (plan->row->fault->per_zone) /* the worst case is that the zone holds the leader */
         text_add(&plan->keys,
-                 "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64 "\"},\n",
+                 "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
+                 "\", \"optional\": true},\n",
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
     plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* The client may wait out its timeout at each silent node. */
     plan->limits.wait_ns += (plan->timing.nodes - 1) / given->zones.count * plan->timing.request_ns;
     end_fault(plan, CUTS_LINKS);
+    if (!plan->row->fault->per_zone)
+        plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
 /* ---- maintenance ---- */
@@ -189,27 +193,27 @@ static void plan_rolling_restart(struct starter_plan *plan)
     end_timeline(plan, elect_ns);
     /* The duration leaves room for a larger cluster. */
     plan->end_ns = max_u64(plan->timing.nodes, 9) * turn_ns + 8 * elect_ns;
+    plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
-/* The empty machine starts only after the removal, which is the first action to end. If it started
- * as a member, it could vote twice. */
+/* The new member has a new identity, because an empty disk under the old one can violate safety.
+ * The removal is optional, because some systems remove a dead member themselves. */
 static void plan_replace(struct starter_plan *plan)
 {
     uint64_t step_ns = max_u64(whole_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
-    text_add(&plan->description,
-             "a follower's machine is lost; it is removed, and an empty one joins");
+    text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
     begin_fault(plan);
     text_add(&plan->keys,
-             "\"do\": \"destroy\", \"node\": \"follower\", \"id\": \"lost\"},\n"
-             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\", \"do\": "
-             "\"remove-node\", \"node\": \"same-as:lost\"},\n"
-             "    {\"when\": {\"record\": \"action_end\"}, \"after\": \"1s\", \"do\": \"heal\"},\n"
-             "    {\"when\": {\"record\": \"action_end\"}, \"after\": \"1s\", \"do\": "
-             "\"add-node\", \"node\": \"same-as:lost\"}",
-             duration_write(step_ns).text);
+             "\"do\": \"crash\", \"node\": \"follower\", \"power\": true, \"id\": \"lost\"},\n"
+             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\",\n"
+             "     \"do\": \"remove-node\", \"node\": \"same-as:lost\", \"optional\": true},\n"
+             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\", \"do\": \"add-node\", "
+             "\"node\": \"n%" PRIu64 "\"}",
+             duration_write(step_ns).text, duration_write(2 * step_ns).text,
+             plan->given->nodes + 1);
     end_timeline(plan, whole_seconds(plan->limits.wait_ns));
+    plan->has_spare = true;
     plan->end_ns = whole_seconds(plan->limits.wait_ns) + 12 * step_ns;
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
 /* ---- the table ---- */
@@ -226,7 +230,7 @@ const struct starter_fault raft_faults[] = {
     {"partition", "leader is cut off", plan_partition, .why_not = needs_peer},
     {"one-way", "leader cut off one way", plan_one_way, .why_not = needs_peer},
     {"rejoin", "cut-off follower returns", plan_rejoin, .why_not = needs_peer},
-    {"loss", "5 % packet loss", .plan = plan_loss},
+    {"loss", "5 % packet loss", plan_loss, .why_not = needs_peer},
     {"slow-disk", "leader's disk is slow", .plan = plan_slow_disk},
     {"hung-disk", "leader's disk hangs", .plan = plan_hung_disk},
     {"zone", .plan = plan_zone},

@@ -6,6 +6,8 @@
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/base/system.h"
+#include "sim/observe/run/expectation.h"
+#include "sim/observe/run/objective.h"
 #include "sim/scenario/bind.h"
 
 static void add_node(struct text *text, char letter, uint64_t id)
@@ -254,11 +256,9 @@ static void add_checks(struct text *text, const struct starter_plan *plan, enum 
         add_given_objectives(text, given->objectives);
     else if (use == STARTER_TO_EDIT && plan->limits.wait_ns)
         add_suggested_objectives(text, plan->limits);
-    text_add(text,
-             "  \"expect\": {\"safety\": \"holds\"%s%s},\n"
-             "  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}",
+    text_add(text, "  \"expect\": {\"safety\": \"holds\"%s%s}",
              given->changes.count ? "" : ", \"liveness\": \"holds\"",
-             given->brokers ? ", \"produce.lost\": \"== 0\"" : "", plan->seeds);
+             given->brokers ? ", \"produce.lost\": \"== 0\"" : "");
 }
 
 static void add_name(struct text *text, const struct starter *given, const struct starter_row *row)
@@ -274,17 +274,27 @@ static void add_name(struct text *text, const struct starter *given, const struc
     text_add(text, "\",\n");
 }
 
-static bool check_text(const char *text, struct error *error)
+/* Parses the keys that are written so far, and raises `seeds` to what the objectives need. */
+static bool check_keys(const char *keys, uint64_t *seeds, struct error *error)
 {
     struct scenario scenario;
     struct error why;
-    bool valid = scenario_parse(&scenario, "new", text, strlen(text), &why);
+    struct text text = {0};
+    text_add(&text, "%s}", keys);
+    bool valid = scenario_parse(&scenario, "new", text.data, text.count, &why) &&
+                 expectations_check(&scenario, &why);
+    if (valid)
+        *seeds = objectives_default_runs(&scenario, *seeds);
     scenario_close(&scenario);
+    text_close(&text);
     if (valid)
         return true;
     /* Skip "file:line:column: $.path: ", because the user never saw that file. */
     const char *path = strstr(why.text, "$"), *reason = path ? strstr(path, ": ") : NULL;
-    return refuse(error, "cannot simulate these settings: %s", reason ? reason + 2 : why.text);
+    return refuse(error, "%s: %s",
+                  strstr(why.text, "$.objectives") ? "--objective"
+                                                   : "cannot simulate these settings",
+                  reason ? reason + 2 : why.text);
 }
 
 bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
@@ -298,18 +308,29 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
     text_add(text, "  \"strict\": true,\n");
     text_add(text, "  \"cluster\": {\n");
-    add_members(text, given);
+    if (plan.has_spare)
+        text_add(text,
+                 "    \"nodes\": %" PRIu64 ", \"voters\": %" PRIu64 ", \"overrides\": {\"n%" PRIu64
+                 "\": {\"start\": \"never\"}},\n",
+                 given->nodes + 1, given->nodes, given->nodes + 1);
+    else
+        add_members(text, given);
     add_zones(text, given);
     add_raft(text, given);
     add_network(text, given);
     add_disk(text, given);
     text_add(text, "%s", text_of(&plan.keys));
     add_checks(text, &plan, use);
+    uint64_t seeds = plan.seeds;
+    bool ok = check_keys(text_of(text) + begin, &seeds, error);
+    if (seeds > plan.seeds && row->fault->per_zone && !given->brokers)
+        seeds *= 2; /* in some runs the leader is in another zone, so there is no failover */
+    text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}", seeds);
     if (use == STARTER_TO_EDIT)
         add_schema(text);
     text_add(text, "\n}\n");
     starter_plan_close(&plan);
-    return check_text(text_of(text) + begin, error);
+    return ok;
 }
 
 uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row)
