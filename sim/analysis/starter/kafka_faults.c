@@ -1,27 +1,16 @@
 /* The standard faults of a Kafka cluster. */
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
-#include "sim/scenario/bind.h"
+#include "sim/scenario/groups.h"
+#include "sim/scenario/placer.h"
 
 #define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
-
-/* The brokers' sessions: Kafka's defaults, or as --settings has them. */
-static struct elector_options sessions_of(const struct starter *given)
-{
-    struct elector_options options = elector_kraft.options;
-    const char *timeout = cJSON_GetStringValue(json_member(given->elector, "timeout"));
-    const char *heartbeat = cJSON_GetStringValue(json_member(given->elector, "heartbeat"));
-    uint64_t ns;
-    if (timeout && duration_parse(timeout, &ns))
-        options.timeout_ns = ns;
-    if (heartbeat && duration_parse(heartbeat, &ns))
-        options.heartbeat_ns = ns;
-    return options;
-}
+#define JOIN_NS (3 * NS_PER_S)     /* group.initial.rebalance.delay.ms */
 
 /* Adds this member of an object and those after it. */
 static void add_keys(struct text *text, const cJSON *member)
@@ -37,57 +26,126 @@ static void add_keys(struct text *text, const cJSON *member)
 }
 
 struct kafka_times {
-    struct elector_options sessions;
     uint64_t up_ns, begin_ns; /* when the producer and the fault begin */
     uint64_t failover_ns, with_controller_ns;
     uint64_t silent_ns, calm_ns; /* the producer's wait with and without a silent broker */
     uint64_t rejoin_ns;
 };
 
+/* Can one fault hit a broker and the active controller, on either side of a comparison? */
+static bool shares_nodes(const struct starter *given)
+{
+    return given->combined || (given->other && given->other->combined);
+}
+
 static struct kafka_times times_of(const struct starter_plan *plan)
 {
-    struct kafka_times at = {.sessions = sessions_of(plan->given)};
+    struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
-    at.up_ns = whole_seconds(5 * plan->timing.slowest_ns);
-    at.begin_ns = at.up_ns + at.sessions.heartbeat_ns;
-    at.failover_ns = whole_seconds(at.sessions.timeout_ns + at.sessions.heartbeat_ns + trips_ns);
+    at.up_ns = max_u64(whole_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
+    at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
+    at.failover_ns =
+        whole_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
     /* A new active controller begins the session of every broker anew. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
+    if (shares_nodes(plan->given))
+        at.failover_ns = whole_seconds(at.with_controller_ns);
     /* The producer leaves a silent broker only when its request times out. It may then try the
      * same broker once more, before new metadata has arrived. */
     at.silent_ns = max_u64(REQUEST_NS, at.with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
-    at.calm_ns = at.sessions.timeout_ns + trips_ns;
-    at.rejoin_ns = whole_seconds(4 * at.sessions.heartbeat_ns + 2 * trips_ns);
+    at.calm_ns = plan->timing.session_ns + trips_ns;
+    at.rejoin_ns = whole_seconds(4 * plan->timing.broker_heartbeat_ns + 2 * trips_ns);
     return at;
 }
 
-/* Adds the topic and its producer, and opens the timeline. */
-static struct kafka_times begin_timeline(struct starter_plan *plan)
+/* ---- topics and clients ---- */
+
+/* The first broker leads this partition, and also coordinates the consumer's group. */
+#define BROKER "\"partition-leader:orders/0\""
+
+/* Returns the first partition of the offsets topic that the first broker leads. */
+static uint32_t coordinated_partition(const struct starter *given)
+{
+    enum { OFFSETS_POSITION = 1 };
+    struct scenario cluster = {.elector = &elector_kraft,
+                               .zone_count = (uint32_t)given->zones.count,
+                               .nodes = allocate(given->brokers + 1, sizeof *cluster.nodes)};
+    for (uint32_t id = 1; id <= given->brokers; id++) {
+        raft_set_add(&cluster.brokers, id);
+        cluster.nodes[id].zone = cluster.zone_count ? 1 + (id - 1) % cluster.zone_count : 0;
+    }
+    struct placer placer;
+    uint16_t replicas[RAFT_NODES_MAX] = {0};
+    uint32_t placed = 0;
+    placer_open(&placer, &cluster, &cluster.brokers, OFFSETS_POSITION);
+    for (; replicas[0] != 1; placed++)
+        placer_next(&placer, (uint32_t)min_u64(max_u64(given->offsets_replicas, 1), given->brokers),
+                    replicas);
+    placer_close(&placer);
+    free(cluster.nodes);
+    return placed - 1;
+}
+
+/* Returns the name of a group whose offsets are stored in this partition. */
+static struct short_text group_in(uint32_t partition, uint64_t partitions)
+{
+    struct short_text name = {"billing"};
+    for (uint32_t number = 1; group_hash(name.text) % partitions != partition; number++)
+        snprintf(name.text, sizeof name.text, "billing-%u", number);
+    return name;
+}
+
+static void add_topic(struct starter_plan *plan, const char *name, uint64_t partitions,
+                      enum starter_property replicas)
+{
+    const struct starter *given = plan->given;
+    struct text *text = &plan->keys;
+    text_add(text, "    {\"name\": \"%s\", \"partitions\": %" PRIu64, name, partitions);
+    if (starter_copies(given, replicas))
+        text_add(text, ", \"replication_factor\": %" PRIu64,
+                 replicas == STARTER_REPLICAS ? given->replicas : given->offsets_replicas);
+    if (starter_copies(given, STARTER_MIN_ISR))
+        text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
+    if (given->topic && !given->follows)
+        add_keys(text, given->topic->child->next); /* after its name */
+}
+
+/* Adds the topics and clients, and opens the timeline. The offsets topic has about one partition
+ * per broker, because Kafka's 50 would only slow the run down. */
+static struct kafka_times begin_timeline(struct starter_plan *plan, const char *consumer_keys)
 {
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
     struct kafka_times at = times_of(plan);
-    text_add(text,
-             "  \"topics\": [{\"name\": \"orders\", \"partitions\": %" PRIu64 ", "
-             "\"replication_factor\": %" PRIu64 ", \"min_insync_replicas\": %" PRIu64,
-             given->brokers, given->replicas, given->min_isr);
-    add_keys(text, given->topic ? given->topic->child->next : NULL); /* after its name */
-    text_add(text, "}],\n  \"elector\": {\"rules\": \"kraft\"");
-    add_keys(text, given->elector ? given->elector->child : NULL);
+    uint32_t coordinated = coordinated_partition(given);
+    uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
+    uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
+    text_add(text, "  \"topics\": [\n");
+    add_topic(plan, "orders", partitions, STARTER_REPLICAS);
+    text_add(text, "},\n");
+    add_topic(plan, OFFSETS_TOPIC, offsets_partitions, STARTER_OFFSETS_REPLICAS);
+    text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
+    add_keys(text, given->elector && !given->follows ? given->elector->child : NULL);
     text_add(text,
              "},\n"
-             "  \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": \"50ms\", "
-             "\"acks\": \"all\", \"from\": \"%s\"}}],\n"
+             "  \"clients\": [\n"
+             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"acks\": \"all\", "
+             "\"from\": \"%s\"}},\n"
+             "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
+             "  ],\n"
              "  \"timeline\": [\n",
-             duration_write(at.up_ns).text);
+             duration_write(at.up_ns).text, group_in(coordinated, offsets_partitions).text,
+             duration_write(at.up_ns - JOIN_NS).text, consumer_keys);
     return at;
 }
 
+/* ---- one fault ---- */
+
 /* The fault begins at any instant between two heartbeats of a broker. */
-static struct kafka_times begin_fault(struct starter_plan *plan)
+static struct kafka_times begin_fault(struct starter_plan *plan, const char *consumer_keys)
 {
-    struct kafka_times at = begin_timeline(plan);
-    plan_begin_item(&plan->keys, NULL, at.begin_ns, at.sessions.heartbeat_ns);
+    struct kafka_times at = begin_timeline(plan, consumer_keys);
+    plan_begin_item(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
     return at;
 }
 
@@ -96,76 +154,161 @@ static struct kafka_times begin_fault(struct starter_plan *plan)
 static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
     struct kafka_times at = times_of(plan);
-    uint64_t for_ns = whole_seconds(wait_ns + at.sessions.timeout_ns);
+    uint64_t for_ns = whole_seconds(wait_ns + plan->timing.session_ns);
     text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
     plan->limits = (struct starter_limits){failover_ns, wait_ns};
     plan->seeds = failover_ns ? SEEDS_WITH_FAILOVER : SEEDS_WITHOUT_FAILOVER;
     plan->end_ns = at.begin_ns + for_ns + 3 * at.rejoin_ns;
 }
 
-#define BROKER "\"partition-leader:orders/0\""
+/* ---- faults of a broker ---- */
 
-/* A crash resets the producer's connection, so the producer follows the failover at once. */
+#define THE_BROKER "a broker that leads a partition and coordinates a group "
+
+/* A crash resets the clients' connections, so they follow the failover at once. */
 static void plan_crash(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan);
+    struct kafka_times at = begin_fault(plan, "");
     uint64_t for_ns = at.failover_ns + NS_PER_S;
-    text_add(&plan->description, "a broker that leads a partition crashes at a random instant");
+    text_add(&plan->description, THE_BROKER "crashes");
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
              duration_write(for_ns).text);
     plan->limits = (struct starter_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
     plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
 }
 
-static void plan_partition(struct starter_plan *plan)
+static void silence_broker(struct starter_plan *plan, const char *words, const char *action,
+                           const char *consumer_keys)
 {
-    struct kafka_times at = begin_fault(plan);
-    text_add(&plan->description, "a broker that leads a partition is cut off from all other nodes");
-    text_add(&plan->keys, "\"do\": \"partition\", \"sides\": [[" BROKER "], [\"others\"]]");
+    struct kafka_times at = begin_fault(plan, consumer_keys);
+    text_add(&plan->description, THE_BROKER "%s", words);
+    text_add(&plan->keys, "\"do\": %s", action);
     end_fault(plan, at.failover_ns + NS_PER_S, at.silent_ns);
 }
 
-static void plan_loss(struct starter_plan *plan)
+static void plan_power(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan);
-    text_add(&plan->description, "all links lose 5 %% of their packets for a while");
-    text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
-    end_fault(plan, 0, at.calm_ns);
+    silence_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+}
+
+static void plan_pause(struct starter_plan *plan)
+{
+    silence_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+}
+
+/* The consumer runs beside another broker, so it is cut off from the first one too. The one-way
+ * cut covers the other case, in which a deposed leader keeps answering the consumer. */
+static void plan_partition(struct starter_plan *plan)
+{
+    silence_broker(plan, "is cut off from all other nodes",
+                   "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
+                   plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+}
+
+static void plan_one_way(struct starter_plan *plan)
+{
+    silence_broker(plan, "receives nothing from other nodes, but still answers clients",
+                   "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
+}
+
+static void plan_hung_disk(struct starter_plan *plan)
+{
+    silence_broker(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
+    plan->seeds = SEEDS_WITHOUT_FAILOVER;
+}
+
+/* ---- faults of the active controller ---- */
+
+static void depose_controller(struct starter_plan *plan, const char *words, const char *action)
+{
+    struct kafka_times at = begin_fault(plan, "");
+    text_add(&plan->description, "the active controller %s", words);
+    text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
+    end_fault(plan, at.with_controller_ns,
+              shares_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
+}
+
+static void plan_controller_crash(struct starter_plan *plan)
+{
+    depose_controller(plan, "crashes", "crash");
+}
+
+static void plan_controller_partition(struct starter_plan *plan)
+{
+    depose_controller(plan, "is cut off from all other nodes", "isolate");
+}
+
+static void plan_controller_hung_disk(struct starter_plan *plan)
+{
+    depose_controller(plan, "has a hung disk", "disk-stall");
 }
 
 static void plan_slow_disk(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan);
+    struct kafka_times at = begin_fault(plan, "");
     text_add(&plan->description, "each sync of the active controller takes 200 ms for a while");
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"200ms\"");
     end_fault(plan, 0, at.calm_ns);
 }
 
+/* ---- faults of the whole cluster ---- */
+
+static void plan_loss(struct starter_plan *plan)
+{
+    struct kafka_times at = begin_fault(plan, "");
+    text_add(&plan->description, "all links lose 5 %% of their packets for a while");
+    text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
+    end_fault(plan, 0, at.calm_ns);
+}
+
 static void plan_zone(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan);
+    struct kafka_times at = begin_fault(plan, "");
     const char *zone = plan->given->zones.names[plan->row->zone];
     text_add(&plan->description, "zone %s loses power", zone);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     end_fault(plan, at.with_controller_ns, at.silent_ns);
 }
 
+static uint64_t node_count(const struct starter *given)
+{
+    return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
+}
+
 static void plan_rolling_restart(struct starter_plan *plan)
 {
-    struct kafka_times at = begin_timeline(plan);
+    struct kafka_times at = begin_timeline(plan, "");
+    uint64_t turn_ns = RESTART_NS + plan->timing.session_ns + at.rejoin_ns;
     text_add(&plan->description, "each node in turn is stopped and started again");
-    plan->end_ns = plan_restarts(&plan->keys, plan->given, at.begin_ns,
-                                 RESTART_NS + at.sessions.timeout_ns + at.rejoin_ns);
-    text_add(&plan->keys, "\n  ],\n");
+    text_add(&plan->keys,
+             "    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", "
+             "\"for\": \"%s\"}\n  ],\n",
+             duration_write(at.begin_ns).text, duration_write(turn_ns).text,
+             duration_write(RESTART_NS).text);
+    const struct starter *other = plan->given->other ? plan->given->other : plan->given;
+    plan->end_ns = at.begin_ns + max_u64(node_count(plan->given), node_count(other)) * turn_ns;
     plan->limits.wait_ns = at.calm_ns;
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
+static const char *needs_peer(const struct starter *given)
+{
+    return node_count(given) > 1 ? NULL : "needs a second node";
+}
+
 const struct starter_fault kafka_faults[] = {
     {"crash", "broker crashes", .plan = plan_crash},
-    {"partition", "broker is cut off", .plan = plan_partition},
-    {"loss", "5 % packet loss", .plan = plan_loss},
+    {"power", "broker loses power", .plan = plan_power},
+    {"pause", "broker pauses", .plan = plan_pause},
+    {"partition", "broker is cut off", plan_partition, .why_not = needs_peer},
+    {"one-way", "broker cut off one way", plan_one_way, .why_not = needs_peer},
+    {"hung-disk", "broker's disk hangs", .plan = plan_hung_disk},
+    {"controller-crash", "controller crashes", .plan = plan_controller_crash},
+    {"controller-partition", "controller is cut off", plan_controller_partition,
+     .why_not = needs_peer},
     {"slow-disk", "controller's slow disk", .plan = plan_slow_disk},
+    {"controller-hung-disk", "controller's hung disk", .plan = plan_controller_hung_disk},
+    {"loss", "5 % packet loss", plan_loss, .why_not = needs_peer},
     {"zone", .plan = plan_zone},
     {"zone", "fails", plan_zone, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
