@@ -71,11 +71,12 @@ static void offer_topics(const struct scenario *scenario, struct in_force *key)
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
-        snprintf(part, sizeof part, "clients[%u].produce.", i);
+        snprintf(part, sizeof part, "clients[%u].%s.", i, client->group ? "consume" : "produce");
+        if (client_uses_topic(client))
+            offer(key, part, "timeout", duration_write(client->timeout_ns), "request.timeout.ms");
         if (client->kind != CLIENT_PRODUCES)
             continue;
         offer(key, part, "acks", acks[client->acks], "acks");
-        offer(key, part, "timeout", duration_write(client->timeout_ns), "request.timeout.ms");
         offer(key, part, "give_up", duration_write(client->give_up_ns), NULL);
     }
 }

@@ -226,6 +226,10 @@ const struct field consume_fields[] = {
      .kind = FIELD_DURATION,
      .offset = offsetof(struct client_plan, until_ns),
      .help = "when the consumer stops; default: the end of the run"},
+    {.name = "timeout",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, timeout_ns),
+     .help = "how long the consumer waits for a reply before it retries; default: 30s"},
     {0},
 };
 
@@ -332,6 +336,8 @@ static bool read_consume(struct reader *reader, const cJSON *value, void *member
     client->timeout_ns = 30 * NS_PER_S; /* request.timeout.ms */
     reader->scenario->consumer_count++;
     return bind_fields(reader, value, consume_fields, client) &&
+           (client->timeout_ns ||
+            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0")) &&
            check_kafka_name(reader, json_member(value, "group"), client->group) &&
            check_times(reader, value, NULL, client->from_ns, client->until_ns);
 }

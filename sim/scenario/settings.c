@@ -208,18 +208,21 @@ static bool apply(const struct change *change)
 struct alias {
     const char *name, *list, *key;
     enum { AS_GIVEN, IN_MS, IN_BYTES, AS_SWITCH } form;
-    const char *needs; /* the key that an item, or else the scenario, must have */
+    const char *needs;             /* the key that an item, or else the scenario, must have */
+    const struct alias *otherwise; /* for an item without that key, or NULL */
 };
 
 static const struct alias *find_alias(const char *item)
 {
+    static const struct alias of_consumer = {"request.timeout.ms=", "clients", "consume.timeout",
+                                             IN_MS, .needs = "consume"};
     static const struct alias aliases[] = {
-        {"request.timeout.ms=", "clients", "produce.timeout", IN_MS, "produce"},
-        {"delivery.timeout.ms=", "clients", "produce.give_up", IN_MS, "produce"},
-        {"buffer.memory=", "clients", "produce.buffer", IN_BYTES, "produce"},
-        {"acks=", "clients", "produce.acks", AS_GIVEN, "produce"},
-        {"replication.factor=", "topics", "replication_factor", AS_GIVEN, "name"},
-        {"eligible.leader.replicas.version=", NULL, "elector.elr", AS_SWITCH, "topics"}};
+        {"request.timeout.ms=", "clients", "produce.timeout", IN_MS, "produce", &of_consumer},
+        {"delivery.timeout.ms=", "clients", "produce.give_up", IN_MS, .needs = "produce"},
+        {"buffer.memory=", "clients", "produce.buffer", IN_BYTES, .needs = "produce"},
+        {"acks=", "clients", "produce.acks", AS_GIVEN, .needs = "produce"},
+        {"replication.factor=", "topics", "replication_factor", AS_GIVEN, .needs = "name"},
+        {"eligible.leader.replicas.version=", NULL, "elector.elr", AS_SWITCH, .needs = "topics"}};
     for (size_t i = 0; i < countof(aliases); i++)
         if (starts_with(item, aliases[i].name))
             return &aliases[i];
@@ -254,9 +257,10 @@ static bool apply_alias(const struct change *change, const struct alias *alias)
     bool found = false;
     for (int i = 0; cJSON_IsArray(list) && i < cJSON_GetArraySize(list); i++) {
         const cJSON *item = cJSON_GetArrayItem(list, i);
-        if (item == offsets || !json_member(item, alias->needs))
+        const struct alias *own = json_member(item, alias->needs) ? alias : alias->otherwise;
+        if (item == offsets || !own || !json_member(item, own->needs))
             continue;
-        if (!apply_alias_at(change, alias, i))
+        if (!apply_alias_at(change, own, i))
             return false;
         found = true;
     }

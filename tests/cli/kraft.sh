@@ -44,11 +44,13 @@ expect "a broker is cut off for over a minute" 0 "$program" run -v "$folder/cut.
 holds "  convergence does not wait for it" said '^Convergence  partitions: 8\.[0-9]* s$'
 
 "$program" new --preset kraft --brokers 6 --zones 3 --fault zone >"$folder/zone.json"
-trace_with() { "$program" run -v "$folder/zone.json" --set "$1" | grep -o 'trace [0-9a-f]\{16\}'; }
+trace_with() { "$program" run -v "$folder/zone.json" --set "$@" | grep -o 'trace [0-9a-f]\{16\}'; }
+holds "--set request.timeout.ms applies to producers and consumers" test \
+    "$(trace_with request.timeout.ms=5000 || echo none)" = \
+    "$(trace_with 'clients[0].produce.timeout=5s' --set 'clients[1].consume.timeout=5s')"
 while read -r name path; do
     holds "--set $name is --set $path" test "$(trace_with "$name" || echo none)" = "$(trace_with "$path")"
 done <<'END'
-request.timeout.ms=5000 clients[0].produce.timeout=5s
 acks=1 clients[0].produce.acks=1
 replication.factor=4 topics[0].replication_factor=4
 eligible.leader.replicas.version=0 elector.elr=false

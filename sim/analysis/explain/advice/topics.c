@@ -278,11 +278,12 @@ static void add_timeouts(struct cures *cures, bool longer)
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         bool produces = client->kind == CLIENT_PRODUCES;
-        if ((!produces && !client->timeout_given) ||
+        const char *part = produces ? "produce." : client->group ? "consume." : "";
+        if ((!*part && !client->timeout_given) ||
             (longer ? client->timeout_ns >= usual_ns : client->timeout_ns <= usual_ns))
             continue;
-        cure_set(cure, "clients[%u].%stimeout=5s", i, produces ? "produce." : "");
-        if (produces && of_kafka(scenario))
+        cure_set(cure, "clients[%u].%stimeout=5s", i, part);
+        if (*part && of_kafka(scenario))
             cure_say(cure, own, "request.timeout.ms = 5000");
     }
 }
