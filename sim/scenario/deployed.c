@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
-#include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/lookup.h"
 #include "sim/config/syntax/saved.h"
 #include "sim/scenario/bind.h"

@@ -69,6 +69,19 @@ static void note_simulated(struct shape_fact *fact, uint32_t value)
     }
 }
 
+/* A reassignment names enough brokers for the factor that its scenario was written for. */
+static uint32_t most_replicas(const cJSON *root)
+{
+    enum { DEFAULT_FACTOR = 3 };
+    const cJSON *timeline = json_member(root, "timeline");
+    for (const cJSON *item = timeline ? timeline->child : NULL; item; item = item->next) {
+        const char *action = cJSON_GetStringValue(json_member(item, "do"));
+        if (action && strcmp(action, "reassign") == 0)
+            return DEFAULT_FACTOR;
+    }
+    return METADATA_REPLICAS_MAX;
+}
+
 static void add_factors(struct json *json, struct json_mark mark, uint32_t brokers,
                         struct shape_fact *factor)
 {
@@ -78,7 +91,7 @@ static void add_factors(struct json *json, struct json_mark mark, uint32_t broke
         if (!name || strcmp(name, OFFSETS_TOPIC) == 0)
             continue;
         uint32_t possible =
-            (uint32_t)min_u64(min_u64(factor->value, brokers), METADATA_REPLICAS_MAX);
+            (uint32_t)min_u64(min_u64(factor->value, brokers), most_replicas(json->root));
         if (possible && !json_member(topic, "replication_factor"))
             add_count(json, mark, topic, "replication_factor", possible);
         note_simulated(factor, count_of(topic, "replication_factor", 0));

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
-#include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
 enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 };

@@ -4,6 +4,7 @@
 #define SIM_CONFIG_LOOKUP_WALK_H
 
 #include "sim/config/lookup/owners.h"
+#include "sim/config/lookup/shape_keys.h"
 
 /* A setting that is looked for. */
 struct wanted {
@@ -41,13 +42,20 @@ struct mention {
     bool misplaced;   /* there, but not in the section from which the system reads it */
 };
 
+/* A mention of a key that states the cluster's shape. */
+struct clue {
+    const struct shape_key *key;
+    struct mention mention;
+    bool is_ignored; /* by the system, or it belongs to another program */
+};
+
 struct outline_walk {
     struct outline *outline;
     struct program_table programs;
     const struct program *program; /* NULL: a library */
     const struct wanted *wanted;
     size_t wanted_count;
-    const struct shape_key *const *shape_keys; /* see clues.h */
+    const struct shape_key *const *shape_keys;
     size_t shape_key_count;
     /* Results; the caller frees the arrays. */
     struct clue *clues;
