@@ -99,6 +99,14 @@ static const char *plain_name(const char *name)
     return argument ? argument + 1 : name + strspn(name, "-");
 }
 
+/* A caller that chooses the shape itself uses the offsets topic's factor, even without a consumer.
+ */
+static bool has_use(const struct deployment *deployment, const struct broker_setting *setting)
+{
+    return !setting->of_offsets || deployment->offsets ||
+           (deployment->only_values && strcmp(setting->key, "replication_factor") == 0);
+}
+
 static void want_settings(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
@@ -124,7 +132,7 @@ static void want_settings(struct deployment *deployment)
     deployment->offsets = offsets_topic_add(deployment->json);
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
-            (deployment->offsets || !broker_settings[i].of_offsets))
+            has_use(deployment, &broker_settings[i]))
             want(deployment, (struct wanted){.name = broker_settings[i].name},
                  (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
     /* Topics of a wrong type are refused when the scenario is read. */
@@ -437,7 +445,8 @@ bool deployed_read_shape(const char *preset, const char *file, struct cluster_sh
     struct json json = {.file = "", .root = cJSON_Parse("{\"topics\": []}")};
     struct deployment *deployment = allocate(1, sizeof *deployment);
     struct text text = {0};
-    *deployment = (struct deployment){.json = &json, .lookup = {.file = file, .preset = preset}};
+    *deployment = (struct deployment){
+        .json = &json, .only_values = true, .lookup = {.file = file, .preset = preset}};
     want_settings(deployment);
     bool ok = saved_read(file, FILE_MAX, &text, error) &&
               lookup_run(&deployment->lookup, text_of(&text), error);

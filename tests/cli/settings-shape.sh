@@ -33,3 +33,7 @@ for i in {1..30}; do echo "replica.unknown$i.setting=1"; done >long.properties
 sed -i s/values.yaml/long.properties/ kafka.json
 expect "a file without known settings is refused" 2 "$program" run kafka.json
 holds "the long refusal ends between two words" grep -qE '(setting|\(line|\),) \.\.\.$' err
+
+echo offsets.topic.replication.factor=2 >offsets.properties
+expect "new reads the factor of the offsets topic" 0 "$program" new --preset kraft --settings offsets.properties
+holds "and lists it as used" complained "offsets.topic.replication.factor = 2 (line 1)"
