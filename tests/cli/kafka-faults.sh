@@ -29,6 +29,15 @@ for roles in broker broker,controller; do
     done
 done
 
+cluster broker,controller 3 2 3
+row controller-crash
+expect "commits that time out during one failover are one outage" 0 \
+    "$program" sweep "$folder/row.json" --set objectives=null --seeds 20..40
+row controller-partition
+"$program" run "$folder/row.json" --set objectives=null --format json >"$folder/out"
+holds "other partitions' failovers do not excuse a consumer that waits for the fault to end" \
+    jq -e 'any(.harms[]; .name == "not-survived")' "$folder/out"
+
 # A group stops for good only if it loses both its coordinator and the leader of a partition.
 cluster broker 3 2 1
 for shape in 3 7 "4 --zones 3" "5 --zones 2" "9 --zones 3"; do

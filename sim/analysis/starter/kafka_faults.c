@@ -175,6 +175,9 @@ static void plan_crash(struct starter_plan *plan)
              duration_write(for_ns).text);
     plan->limits = (struct starter_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
     plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
+    /* If the quorum was lost too, the broker's old session expires only after its return. */
+    if (shares_nodes(plan->given))
+        plan->end_ns += at.failover_ns;
 }
 
 static void silence_broker(struct starter_plan *plan, const char *words, const char *action,
@@ -203,6 +206,7 @@ static void plan_partition(struct starter_plan *plan)
     silence_broker(plan, "is cut off from all other nodes",
                    "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
                    plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+    plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
 }
 
 static void plan_one_way(struct starter_plan *plan)
@@ -236,6 +240,7 @@ static void plan_controller_crash(struct starter_plan *plan)
 static void plan_controller_partition(struct starter_plan *plan)
 {
     depose_controller(plan, "is cut off from all other nodes", "isolate");
+    plan->churns = !plan->given->setup.options.raft.pre_vote;
 }
 
 static void plan_controller_hung_disk(struct starter_plan *plan)
@@ -246,8 +251,12 @@ static void plan_controller_hung_disk(struct starter_plan *plan)
 static void plan_slow_disk(struct starter_plan *plan)
 {
     struct kafka_times at = begin_fault(plan, "");
-    text_add(&plan->description, "each sync of the active controller takes 200 ms for a while");
-    text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"200ms\"");
+    /* On a broker the fault delays records too, and the disk must keep up with the producer. */
+    int sync_ms = shares_nodes(plan->given) ? 40 : 200;
+    text_add(&plan->description, "each sync of the active controller takes %d ms for a while",
+             sync_ms);
+    text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
+             sync_ms);
     end_fault(plan, 0, at.calm_ns);
 }
 

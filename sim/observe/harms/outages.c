@@ -110,8 +110,10 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
     return max_u64(from_ns, min_u64(to_ns, during.to_ns)) - from_ns;
 }
 
-/* Adds up the outages of the leader and of the partitions, until they fill that time. */
-static uint64_t outages_ns(const struct harm_view *view, struct interval during)
+#define ALL_PARTITIONS UINT32_MAX
+
+/* Adds up the outages of the leader and of one or all partitions, until they fill that time. */
+static uint64_t outages_ns(const struct harm_view *view, struct interval during, uint32_t partition)
 {
     const struct episode *episodes;
     const struct partition_gap *gaps;
@@ -120,14 +122,15 @@ static uint64_t outages_ns(const struct harm_view *view, struct interval during)
         total_ns += overlap_ns(during, episodes[i].begin_ns, episodes[i].end_ns);
     for (size_t i = measures_partition_gaps(view->measures, &gaps);
          i-- > 0 && total_ns < during.to_ns - during.from_ns;)
-        total_ns += overlap_ns(during, gaps[i].from_ns, gaps[i].to_ns);
+        if (partition == ALL_PARTITIONS || gaps[i].partition == partition)
+            total_ns += overlap_ns(during, gaps[i].from_ns, gaps[i].to_ns);
     return total_ns;
 }
 
 /* Did a node stop, or a leader fail, in that time? */
 static bool node_fell_silent(const struct harm_view *view, struct interval during)
 {
-    if (outages_ns(view, during))
+    if (outages_ns(view, during, ALL_PARTITIONS))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
@@ -152,7 +155,11 @@ uint64_t wait_failover_ns(const struct harm_view *view, const struct service_wai
     const struct interval during = {wait->from_ns, wait->to_ns};
     if (!node_fell_silent(view, during))
         return 0;
-    return outages_ns(view, during) + timeout_ns(view->cluster->scenario, wait->flow);
+    /* A consumer's wait is for one partition, so the failovers of others do not excuse it. */
+    uint32_t partition = wait->flow.kind == FLOW_CONSUMER
+                             ? flow_partition(measures_service(view->measures), wait->flow)
+                             : ALL_PARTITIONS;
+    return outages_ns(view, during, partition) + timeout_ns(view->cluster->scenario, wait->flow);
 }
 
 /* Did it ask in vain for longer than an ordinary failover, after the last beginning or end of a

@@ -1,5 +1,15 @@
 #include "sim/observe/measure/coordinator_wait.h"
 
+/* A coordinator that cannot write still answers heartbeats between the commits that time out.
+ * Waits that follow each other so closely are one outage. */
+static void add_answered(struct intervals *all, struct interval wait)
+{
+    if (all->count && wait.from_ns - all->items[all->count - 1].to_ns < NS_PER_S)
+        wait.from_ns = all->items[--all->count].from_ns;
+    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
+    all->items[all->count++] = wait;
+}
+
 #include "sim/cluster/stream.h"
 
 void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
@@ -19,11 +29,8 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     } else if (record->message == RAFT_MSG_GROUP) {
         wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
-        struct intervals *all = &wait->answered;
-        if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S) {
-            all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
-            all->items[all->count++] = (struct interval){wait->since_ns, cluster->now_ns};
-        }
+        if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S)
+            add_answered(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
         coordinator_wait_end(wait, cluster->now_ns);
     }
 }
