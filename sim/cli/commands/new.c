@@ -80,18 +80,22 @@ static void print_notes(const struct starter *given, const struct starter_row *r
 static const struct usage usage = {
     .command = "new",
     .operands = "",
-    .help =
-        "Prints a starter scenario: a cluster, one fault, and objectives to edit. If you omit "
-        "--fault and the --metrics file shows leader changes, you get a long run without faults. "
-        "You "
-        "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
-        "\"$schema\" points editors to the schema on this machine; raftsim ignores it.",
-    .examples = "faults:  crash            the leader crashes (for Kafka, a broker)\n"
-                "         partition        the leader (for Kafka, a broker) is cut off\n"
+    .help = "Prints a starter scenario: a cluster, one fault, and objectives to edit, which "
+            "--objective replaces. Unless flags or --settings say otherwise, the cluster has 5 "
+            "voters, or 3 controllers and 3 brokers. If you omit --fault and the --metrics file "
+            "shows leader changes, you get a long run without faults. You "
+            "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
+            "\"$schema\" points editors to the schema on this machine; raftsim ignores it.",
+    .examples = "faults:  crash, power     the leader (Kafka: a broker) crashes, or loses power\n"
+                "         pause, hung-disk it freezes, or its disk hangs\n"
+                "         partition        it is cut off; one-way: in one direction only\n"
+                "         rejoin           a follower is cut off and returns (not for Kafka)\n"
                 "         loss             all links lose 5 % of their packets\n"
                 "         slow-disk        the leader's syncs take 200 ms (hashicorp/raft: 40)\n"
-                "         zone             the leader's zone loses power (Kafka: the first zone)\n"
-                "         rolling-restart  each node in turn gets SIGTERM and starts again\n"
+                "         zone, zone:NAME  a zone loses power; 3 zones are assumed\n"
+                "         rolling-restart  each node gets SIGTERM and restarts, the leader last\n"
+                "         replace          a new node replaces a dead one (not for Kafka)\n"
+                "         controller-crash, controller-partition, controller-hung-disk (Kafka)\n"
                 "\n"
                 "example: raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json\n"
                 "         raftsim new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms\n"

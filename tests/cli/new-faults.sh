@@ -1,0 +1,57 @@
+# Each standard fault is fair to a sound Raft cluster, and harms one that loses its quorum.
+. tests/cli/lib/claims.sh
+
+write() { "$program" new "$@" >"$folder/new.json" 2>"$folder/err"; }
+has() { jq -e "$1" "$folder/new.json"; }
+harms() # a condition on the list of harms, flags of new ...
+{
+    write "${@:2}" && { "$program" sweep "$folder/new.json" --runs 3 --format json || true; } |
+        jq -en "input | [.harms[].name] | $1"
+}
+
+fast=(--election-timeout 100 --heartbeat-interval 10)
+for fault in crash power pause partition one-way rejoin hung-disk zone:b rolling-restart replace; do
+    holds "three voters survive $fault" harms '. == []' --nodes 3 --fault $fault
+    holds "  and two do not, even with short timeouts" harms 'index("not-survived")' \
+        --nodes 2 "${fast[@]}" --fault $fault
+done
+holds "a zone with two of three voters is not survived" harms 'index("not-survived")' --nodes 3 --zones x,y --fault zone:x
+holds "  but the other zone is" harms '. == []' --nodes 3 --zones x,y --fault zone:y
+holds "a new member is safe without pre-vote" harms '. == []' --preset logcabin --nodes 3 --fault replace
+holds "Consul may remove the dead member itself" harms '. == []' --preset consul --nodes 3 --fault replace
+write --nodes 3 --fault rolling-restart
+expect "a rolling restart also suits a larger cluster" 0 "$program" run "$folder/new.json" --set cluster.nodes=7
+write --pre-vote=false --fault rejoin
+holds "term churn is not excused if the user turned pre-vote off" has '.expected_harms == null'
+refused "a single node has no follower" "needs at least 2 --nodes" new --nodes 1 --fault rejoin
+
+write --fault pause --objective 'client.wait_ms.p99<=5s'
+holds "--objective replaces the suggested objectives, and gets enough seeds" has '
+    .objectives == {"client.wait_ms.p99": "<= 5s"} and .sweep.seeds == "1..400"'
+refused "an objective with an unknown metric" "--objective: " new --objective 'nosuch<=5s'
+
+# ---- settings files ----
+
+echo 'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380' >"$folder/etcd.yaml"
+echo 'election-timeout: 5000' >"$folder/slow.yaml"
+write --settings "$folder/etcd.yaml"
+holds "the settings file gives the number of voters" has '.cluster.nodes == 3'
+write --settings "$folder/etcd.yaml" --nodes 7
+holds "  unless a flag does" has '.cluster.nodes == 7'
+fault_of() { write --fault pause --settings "$folder/$1" --also-for "$folder/$2" && has '[.duration, .clients, .timeline, .until]'; }
+holds "--also-for gives two clusters the same fault" test "$(fault_of etcd.yaml slow.yaml)" = "$(fault_of slow.yaml slow.yaml)"
+
+write --settings "$folder/etcd.yaml" --follow
+holds "--follow says that the file is read again" complained "reads that file on every run"
+expect "  and the scenario passes" 0 "$program" run "$folder/new.json"
+echo 'initial-cluster: a=http://a:2380,b=http://b:2380' >"$folder/etcd.yaml"
+expect "  until a member is removed from the file" 1 "$program" run "$folder/new.json"
+refused "--follow without a file" "needs --settings" new --follow
+refused "--follow with a flag that would hide the file's value" "into the settings file" \
+    new --follow --settings "$folder/slow.yaml" --election-timeout 2000
+
+printf 'default.replication.factor=3\nmin.insync.replicas=2\n' >"$folder/server.properties"
+write --preset kraft --settings "$folder/server.properties" --follow
+expect "a Kafka scenario that follows its file passes" 0 "$program" run "$folder/new.json"
+printf 'default.replication.factor=2\nmin.insync.replicas=2\n' >"$folder/server.properties"
+expect "  until a replica is removed from the file" 1 "$program" run "$folder/new.json"
