@@ -62,7 +62,9 @@ class Case:
             "--backend FILE": [OWN_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
             "--budget TIME": ["1ms", "30ms"], "--color WHEN": ["always", "never", "auto"],
             "--elector FILE": [OWN_CODE["--elector"]], "--events N": [1, 1000],
-            "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart"],
+            "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart", "power", "pause",
+                             "one-way", "hung-disk"],
+            "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
             "--jobs N": [2, 3] if "--jobs" in self.pair else [1], "--junit FILE": ["junit.xml"],
             "--matrix PATH=VALUES": ["network.loss=0%,100%", "network.rtt=1ms,90ms", "disk.fsync=1ms,2s", "strict=true,false"],
@@ -148,6 +150,8 @@ class Case:
             self.draw_stores("b.db") if command == "report" else self.draw_scenario("b.json")
         if command == "bench" and pair & {"--scenario", "--max-events"}:
             return ["--scenario", self.draw_scenario("a.json")]
+        if "--follow" in pair and not pair & {"--settings", "--brokers"}:
+            return ["--settings", "../shared/etcd.yaml"]
         if command in ("new", "test") and "--brokers" in pair:
             return ["--preset", "kraft"]
         if command == "test" and pair & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:

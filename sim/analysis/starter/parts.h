@@ -18,7 +18,7 @@ struct starter_timing {
     uint64_t first_ns;   /* the greatest first timeout of a node that starts again */
     uint64_t request_ns; /* the timeout of a Raft client */
     uint64_t session_ns, broker_heartbeat_ns;
-    uint64_t nodes; /* voters plus brokers */
+    uint64_t voters;
 };
 
 /* The longest times that a starter accepts until its user edits them. 0 sets no limit. */
@@ -69,8 +69,5 @@ static inline uint64_t whole_seconds(uint64_t ns)
 /* Begins an item of the timeline at a random instant in [first_ns, first_ns + spread_ns]. The time
  * counts from `when`, or for NULL from the start. */
 void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns);
-/* Stops the brokers and then the voters, one at a time. Returns when the last turn is over. */
-uint64_t plan_restarts(struct text *text, const struct starter *given, uint64_t at_ns,
-                       uint64_t turn_ns);
 
 #endif

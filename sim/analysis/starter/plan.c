@@ -1,5 +1,3 @@
-#include <inttypes.h>
-
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
@@ -35,7 +33,7 @@ static void fit_timing(struct starter_timing *timing, const struct starter *give
     raise_to(&timing->request_ns, client_timeout_ns(&options->host, raft));
     raise_to(&timing->session_ns, elector_ns(given, "timeout", kafka->timeout_ns));
     raise_to(&timing->broker_heartbeat_ns, elector_ns(given, "heartbeat", kafka->heartbeat_ns));
-    raise_to(&timing->nodes, given->nodes + given->brokers);
+    raise_to(&timing->voters, given->nodes);
 }
 
 void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uint64_t spread_ns)
@@ -46,21 +44,6 @@ void plan_begin_item(struct text *text, const char *when, uint64_t first_ns, uin
         text_add(text, "    {\"at\": ");
     text_add(text, "{\"uniform\": [\"%s\", \"%s\"]},%s", duration_write(first_ns).text,
              duration_write(first_ns + spread_ns).text, when ? "\n     " : " ");
-}
-
-uint64_t plan_restarts(struct text *text, const struct starter *given, uint64_t at_ns,
-                       uint64_t turn_ns)
-{
-    char voter = given->brokers ? 'c' : 'n';
-    for (uint64_t i = 0; i < given->brokers + given->nodes; i++, at_ns += turn_ns) {
-        bool broker = i < given->brokers;
-        text_add(text,
-                 "%s    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"%c%" PRIu64
-                 "\", \"for\": \"%s\"}",
-                 i ? ",\n" : "", duration_write(at_ns).text, broker ? 'b' : voter,
-                 1 + (broker ? i : i - given->brokers), duration_write(RESTART_NS).text);
-    }
-    return at_ns;
 }
 
 struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row)

@@ -171,7 +171,8 @@ static void plan_zone(struct starter_plan *plan)
     plan_begin_item(&plan->keys, SERVING, 2 * plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* The client may wait out its timeout at each silent node. */
-    plan->limits.wait_ns += (plan->timing.nodes - 1) / given->zones.count * plan->timing.request_ns;
+    plan->limits.wait_ns +=
+        (plan->timing.voters - 1) / given->zones.count * plan->timing.request_ns;
     end_fault(plan, CUTS_LINKS);
     if (!plan->row->fault->per_zone)
         plan->seeds = SEEDS_WITH_FAILOVER;
@@ -192,7 +193,7 @@ static void plan_rolling_restart(struct starter_plan *plan)
              duration_write(turn_ns).text, duration_write(RESTART_NS).text);
     end_timeline(plan, elect_ns);
     /* The duration leaves room for a larger cluster. */
-    plan->end_ns = max_u64(plan->timing.nodes, 9) * turn_ns + 8 * elect_ns;
+    plan->end_ns = max_u64(plan->timing.voters, 9) * turn_ns + 8 * elect_ns;
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 

@@ -3,10 +3,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/analysis/batch/batch.h"
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/base/system.h"
-#include "sim/observe/run/expectation.h"
 #include "sim/observe/run/objective.h"
 #include "sim/scenario/bind.h"
 
@@ -281,8 +281,7 @@ static bool check_keys(const char *keys, uint64_t *seeds, struct error *error)
     struct error why;
     struct text text = {0};
     text_add(&text, "%s}", keys);
-    bool valid = scenario_parse(&scenario, "new", text.data, text.count, &why) &&
-                 expectations_check(&scenario, &why);
+    bool valid = variant_read(&scenario, "new", text.data, &(struct settings){0}, &why);
     if (valid)
         *seeds = objectives_default_runs(&scenario, *seeds);
     scenario_close(&scenario);

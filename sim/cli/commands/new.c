@@ -117,7 +117,7 @@ static bool follow_file(struct starter *starter, struct error *error)
     return true;
 }
 
-static void print_settings_note(const struct starter *starter)
+static void print_settings_note(const struct starter *starter, const struct starter_row *row)
 {
     fprintf(stderr, "raftsim new: settings from %s\n", starter->settings_summary);
     if (!starter->follows) {
@@ -126,12 +126,12 @@ static void print_settings_note(const struct starter *starter)
               stderr);
         return;
     }
+    bool states_nodes = starter->brokers || strcmp(row->name, "replace") == 0 ||
+                        starter->origins[STARTER_VOTERS].kind != STARTER_FROM_FILE;
     fprintf(stderr,
             "The scenario reads that file on every run%s.\nThe fault's times%s stay as written.\n",
             *starter->file == '/' ? "" : ", so save it in the current folder",
-            starter->brokers || starter->origins[STARTER_VOTERS].kind != STARTER_FROM_FILE
-                ? " and the number of nodes"
-                : "");
+            states_nodes ? " and the number of nodes" : "");
 }
 
 static bool print_scenario(const struct new_flags *given, struct starter *starter,
@@ -153,7 +153,7 @@ static bool print_scenario(const struct new_flags *given, struct starter *starte
         fputs(text_of(&text), stdout);
     text_close(&text);
     if (ok && starter->file)
-        print_settings_note(starter);
+        print_settings_note(starter, &row);
     if (ok)
         print_notes(starter, &row);
     return ok;
