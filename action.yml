@@ -1,7 +1,11 @@
-# A GitHub action: `- uses: OWNER/raftsim@TAG` tests the scenarios of the repository that uses it.
+# A GitHub action: `- uses: OWNER/raftsim@TAG` tests the settings or scenarios of the repository that uses it.
 name: raftsim
 description: Test how a cluster elects its leaders
 inputs:
+  preset:
+    description: >-
+      The system that you run, such as kubeadm. The step then tests the cluster in `settings` against the standard
+      faults, and ignores `scenarios`
   scenarios:
     description: Files and folders of your repository, separated by spaces. The step fails if one is missing
     default: scenarios/
@@ -11,16 +15,20 @@ inputs:
   strict:
     description: >-
       With true, the step also fails if a run has a harm that its scenario does not expect. It has no effect with
-      `settings`, which always compares all harms
+      `preset` or `settings`, which always judge all harms
     default: "false"
   settings:
     description: >-
-      A file that the system is deployed with. The step then fails if it makes the elections of the one scenario in
-      `scenarios` worse than `settings-before` does
+      A file that the system is deployed with. Without `preset`, this needs `settings-before` and one scenario in
+      `scenarios`
   settings-before:
-    description: The same file before the change, such as that of the pull request's base
+    description: >-
+      The same file before the change. The step then fails if the change is for the worse. With `preset`, the default
+      is the file in the pull request's base commit
   tolerance:
     description: The share by which times may grow beyond a baseline or beyond `settings-before`, such as 5%
+  flags:
+    description: More flags for raftsim, separated by spaces and without quotes, such as --zones 3 --rtt 2ms
 runs:
   using: composite
   steps:
@@ -41,18 +49,23 @@ runs:
         false | '') strict= ;;
         *) echo "raftsim: strict: expected true or false, got '$STRICT'" >&2 && exit 2 ;;
         esac
-        [ -z "$RAFTSIM_SETTINGS" ] || strict=
+        [ -z "$RAFTSIM_PRESET$RAFTSIM_SETTINGS" ] || strict=
+        [ -z "$RAFTSIM_PRESET" ] || SCENARIOS=
+        read -rd '' -a flags <<<"$FLAGS" || true
         # shellcheck disable=SC2086 # files and folders are words
-        "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict ${TOLERANCE:+--tolerance "$TOLERANCE"} $SCENARIOS
+        "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict "${flags[@]}" $SCENARIOS
       shell: bash
       env:
         SCENARIOS: ${{ inputs.scenarios }}
         STRICT: ${{ inputs.strict }}
         JUNIT: ${{ inputs.junit }}
         RAFTSIM_CACHE: ${{ runner.temp }}/raftsim-cache
+        FLAGS: ${{ inputs.flags }}
+        RAFTSIM_BASE: ${{ github.event.pull_request.base.sha }}
+        RAFTSIM_PRESET: ${{ inputs.preset }}
         RAFTSIM_SETTINGS: ${{ inputs.settings }}
         RAFTSIM_SETTINGS_BEFORE: ${{ inputs.settings-before }}
-        TOLERANCE: ${{ inputs.tolerance }}
+        RAFTSIM_TOLERANCE: ${{ inputs.tolerance }}
     - uses: actions/cache/save@v6
       if: ${{ !cancelled() && steps.setup.outcome == 'success' && steps.cache.outputs.cache-hit != 'true' }}
       with:

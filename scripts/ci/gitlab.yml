@@ -1,4 +1,5 @@
-# A job for GitLab CI. Copy it into the .gitlab-ci.yml of the repository that has your scenarios.
+# A job for GitLab CI. Copy it into the .gitlab-ci.yml of the repository that has your settings or
+# scenarios. Without RAFTSIM_PRESET, it tests the folder scenarios/.
 # Failures appear in the log and in the merge request's test report. The artifact
 # junit/raftsim-page/index.html has all results and a picture of each failure.
 raftsim:
@@ -7,8 +8,13 @@ raftsim:
   variables:
     RAFTSIM_URL: https://example.org/raftsim.git # your copy of raftsim
     RAFTSIM_REF: main                            # pin a tag, so that only your changes can fail the job
+    # RAFTSIM_PRESET: kubeadm
+    # RAFTSIM_SETTINGS: deploy/etcd.yaml
+    RAFTSIM_BASE: $CI_MERGE_REQUEST_DIFF_BASE_SHA
     JUNIT: junit/raftsim.xml
     RAFTSIM_CACHE: .raftsim-cache                # raftsim is rebuilt only if its source has changed
+  rules:
+    - if: $CI_PIPELINE_SOURCE != "merge_request_event" || $RAFTSIM_PRESET
   cache:
     key: raftsim
     paths: [.raftsim-cache/]
@@ -19,7 +25,7 @@ raftsim:
     - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" "$RAFTSIM_SOURCE"
     - $RAFTSIM_SOURCE/scripts/setup
   script:
-    - $RAFTSIM_SOURCE/scripts/ci/raftsim-check --strict scenarios/
+    - $RAFTSIM_SOURCE/scripts/ci/raftsim-check --strict $([ -n "$RAFTSIM_PRESET" ] || echo scenarios/)
   artifacts:
     when: always
     paths: [junit/]

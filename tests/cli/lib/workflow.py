@@ -30,6 +30,8 @@ def run_action(given):
         env = {name: inputs[key] for name, key in re.findall(r"(\w+): \$\{\{ inputs\.([\w-]+) \}\}", step)}
         env |= {name: os.environ["RUNNER_TEMP"] + path
                 for name, path in re.findall(r"([A-Z_]+): \$\{\{ runner\.temp \}\}(\S+)", step)}
+        env |= dict.fromkeys(re.findall(r"(\w+): \$\{\{ github.event.pull_request.base.sha \}\}", step),
+                             os.environ.get("BASE_SHA", "") if sys.argv[2] == "pull_request" else "")
         shell = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", script]
         status = subprocess.run(shell, env=os.environ | env, check=False).returncode
         if status:
