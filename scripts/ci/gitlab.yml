@@ -13,8 +13,6 @@ raftsim:
     RAFTSIM_BASE: $CI_MERGE_REQUEST_DIFF_BASE_SHA
     JUNIT: junit/raftsim.xml
     RAFTSIM_CACHE: .raftsim-cache                # raftsim is rebuilt only if its source has changed
-  rules:
-    - if: $CI_PIPELINE_SOURCE != "merge_request_event" || $RAFTSIM_PRESET
   cache:
     key: raftsim
     paths: [.raftsim-cache/]

@@ -149,18 +149,28 @@ static struct change_verdict weigh(const struct runs *runs, const struct criteri
     return verdict;
 }
 
-struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
-                                   uint32_t before, uint32_t after, double tolerance)
+struct change_verdict change_judge_part(const struct runs *runs, const struct criteria *criteria,
+                                        uint32_t before, uint32_t after, double tolerance)
 {
     const struct scenario *first = runs->sides[before].plan;
     struct change_verdict verdict = weigh(runs, criteria, before, after, tolerance);
     if (first && before != after) {
         const struct harm_change *undecided = &verdict.harms.undecided;
         verdict.undecided = undecided->worth == WORTH_UNSURE || undecided->runs[1] == runs->done;
-        verdict.unexercised = unexercised_find(runs, before, after);
         veto_judge(&verdict, first, runs->sides[after].plan);
     }
-    if (verdict.undecided || verdict.unexercised.count)
+    if (verdict.undecided)
+        verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
+    return verdict;
+}
+
+struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
+                                   uint32_t before, uint32_t after, double tolerance)
+{
+    struct change_verdict verdict = change_judge_part(runs, criteria, before, after, tolerance);
+    if (runs->sides[before].plan && before != after)
+        verdict.unexercised = unexercised_find(runs, before, after);
+    if (verdict.unexercised.count)
         verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
     return verdict;
 }

@@ -40,6 +40,9 @@ struct change_verdict {
 /* Compares two sides of finished runs. `before` may be saved values. `tolerance` is a share. */
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance);
+/* The same for one of several faults. The caller looks for settings that no fault exercised. */
+struct change_verdict change_judge_part(const struct runs *runs, const struct criteria *criteria,
+                                        uint32_t before, uint32_t after, double tolerance);
 /* Revises a verdict by both sides' objectives, which rank next after safety and lost data. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after);

@@ -6,6 +6,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
+#include "sim/config/lookup/shape.h"
 #include "sim/observe/measure/metric.h"
 
 /* ---- the runs with one setting undone ---- */
@@ -207,6 +208,24 @@ static void add_producers(const struct runs *runs, uint32_t before, uint32_t aft
     }
 }
 
+/* ---- what two settings files change outside the simulation ---- */
+
+static const struct exercise real_cluster = {"a real cluster", NULL};
+static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
+
+/* One item, the last, lists all of these settings. */
+static void add_unsimulated(const struct scenario *first, const struct scenario *second,
+                            struct differences *found)
+{
+    struct text list = {0};
+    if (!first->deployed_shape || !second->deployed_shape ||
+        !shape_add_differences(first->deployed_shape, second->deployed_shape, &list))
+        return;
+    found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
+    found->items[found->count++] =
+        (struct key_difference){.path = list.data, .field = &unsimulated};
+}
+
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
 {
     if (runs->done <= runs->last - runs->first)
@@ -214,6 +233,7 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
     struct differences found = find_in_cluster(runs, before, after, exercised);
     add_producers(runs, before, after, exercised, &found);
+    add_unsimulated(runs->sides[before].plan, runs->sides[after].plan, &found);
     paths_close(&own);
     return found;
 }
@@ -230,6 +250,11 @@ void unexercised_text(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
+        if (items[i].field == &unsimulated) {
+            text_add(text, "%s files differ in settings that were not simulated: %s.",
+                     i ? " The" : "the", items[i].path);
+            continue;
+        }
         bool continues = i > 0 && fault_of(&items[i - 1]) == fault_of(&items[i]);
         text_add(text, "%s", continues ? ", " : i ? " No run exercised " : "no run exercised ");
         text_escape(text, items[i].path);

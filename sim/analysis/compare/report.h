@@ -30,6 +30,7 @@ struct compare_report {
     const char *program;
     bool judged;          /* the first side is A, and the others are judged against it */
     bool is_gate;         /* and the exit status depends on that */
+    bool is_part;         /* it compares one of the standard faults (faults.h) */
     bool verbose, colour; /* of the terminal; other formats are always complete */
     struct runs *runs;
     uint64_t added_seeds; /* by a gate that had too few */
@@ -70,6 +71,15 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
 struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last);
 /* Runs the seeds, and judges each side by its own objectives and checks. */
 void sides_execute(struct compare_report *report, uint32_t jobs);
+struct comparison_request {
+    uint64_t first, last;           /* seeds */
+    const struct settings *metrics; /* these replace the table of criteria */
+    double tolerance;
+    uint32_t jobs;
+    bool for_csv;
+};
+/* Runs the seeds and judges the sides, replacing any earlier results. */
+void sides_compare(struct compare_report *report, const struct comparison_request *request);
 /* How many seeds to run by default: enough for the objectives of every side. */
 uint64_t sides_default_runs(const struct compare_report *report);
 void sides_close(struct compare_report *report);

@@ -190,17 +190,39 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
     }
 }
 
-void sides_close(struct compare_report *report)
+static void close_results(struct compare_report *report)
 {
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
+        change_close(&report->variants[side].change);
     if (report->runs)
         runs_close(report->runs);
-    for (uint32_t side = 0; report->variants && side < report->side_count; side++) {
-        change_close(&report->variants[side].change);
+    free(report->runs);
+    report->criteria = (struct criteria){0};
+    report->metric_count = 0;
+}
+
+void sides_compare(struct compare_report *report, const struct comparison_request *request)
+{
+    close_results(report);
+    struct runs *runs = sides_open_runs(report, request->first, request->last);
+    for (uint32_t i = 0; i < request->metrics->count; i++)
+        criteria_add_named(&report->criteria, runs, request->metrics->items[i]);
+    if (!report->criteria.count)
+        criteria_add_usual(&report->criteria, runs);
+    if (request->for_csv)
+        compare_csv_ask(runs);
+    sides_execute(report, request->jobs);
+    criteria_settle(&report->criteria, runs);
+    compare_judge(report, request->tolerance);
+}
+
+void sides_close(struct compare_report *report)
+{
+    close_results(report);
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         scenario_close(&report->variants[side].scenario);
-    }
     for (uint32_t i = 0; i < report->axis_count; i++)
         parameter_close(&report->axes[i]);
-    free(report->runs);
     free(report->variants);
 }
 

@@ -180,29 +180,26 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
     return good;
 }
 
-/* Named metrics replace the table of criteria. */
-static void judge_seeds(struct compare_report *report, const struct compare_flags *given,
-                        struct seeds_flag seeds)
+static struct comparison_request request_of(const struct compare_flags *given,
+                                            struct seeds_flag seeds, double usual_tolerance)
 {
-    struct runs *runs = sides_open_runs(report, seeds.first, seeds.last);
-    interrupt_watch();
-    for (uint32_t i = 0; i < given->metrics.settings.count; i++)
-        criteria_add_named(&report->criteria, runs, given->metrics.items[i]);
-    if (!report->criteria.count)
-        criteria_add_usual(&report->criteria, runs);
-    if (given->format == SWEEP_CSV)
-        compare_csv_ask(runs);
-    sides_execute(report, (uint32_t)given->jobs);
-    criteria_settle(&report->criteria, runs);
-    double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
-    compare_judge(report, given->tolerance < 0 ? usual : given->tolerance);
+    return (struct comparison_request){
+        .first = seeds.first,
+        .last = seeds.last,
+        .metrics = &given->metrics.settings,
+        .tolerance = given->tolerance < 0 ? usual_tolerance : given->tolerance,
+        .jobs = (uint32_t)given->jobs,
+        .for_csv = given->format == SWEEP_CSV};
 }
 
 /* A gate that lacks only seeds tries once more, unless the user chose them. */
 static void execute(struct compare_report *report, const struct compare_flags *given)
 {
     struct seeds_flag seeds = seeds_of(given, report);
-    judge_seeds(report, given, seeds);
+    double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
+    struct comparison_request request = request_of(given, seeds, usual);
+    interrupt_watch();
+    sides_compare(report, &request);
     if (!report->is_gate || given->seeds.given || report->side_count != 2 || report->axis_count ||
         report->runs->done <= seeds.last - seeds.first ||
         side_gate(&report->variants[1]) != VERDICT_UNDECIDED)
@@ -211,14 +208,8 @@ static void execute(struct compare_report *report, const struct compare_flags *g
     if (more <= report->runs->done)
         return;
     report->added_seeds = more - report->runs->done;
-    for (uint32_t side = 0; side < report->side_count; side++)
-        change_close(&report->variants[side].change);
-    runs_close(report->runs);
-    free(report->runs);
-    report->criteria = (struct criteria){0};
-    report->metric_count = 0;
-    seeds.last = seeds.first + more - 1;
-    judge_seeds(report, given, seeds);
+    request.last = seeds.first + more - 1;
+    sides_compare(report, &request);
 }
 
 /* ---- the result; `matrix` is NULL if there are just two sides ---- */
