@@ -6,7 +6,6 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
-#include "sim/config/lookup/shape.h"
 #include "sim/observe/measure/metric.h"
 
 /* ---- the runs with one setting undone ---- */
@@ -213,13 +212,11 @@ static void add_producers(const struct runs *runs, uint32_t before, uint32_t aft
 static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
-/* One item, the last, lists all of these settings. */
-static void add_unsimulated(const struct scenario *first, const struct scenario *second,
-                            struct differences *found)
+void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first, const struct cluster_shape *second)
 {
     struct text list = {0};
-    if (!first->deployed_shape || !second->deployed_shape ||
-        !shape_add_differences(first->deployed_shape, second->deployed_shape, &list))
+    if (!first || !second ||
+        !shape_add_differences(first, second, &list))
         return;
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
     found->items[found->count++] =
@@ -233,7 +230,7 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
     struct differences found = find_in_cluster(runs, before, after, exercised);
     add_producers(runs, before, after, exercised, &found);
-    add_unsimulated(runs->sides[before].plan, runs->sides[after].plan, &found);
+    unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape, runs->sides[after].plan->deployed_shape);
     paths_close(&own);
     return found;
 }

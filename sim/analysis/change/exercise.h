@@ -4,6 +4,7 @@
 #define SIM_ANALYSIS_CHANGE_EXERCISE_H
 
 #include "sim/analysis/batch/runs.h"
+#include "sim/config/lookup/shape.h"
 #include "sim/scenario/differences.h"
 
 /* The settings that side `after` changes from side `before` without effect: every run of `after`
@@ -11,6 +12,8 @@
  * A setting in runs->exercised counts as exercised, and exercised ones are added to that list.
  * It may run the seeds again. The caller closes the result. */
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after);
+/* Adds one item that lists what two settings files change outside the simulation, if anything. */
+void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first, const struct cluster_shape *second);
 /* Has runs->exercised gained one of these settings since they were found? */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised);

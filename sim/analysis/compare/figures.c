@@ -9,6 +9,7 @@
 static void set_count(struct pair_figure *figure, int side, uint64_t count, uint64_t all)
 {
     figure->values[side] = (struct value){.known = true, .number = (double)count};
+    figure->totals[side] = all;
     snprintf(figure->texts[side].text, sizeof figure->texts[side].text, "%.13s of %.13s",
              short_count(count).text, short_count(all).text);
 }
@@ -120,6 +121,19 @@ static struct pair_figure figure_of_objective(const struct compare_report *repor
              before ? before->value_text : "-");
     snprintf(figure.texts[1].text, sizeof figure.texts[1].text, "%.39s", answer->value_text);
     return figure;
+}
+
+void figure_as_shares(struct pair_figure *figure)
+{
+    for (int side = 0; side < 2; side++) {
+        if (!figure->totals[side])
+            continue;
+        double percent = 100 * figure->values[side].number / (double)figure->totals[side];
+        snprintf(figure->texts[side].text, sizeof figure->texts[side].text, "%.3g %%", percent);
+        char *unit = strstr(figure->title, " (");
+        if (unit)
+            *unit = '\0';
+    }
 }
 
 void figure_capitalise(struct pair_figure *figure)

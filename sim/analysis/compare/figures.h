@@ -11,6 +11,7 @@ struct pair_figure {
     bool is_time;
     struct value values[2];
     struct short_text texts[2];
+    uint64_t totals[2]; /* what the values are counted out of; 0 if they are not counts */
     const char *result; /* "better", "missed" and so on */
     uint32_t objective; /* its position among B's answers */
 };
@@ -22,6 +23,8 @@ struct pair_figure figure_of_comparison(const struct comparison *c);
 /* The objective, harm or criterion that the headline begins with. */
 struct pair_figure figure_of_headline(const struct compare_report *report);
 
+/* Replaces "3 of 20" by the shorter "15 %". */
+void figure_as_shares(struct pair_figure *figure);
 /* Begins its title with a capital, unless the title is a metric's key. */
 void figure_capitalise(struct pair_figure *figure);
 /* What a chart calls the metric. */

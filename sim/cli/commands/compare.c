@@ -3,10 +3,12 @@
 #include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/compare/faults.h"
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
+#include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/measure/metric.h"
@@ -20,6 +22,7 @@ struct compare_flags {
         uint32_t count;
         char *items[2]; /* "cluster.raft.settings=FILE" */
     } deployed;
+    struct cluster_flags cluster;
     const char *summary;
     struct folder_flag folder;
     enum sweep_format format;
@@ -70,6 +73,9 @@ static const struct flag flags[] = {
      "read B's Raft settings from your system's configuration file. If you give two files, A uses "
      "the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
+    FLAG_PRESET(AT(cluster), "instead of FILE, run this system's standard faults on two --settings files"),
+    FLAGS_CLUSTER(AT(cluster)),
+    FLAG_CLUSTER_METRICS(AT(cluster)),
     {"strict", NULL,
      "exit with 1 if B is worse or misses an objective, and with 6 if the result is mixed or "
      "inconclusive",
@@ -102,7 +108,7 @@ static const struct flag flags[] = {
 
 static const struct usage usage = {
     .command = "compare",
-    .operands = "FILE",
+    .operands = "[FILE]",
     .help =
         "Runs the same seeds under two or more settings and prints what changed, by how much, and "
         "whether that is significant. A is the scenario in FILE, and B is the changed version.",
@@ -111,10 +117,9 @@ static const struct usage usage = {
                 "         raftsim compare scenarios/leader-crash.json --out loss \\\n"
                 "             --matrix network.loss=0..30% \\\n"
                 "             --matrix cluster.raft.pre_vote=false,true\n"
-                "         raftsim compare mine.json --settings old/etcd.yaml \\\n"
+                "         raftsim compare --preset kubeadm --settings old/etcd.yaml \\\n"
                 "             --settings deploy/etcd.yaml --summary comment.md\n",
     .flags = flags,
-    .least = 1,
     .most = 1,
 };
 
@@ -307,21 +312,121 @@ static int check_and_compare(struct compare_report *report, const struct compare
     return status;
 }
 
+static int compare_file(const char *program, const struct compare_flags *given, const char *file)
+{
+    struct compare_report report = {.program = program,
+                                    .judged = true,
+                                    .is_gate = given->strict || given->deployed.count,
+                                    .verbose = given->verbose,
+                                    .colour = colour_wanted(given->colour)};
+    int status = read_sides(&report, given, file) ? check_and_compare(&report, given) : STATUS_USAGE;
+    sides_close(&report);
+    return status;
+}
+
+/* ---- the standard faults ---- */
+
+static int complain(const struct error *error)
+{
+    fprintf(stderr, "raftsim compare: %s\n", error->text);
+    return STATUS_USAGE;
+}
+
+/* Names the given flags that need a scenario, or returns NULL. */
+static const char *scenario_flag(const struct compare_flags *given)
+{
+    if (given->settings.settings.count)
+        return "--set, --with-backend or --with-elector";
+    if (given->both.settings.count > given->both.objective_count)
+        return "--both, --backend, --elector, --max-events or --until-failover";
+    return given->with.settings.count      ? "--with"
+           : given->matrix.settings.count  ? "--matrix"
+           : given->metrics.settings.count ? "--metric"
+           : given->folder.path            ? "--out"
+           : given->format == SWEEP_CSV    ? "--format csv"
+                                           : NULL;
+}
+
+static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)
+{
+    if (!given->cluster.preset)
+        return cluster_flags_check(&given->cluster, error) &&
+               (file || refuse(error, "expected FILE or --preset (see raftsim compare --help)"));
+    if (file)
+        return refuse(error, "expected FILE or --preset, got both");
+    if (scenario_flag(given))
+        return refuse(error, "--preset does not work with %s; compare a scenario from raftsim new", scenario_flag(given));
+    return given->deployed.count == 2 ||
+           refuse(error, "--preset needs --settings OLD --settings NEW; to check one file, use raftsim test");
+}
+
+static int run_faults(struct fault_comparison *all, const struct compare_flags *given)
+{
+    interrupt_watch();
+    fault_comparison_run(all);
+    if (given->format == SWEEP_JSON) {
+        cJSON *tree = fault_comparison_tree(all);
+        tree_print(tree, stdout);
+        cJSON_Delete(tree);
+    } else {
+        struct doc doc = doc_terminal();
+        doc.colour = colour_wanted(given->colour);
+        fault_comparison_print(all, &doc);
+        doc_write(&doc, stdout);
+    }
+    struct error error;
+    struct file_out file = {0};
+    bool written = !given->summary;
+    if (given->summary && file_out_open(&file, given->summary, &error)) {
+        struct doc doc = {.format = DOC_MARKDOWN};
+        fault_comparison_print(all, &doc);
+        doc_write(&doc, file.stream);
+        written = file_out_keep(&file, &error);
+    }
+    if (!written)
+        complain(&error);
+    int status = all->crashed ? STATUS_OWN_FAULT : verdict_status(all->gate);
+    return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status, written);
+}
+
+static int compare_preset(const char *program, const struct compare_flags *given)
+{
+    struct described_cluster clusters[2] = {0};
+    struct fault_comparison all = {.program = program,
+                                   .request = request_of(given, given->seeds, BASELINE_TOLERANCE),
+                                   .seeds_given = given->seeds.given,
+                                   .verbose = given->verbose};
+    struct error error;
+    bool ok = true;
+    for (int side = 0; ok && side < 2; side++) {
+        struct described_cluster *cluster = &clusters[side];
+        all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
+        ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings, &error);
+        cluster->starter.peer = &clusters[!side].starter;
+        all.clusters[side] = &cluster->starter;
+        all.shapes[side] = &cluster->found.shape;
+    }
+    if (ok && clusters[0].found.is_empty && clusters[1].found.is_empty)
+        ok = refuse(&error, "%.500s", clusters[1].starter.settings_summary);
+    int status = ok && fault_comparison_read(&all, &error) ? run_faults(&all, given) : complain(&error);
+    fault_comparison_close(&all);
+    described_cluster_close(&clusters[0]);
+    described_cluster_close(&clusters[1]);
+    return status;
+}
+
 static int command(int argc, char **argv)
 {
     struct compare_flags given = {.format = SWEEP_TEXT, .tolerance = -1};
+    struct error error;
     int operands = 0;
+    if (!cluster_flags_take_own(&given.cluster, &argc, argv, &error))
+        return complain(&error);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
-    if (end != FLAGS_GO)
-        return flags_status(end);
-    struct compare_report report = {.program = argv[0],
-                                    .judged = true,
-                                    .is_gate = given.strict || given.deployed.count,
-                                    .verbose = given.verbose,
-                                    .colour = colour_wanted(given.colour)};
-    int status = read_sides(&report, &given, argv[operands]) ? check_and_compare(&report, &given)
-                                                             : STATUS_USAGE;
-    sides_close(&report);
+    int status = end != FLAGS_GO ? flags_status(end)
+                 : !check_mode(&given, argv[operands], &error) ? complain(&error)
+                 : given.cluster.preset ? compare_preset(argv[0], &given)
+                 : compare_file(argv[0], &given, argv[operands]);
     for (uint32_t i = 0; i < given.deployed.count; i++)
         free(given.deployed.items[i]);
     return status;

@@ -1,0 +1,288 @@
+#include "sim/analysis/compare/faults.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/analysis/starter/objectives.h"
+#include "sim/base/interrupt.h"
+#include "sim/scenario/edits.h"
+
+enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40, SECOND_TRY_FACTOR = 4 };
+
+/* ---- the scenarios ---- */
+
+static bool read_pair(struct compare_report *report, const struct compared_fault *fault,
+                      const struct starter *const clusters[2], struct error *error)
+{
+    bool ok = true;
+    report->judged = report->is_gate = report->is_part = true;
+    report->side_count = 2;
+    report->first_row = 1;
+    report->variants = allocate(2, sizeof *report->variants);
+    for (int side = 0; ok && side < 2; side++) {
+        struct variant *variant = &report->variants[side];
+        struct text text = {0};
+        variant->file = "-"; /* Commands get the scenario from `new`, through a pipe. */
+        variant->settings.items = variant->items;
+        ok = starter_write(&text, clusters[side], &fault->row, STARTER_TO_TEST, error) &&
+             variant_read(&variant->scenario, fault->row.name, text_of(&text), NULL, error);
+        text_close(&text);
+    }
+    return ok;
+}
+
+/* Replaces A by a cluster that has B's shape and A's other settings. */
+static bool read_on_same_shape(struct compare_report *report, const struct fault_comparison *all,
+                               const struct compared_fault *fault, struct error *error)
+{
+    struct starter reshaped = *all->clusters[1];
+    reshaped.setup = all->clusters[0]->setup;
+    reshaped.topic = all->clusters[0]->topic;
+    reshaped.elector = all->clusters[0]->elector;
+    reshaped.peer = all->clusters[1];
+    return read_pair(report, fault, (const struct starter *[]){&reshaped, all->clusters[1]}, error);
+}
+
+static bool find_edits(struct fault_comparison *all, struct error *error)
+{
+    struct compare_report report = {0};
+    must(!all->faults[0].row.why_not); /* Any cluster can have the first fault, a crash. */
+    bool ok = read_on_same_shape(&report, all, all->faults, error);
+    if (ok)
+        edits_text(&report.variants[0].scenario, &report.variants[1].scenario, &(struct settings){0}, &all->edits);
+    sides_close(&report);
+    return ok;
+}
+
+static const char *why_not_on(const struct starter *cluster, const char *name)
+{
+    struct starter_row rows[STARTER_ROWS_MAX];
+    for (size_t i = 0, count = starter_rows(cluster, rows); i < count; i++)
+        if (strcmp(rows[i].name, name) == 0)
+            return rows[i].why_not;
+    return "does not apply to A";
+}
+
+bool fault_comparison_read(struct fault_comparison *all, struct error *error)
+{
+    struct starter_row rows[STARTER_ROWS_MAX];
+    all->count = starter_rows(all->clusters[1], rows);
+    for (size_t i = 0; i < all->count; i++) {
+        struct compared_fault *fault = &all->faults[i];
+        fault->row = rows[i];
+        fault->report.program = all->program;
+        if (!fault->row.why_not)
+            fault->row.why_not = why_not_on(all->clusters[0], rows[i].name);
+        if (!fault->row.why_not && !read_pair(&fault->report, fault, all->clusters, error))
+            return false;
+    }
+    return find_edits(all, error) && (!all->seeds_given || runs_can_hold(all->request.first, all->request.last, error));
+}
+
+/* ---- the shapes ---- */
+
+/* Each standard fault hits one node or zone, so no row shows the loss of a second reserve. */
+static void add_lost_reserve(const struct starter *a, const struct starter *b, struct text *text)
+{
+    const struct {
+        const char *name;
+        uint64_t before, after;
+        bool needs_majority;
+    } counts[] = {{a->brokers ? "controllers" : "voters", a->nodes, b->nodes, true},
+                  {"replicas", a->replicas, b->replicas, false},
+                  {"offsets replicas", a->offsets_replicas, b->offsets_replicas, false},
+                  {"zones", a->zones.count, b->zones.count, true}};
+    for (size_t i = 0; i < countof(counts) && !text->count; i++) {
+        uint64_t before = counts[i].before, after = counts[i].after;
+        if (counts[i].needs_majority ? (after + 1) / 2 < (before + 1) / 2 : after < before)
+            text_add(text,
+                     "B tolerates fewer simultaneous failures, because its %s fall from %" PRIu64
+                     " to %" PRIu64 ". No standard fault tests that.",
+                     counts[i].name, before, after);
+    }
+}
+
+static bool has_grown(const struct starter *a, const struct starter *b)
+{
+    return b->nodes >= a->nodes && b->brokers >= a->brokers && b->replicas >= a->replicas &&
+           b->offsets_replicas >= a->offsets_replicas &&
+           (b->min_isr == a->min_isr || (b->min_isr > a->min_isr && b->min_isr < b->replicas)) &&
+           b->nodes + b->brokers + b->replicas + b->offsets_replicas + b->min_isr >
+               a->nodes + a->brokers + a->replicas + a->offsets_replicas + a->min_isr;
+}
+
+/* ---- one row ---- */
+
+static uint64_t usual_seeds(const struct fault_comparison *all)
+{
+    return all->clusters[0]->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
+}
+
+static bool is_noise(const struct fault_comparison *all, const struct change_verdict *change)
+{
+    for (uint32_t i = 0; i < change->count; i++)
+        if (worth_rank(change->comparisons[i].verdict) < worth_rank(WORTH_UNSURE))
+            return false;
+    return change->worth == WORTH_UNSURE && !change->undecided && !change->reason &&
+           change->harms.verdict != WORTH_UNSURE && change->harms.seeds >= usual_seeds(all);
+}
+
+/* Among a dozen rows, one is often significant by chance. A row that does not pass is therefore
+ * judged again on other seeds. A rare harm might not recur there, so it keeps its seeds. */
+static void confirm(const struct fault_comparison *all, struct compare_report *report,
+                    struct comparison_request request)
+{
+    const struct change_verdict *change = &report->variants[1].change;
+    if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
+        report->runs->lost || change_gate(change) == VERDICT_PASS ||
+        change->harms.verdict == WORTH_WORSE || change->reason || compare_is_unsafe(report->runs))
+        return;
+    uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * usual_seeds(all));
+    if (change->harms.verdict != WORTH_UNSURE && !*report->variants[1].missed.name)
+        request.first = request.last + 1;
+    request.last = request.first + count - 1;
+    sides_compare(report, &request);
+}
+
+/* More copies cost time, but they must not cost data or the survival of a fault. */
+static bool may_be_price(const struct change_verdict *change)
+{
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        enum worth worth = change->harms.rows[id].worth;
+        if ((worth == WORTH_WORSE || worth == WORTH_UNSURE) &&
+            (harm_at(id)->kind != HARM_EXCESS || id == HARM_records_dropped || id == HARM_not_survived))
+            return false;
+    }
+    return !change->undecided && change->harms.acks.worth != WORTH_WORSE;
+}
+
+static bool passes_on_same_shape(const struct fault_comparison *all,
+                                 const struct compared_fault *fault,
+                                 const struct comparison_request *request)
+{
+    struct compare_report report = {0};
+    struct error ignored;
+    bool passes =
+        read_on_same_shape(&report, all, fault, &ignored);
+    const struct variant *a = &report.variants[0], *b = &report.variants[1];
+    if (passes && a->scenario.digest != b->scenario.digest) {
+        sides_compare(&report, request);
+        confirm(all, &report, *request);
+        passes = change_gate(&b->change) == VERDICT_PASS || is_noise(all, &b->change);
+    }
+    sides_close(&report);
+    return passes;
+}
+
+static void run_fault(const struct fault_comparison *all, struct compared_fault *fault)
+{
+    const struct variant *b = &fault->report.variants[1];
+    struct comparison_request request = all->request;
+    if (!all->seeds_given) {
+        request.first = 1;
+        request.last = objectives_default_runs(&b->scenario, usual_seeds(all));
+    }
+    sides_compare(&fault->report, &request);
+    if (change_gate(&b->change) != VERDICT_PASS && has_grown(all->clusters[0], all->clusters[1]) &&
+        may_be_price(&b->change) && passes_on_same_shape(all, fault, &request))
+        fault->excuse = EXCUSE_GROWTH;
+    else
+        confirm(all, &fault->report, request);
+    if (is_noise(all, &b->change))
+        fault->excuse = EXCUSE_NOISE;
+    fault->worth = fault->excuse ? WORTH_SAME : b->change.worth;
+    fault->gate = fault->excuse ? VERDICT_PASS : change_gate(&b->change);
+    if (side_failure(fault->report.runs, 1, VERDICT_SAFETY).runs)
+        fault->gate = VERDICT_SAFETY;
+}
+
+/* ---- all rows ---- */
+
+/* Each row adds to `exercised`, so the last one that is asked knows what remains. */
+static void find_unexercised(struct fault_comparison *all)
+{
+    struct paths exercised = {0};
+    for (size_t i = 0; i < all->count && all->gate >= VERDICT_UNDECIDED; i++) {
+        struct runs *runs = all->faults[i].report.runs;
+        if (!runs)
+            continue;
+        runs->exercised = &exercised;
+        struct differences found = unexercised_find(runs, 0, 1);
+        runs->exercised = NULL;
+        bool fewer = !all->unexercised.count || found.count < all->unexercised.count;
+        differences_close(fewer ? &all->unexercised : &found);
+        if (fewer)
+            all->unexercised = found;
+        if (!all->unexercised.count)
+            break;
+    }
+    paths_close(&exercised);
+    unexercised_add_unsimulated(&all->unexercised, all->shapes[0], all->shapes[1]);
+}
+
+static bool is_graver(const struct compared_fault *one, const struct compared_fault *other)
+{
+    if (one->gate != other->gate)
+        return one->gate < other->gate;
+    if (one->worth != other->worth)
+        return worth_rank(one->worth) < worth_rank(other->worth);
+    const struct harm_comparison *own = &one->report.variants[1].change.harms;
+    const struct harm_comparison *others = &other->report.variants[1].change.harms;
+    return own->verdict == one->worth &&
+           (others->verdict != one->worth || harms_leading_row(own) < harms_leading_row(others));
+}
+
+static void conclude(struct fault_comparison *all)
+{
+    struct objective_answers *answers[STARTER_ROWS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < all->count; i++)
+        if (all->faults[i].report.runs)
+            answers[count++] = &all->faults[i].report.variants[1].objectives;
+    starter_settle_objectives(answers, count);
+    for (struct compared_fault *fault = all->faults; fault < all->faults + all->count; fault++) {
+        if (!fault->report.runs)
+            continue;
+        fault->gate = objectives_verdict(&fault->report.variants[1].objectives, fault->gate);
+        all->worth = worth_worst(all->worth, fault->worth);
+        if (!all->leading || is_graver(fault, all->leading))
+            all->leading = fault;
+    }
+    all->gate = all->leading ? all->leading->gate : VERDICT_UNDECIDED;
+    find_unexercised(all);
+    if (all->gate >= VERDICT_UNDECIDED)
+        add_lost_reserve(all->clusters[0], all->clusters[1], &all->lost_reserve);
+    all->complete = !interrupt_signal() && !all->crashed;
+    if (all->unexercised.count || all->lost_reserve.count || !all->complete) {
+        all->worth = worth_worst(all->worth, WORTH_UNSURE);
+        all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
+    }
+    if (!all->complete || (all->leading && all->leading->gate == VERDICT_PASS &&
+                           (all->gate != VERDICT_PASS || all->worth == WORTH_SAME)))
+        all->leading = NULL;
+}
+
+void fault_comparison_run(struct fault_comparison *all)
+{
+    if (all->seeds_given)
+        objectives_note_runs(&all->faults[0].report.variants[1].scenario, all->request.last - all->request.first + 1);
+    all->gate = VERDICT_PASS;
+    for (size_t i = 0; i < all->count && !interrupt_signal(); i++) {
+        struct compared_fault *fault = &all->faults[i];
+        if (fault->row.why_not)
+            continue;
+        run_fault(all, fault);
+        all->crashed |= fault->report.runs->lost > 0;
+        all->gate = fault->gate < all->gate ? fault->gate : all->gate;
+    }
+    conclude(all);
+}
+
+void fault_comparison_close(struct fault_comparison *all)
+{
+    for (size_t i = 0; i < all->count; i++)
+        sides_close(&all->faults[i].report);
+    text_close(&all->edits);
+    differences_close(&all->unexercised);
+    text_close(&all->lost_reserve);
+}

@@ -1,0 +1,56 @@
+/* `compare --preset`: a comparison of two clusters for each standard fault, and one verdict. */
+#ifndef SIM_ANALYSIS_COMPARE_FAULTS_H
+#define SIM_ANALYSIS_COMPARE_FAULTS_H
+
+#include "sim/analysis/compare/report.h"
+#include "sim/analysis/starter/starter.h"
+#include "sim/config/lookup/shape.h"
+
+/* Why a row passes although its own comparison does not. */
+enum fault_excuse {
+    EXCUSE_NONE,
+    EXCUSE_NOISE, /* its times vary too much to prove them equal, but none is significantly worse */
+    EXCUSE_GROWTH /* A's settings would do no better on B's larger cluster */
+};
+
+struct compared_fault {
+    struct starter_row row;
+    struct compare_report report; /* `runs` is NULL if the row was not run */
+    enum fault_excuse excuse;
+    enum worth worth;
+    enum verdict gate;
+};
+
+struct fault_comparison {
+    /* The caller sets these. */
+    const char *program, *files[2];
+    const struct starter *clusters[2];
+    const struct cluster_shape *shapes[2]; /* what the two files state */
+    struct comparison_request request;
+    bool seeds_given, verbose;
+
+    struct compared_fault faults[STARTER_ROWS_MAX];
+    size_t count;
+    struct text edits; /* a line for each changed setting, apart from the shape */
+    struct differences unexercised; /* changes that no fault tested */
+    struct text lost_reserve;       /* a sentence, if B tolerates fewer failures than A */
+    /* The row that the headline is about, or NULL if there is none. */
+    const struct compared_fault *leading;
+    enum worth worth;
+    enum verdict gate;
+    bool complete, crashed;
+};
+
+/* Writes and reads all scenarios. Call fault_comparison_close in any case. */
+bool fault_comparison_read(struct fault_comparison *all, struct error *error);
+void fault_comparison_run(struct fault_comparison *all);
+void fault_comparison_close(struct fault_comparison *all);
+
+/* ---- faults_print.c ---- */
+
+/* Prints text or Markdown. */
+void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);
+/* The caller owns the tree. */
+struct cJSON *fault_comparison_tree(const struct fault_comparison *all);
+
+#endif

@@ -1,0 +1,324 @@
+/* The comparison of all standard faults as text, Markdown and JSON. */
+#include <ctype.h>
+#include <string.h>
+
+#include "sim/analysis/compare/faults.h"
+#include "sim/analysis/compare/figures.h"
+#include "sim/base/markdown.h"
+#include "sim/show/comment.h"
+#include "sim/show/json/tree.h"
+
+/* ---- one row ---- */
+
+static const char *result_of(const struct compared_fault *fault)
+{
+    if (!fault->report.runs)
+        return "not tested";
+    const struct variant *b = &fault->report.variants[1];
+    if (fault->gate == VERDICT_SAFETY)
+        return "unsafe";
+    if (fault->gate == VERDICT_EXPECTATION)
+        return fault->worth == WORTH_WORSE ? "worse" : "missed";
+    if (fault->gate == VERDICT_UNDECIDED)
+        return fault->worth == WORTH_MIXED ? "mixed" : "unsure";
+    if (fault->excuse == EXCUSE_GROWTH)
+        return "cost";
+    if (fault->worth == WORTH_SAME && b->change.harms.harms[0] & b->change.harms.harms[1])
+        return "weakness";
+    return fault->excuse ? "similar" : worth_name(fault->worth);
+}
+
+static enum light fault_light(const struct compared_fault *fault)
+{
+    return light_of(fault->gate == VERDICT_PASS,
+                    fault->excuse == EXCUSE_GROWTH ||
+                        change_has_caveat(&fault->report.variants[1].change));
+}
+
+/* A row without a finding shows the first criterion, the clients' wait, which every fault has. */
+static struct pair_figure figure_of_fault(const struct compared_fault *fault)
+{
+    const struct change_verdict *change = &fault->report.variants[1].change;
+    const char *result = result_of(fault);
+    if (strcmp(result, "weakness") == 0)
+        return figure_of_harm(&change->harms,
+                              harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
+                                                 change->harms.outweighed));
+    if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
+        return figure_of_comparison(change->comparisons);
+    return figure_of_headline(&fault->report);
+}
+
+static uint64_t seed_to_explain(const struct compared_fault *fault)
+{
+    const struct variant *b = &fault->report.variants[1];
+    const struct harm_comparison *harms = &b->change.harms;
+    const struct objective_answer *missed = objectives_find(&b->objectives, OBJECTIVE_MISSED);
+    uint32_t row = harms_leading_row(harms);
+    if (fault->gate == VERDICT_SAFETY)
+        return side_failure(harms->runs, 1, VERDICT_SAFETY).seed;
+    if (missed && missed->has_seed)
+        return missed->seed;
+    if (row != HARM_ROWS && harms->rows[row].runs[1] && harms->verdict == fault->worth)
+        return harms->rows[row].seed;
+    uint64_t seed = b->change.decider->rose.seed;
+    return seed == UINT64_MAX ? harms->runs->first : seed;
+}
+
+static void add_explain(const struct fault_comparison *all, const struct compared_fault *fault,
+                        struct text *text)
+{
+    starter_add_command(text, all->program, all->clusters[1], &fault->row);
+    text_add(text, " | ");
+    add_seed_command(&fault->report, 1, seed_to_explain(fault), text);
+    if (!all->clusters[1]->objectives) /* The limits that `new` suggests could excuse the harm. */
+        text_add(text, " --set objectives=null");
+}
+
+/* ---- the verdict ---- */
+
+static size_t count_results(const struct fault_comparison *all, const char *result)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < all->count; i++)
+        count += strcmp(result_of(&all->faults[i]), result) == 0;
+    return count;
+}
+
+static enum light light_of_all(const struct fault_comparison *all)
+{
+    bool caveat = false;
+    for (size_t i = 0; i < all->count; i++)
+        caveat |= all->faults[i].report.runs && fault_light(&all->faults[i]) != LIGHT_GREEN;
+    return light_of(all->gate == VERDICT_PASS, caveat);
+}
+
+static void add_not_judged(const struct fault_comparison *all, struct text *text)
+{
+    if (!all->unexercised.count && !all->lost_reserve.count)
+        return;
+    text_add(text, "NOT JUDGED: ");
+    unexercised_text(&all->unexercised, text);
+    if (all->lost_reserve.count)
+        text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
+}
+
+/* Puts the fault between the verdict of its own headline and the reason. */
+static void add_leading(const struct compared_fault *fault, struct text *text)
+{
+    struct text own = {0};
+    if (fault->gate == VERDICT_SAFETY)
+        text_add(&own, "SAFETY BROKEN: B violates %s.", fault->report.runs->sides[1].rule);
+    else
+        compare_headline(&fault->report, &own);
+    int verdict = (int)strcspn(text_of(&own), ":");
+    text_add(text, "%.*s (%s)%s", verdict, text_of(&own), fault->row.title,
+             text_of(&own) + verdict);
+    text_close(&own);
+}
+
+static void add_headline(const struct fault_comparison *all, struct text *text)
+{
+    size_t tested = all->count - count_results(all, "not tested");
+    if (!all->complete)
+        text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
+    else if (all->leading)
+        add_leading(all->leading, text);
+    else if (all->gate != VERDICT_PASS)
+        add_not_judged(all, text);
+    else if (count_results(all, "cost"))
+        text_add(text, "PASSED: B is no worse in %zu faults, apart from the cost of more copies.",
+                 tested);
+    else
+        text_add(text, "%s: B is not significantly worse in any of %zu faults.",
+                 count_results(all, "similar") ? "PASSED" : "THE SAME", tested);
+}
+
+/* ---- the two clusters ---- */
+
+/* Adds a line for each simulated difference. */
+static void add_changes(const struct fault_comparison *all, struct text *lines)
+{
+    struct starter_fact a[STARTER_PROPERTIES], b[STARTER_PROPERTIES];
+    starter_facts(all->clusters[0], a);
+    for (size_t i = 0, count = starter_facts(all->clusters[1], b); i < count; i++)
+        if (b[i].property != STARTER_TIMERS && strcmp(a[i].value, b[i].value) != 0)
+            text_add(lines, "%s: %s%s → %s%s\n", b[i].name, a[i].value,
+                     a[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "", b[i].value,
+                     b[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "");
+    text_add(lines, "%s", text_of(&all->edits));
+}
+
+static void print_changes(const struct fault_comparison *all, struct doc *doc)
+{
+    struct text lines = {0};
+    add_changes(all, &lines);
+    struct text *text = doc_paragraph(doc, "\n", 0);
+    text_add(text, "A is ");
+    text_escape(text, all->files[0]);
+    text_add(text, ", and B is ");
+    text_escape(text, all->files[1]);
+    text_add(text, ".%s", lines.count ? "" : " No setting that raftsim simulates has changed.");
+    if (doc->format == DOC_MARKDOWN)
+        comment_list(doc, "Changed from A to B", &lines);
+    text = doc_paragraph(doc, "Changed", 9);
+    for (const char *line = text_of(&lines); *line; line = strchr(line, '\n') + 1)
+        text_add(text, "%s%.*s", text->count ? "; " : "", (int)strcspn(line, "\n"), line);
+    text_close(&lines);
+}
+
+static void print_assumed(const struct fault_comparison *all, struct doc *doc)
+{
+    struct starter_fact facts[STARTER_PROPERTIES];
+    struct text *text = doc_paragraph(doc, "Assumed", 9);
+    const char *start = doc->format == DOC_TEXT ? "" : "Assumed: ";
+    for (size_t i = 0, count = starter_facts(all->clusters[1], facts); i < count; i++)
+        if (facts[i].origin.kind == STARTER_ASSUMED && facts[i].property != STARTER_TIMERS)
+            text_add(text, "%s%s: %s", text->count ? "; " : start, facts[i].name, facts[i].value);
+}
+
+/* ---- text and Markdown ---- */
+
+static void print_table(const struct fault_comparison *all, struct doc *doc)
+{
+    static const struct doc_column columns[] = {
+        {"fault", .at = 0},
+        {"result", .at = 27},
+        {"measure", .at = 36, .narrow = DOC_HIDDEN},
+        {"A", .at = 71, .narrow = DOC_HIDDEN, .right = true},
+        {"B", .at = 80, .narrow = DOC_HIDDEN, .right = true},
+        {0}};
+    enum { MEASURE_COLUMNS = 34 };
+    doc_print(doc, "\n");
+    doc_table(doc, columns);
+    for (const struct compared_fault *fault = all->faults; fault < all->faults + all->count;
+         fault++) {
+        if (!fault->report.runs)
+            continue;
+        struct pair_figure figure = figure_of_fault(fault);
+        figure_as_shares(&figure);
+        size_t room = MEASURE_COLUMNS - min_u64(text_width(figure.texts[0].text), 20);
+        doc_row(doc, fault->row.title);
+        doc_cell(doc, result_of(fault));
+        doc_paint(doc, light_paint(fault_light(fault)));
+        text_shortened(doc_cell(doc, ""), figure.title,
+                       doc->format == DOC_TEXT ? room : sizeof figure.title);
+        doc_cell(doc, figure.texts[0].text);
+        doc_cell(doc, figure.texts[1].text);
+    }
+}
+
+static void print_legend(const struct fault_comparison *all, struct doc *doc)
+{
+    static const char *const meanings[][2] = {
+        {"missed", "B misses an objective"},
+        {"weakness", "both sides have this harm, in that share of their runs"},
+        {"cost", "only B's added nodes or copies cause this, so it passes"},
+        {"similar", "no significant change, but the times vary widely"}};
+    doc_print(doc, "\n");
+    for (size_t i = 0; i < countof(meanings); i++)
+        if (count_results(all, meanings[i][0]))
+            text_add(doc_paragraph(doc, "", 0), "%s: %s.", meanings[i][0], meanings[i][1]);
+    struct text *text = doc_paragraph(doc, "", 0);
+    for (size_t i = 0; i < all->count; i++)
+        if (all->faults[i].row.why_not)
+            text_add(text, "%s%s (%s)", text->count ? ", " : "Not tested: ",
+                     all->faults[i].row.title, all->faults[i].row.why_not);
+    text_add(text, "%s", text->count ? "." : "");
+}
+
+static void print_details(const struct fault_comparison *all, struct doc *doc)
+{
+    for (int side = 0; side < 2; side++)
+        text_add(doc_paragraph(doc, "\n", 0), "%c uses settings from %s.", "AB"[side],
+                 all->clusters[side]->settings_summary);
+    for (const struct compared_fault *fault = all->faults; fault < all->faults + all->count;
+         fault++) {
+        if (!fault->report.runs)
+            continue;
+        struct text *text = doc_paragraph(doc, "\n", 0);
+        text_add(text, "%c%s, judged alone on %s. ", toupper((unsigned char)*fault->row.title),
+                 fault->row.title + 1, short_counted(fault->report.runs->done, "seed").text);
+        compare_headline(&fault->report, text);
+        add_explain(all, fault, doc_command(doc, "", 2));
+    }
+}
+
+void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
+{
+    struct text headline = {0};
+    add_headline(all, &headline);
+    if (doc->format == DOC_MARKDOWN) {
+        doc_print(doc, "## raftsim: %s\n\n**", all->clusters[0]->preset->name);
+        markdown_cell(doc_text(doc), text_of(&headline));
+        doc_print(doc, "**\n");
+    } else {
+        text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
+        doc_paint(doc, light_paint(light_of_all(all)));
+    }
+    text_close(&headline);
+    if (all->leading)
+        add_not_judged(all, doc_paragraph(doc, "", 0));
+    if (all->faults[0].report.runs)
+        compare_warnings(&all->faults[0].report, doc_paragraph(doc, "", 0));
+    print_changes(all, doc);
+    print_assumed(all, doc);
+    print_table(all, doc);
+    print_legend(all, doc);
+    if (all->leading && all->gate != VERDICT_PASS)
+        add_explain(all, all->leading, doc_command(doc, "To see why:", 12));
+    if (doc->format == DOC_MARKDOWN) {
+        comment_fold(doc, "Details");
+        print_details(all, doc);
+        comment_fold_end(doc);
+    } else if (all->verbose) {
+        print_details(all, doc);
+    }
+}
+
+/* ---- JSON ---- */
+
+static cJSON *tree_of_fault(const struct fault_comparison *all, const struct compared_fault *fault)
+{
+    cJSON *object = cJSON_CreateObject();
+    cJSON_AddStringToObject(object, "fault", fault->row.name);
+    cJSON_AddStringToObject(object, "title", fault->row.title);
+    cJSON_AddStringToObject(object, "result", result_of(fault));
+    tree_add_text(object, "why_not", fault->row.why_not);
+    if (!fault->report.runs)
+        return object;
+    struct text command = {0};
+    add_explain(all, fault, &command);
+    cJSON_AddStringToObject(object, "light", light_name(fault_light(fault)));
+    cJSON_AddStringToObject(object, "why", text_of(&command));
+    cJSON_AddItemToObject(object, "comparison", compare_tree(&fault->report));
+    text_close(&command);
+    return object;
+}
+
+cJSON *fault_comparison_tree(const struct fault_comparison *all)
+{
+    struct text text = {0};
+    cJSON *object = cJSON_CreateObject();
+    add_headline(all, &text);
+    cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
+    cJSON_AddStringToObject(object, "preset", all->clusters[0]->preset->name);
+    cJSON_AddStringToObject(object, "verdict", worth_name(all->worth));
+    cJSON_AddStringToObject(object, "light", light_name(light_of_all(all)));
+    cJSON_AddStringToObject(object, "headline", text_of(&text));
+    cJSON_AddBoolToObject(object, "complete", all->complete);
+    text_clear(&text);
+    add_changes(all, &text);
+    cJSON *changes = cJSON_AddArrayToObject(object, "changes");
+    for (char *line = text.data; *line; line += strlen(line) + 1) {
+        line[strcspn(line, "\n")] = '\0';
+        cJSON_AddItemToArray(changes, cJSON_CreateString(line));
+    }
+    text_close(&text);
+    unexercised_add_json(object, &all->unexercised, NULL);
+    tree_add_text(object, "lost_reserve", all->lost_reserve.data);
+    cJSON *faults = cJSON_AddArrayToObject(object, "faults");
+    for (size_t i = 0; i < all->count; i++)
+        cJSON_AddItemToArray(faults, tree_of_fault(all, &all->faults[i]));
+    return object;
+}
