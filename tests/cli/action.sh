@@ -69,10 +69,14 @@ sed -i 's/^{/{"network": {"latency": "30ms"}, /' mine.json
 expect "a scenario that is slower than its baseline fails" 1 action "scenarios: mine.json"
 expect "  and passes within the tolerance" 0 action "scenarios: mine.json, tolerance: 1000%"
 
-# ---- the example for deployed settings ----
+# ---- deployed settings with a scenario ----
 
 cp mine.json scenarios
-example 2 >example.yml
+cat >example.yml <<'END'
+- uses: OWNER/raftsim@main
+  if: github.event_name == 'pull_request'
+  with: {scenarios: scenarios/mine.json, settings: deploy/etcd.yaml, settings-before: base/deploy/etcd.yaml, tolerance: 5%}
+END
 echo 'election-timeout: 1000' >base/deploy/etcd.yaml
 echo 'election-timeout: 2000' >deploy/etcd.yaml
 expect "a pull request that makes elections slower fails" 1 workflow example.yml pull_request
@@ -85,7 +89,7 @@ expect "strict does not get in the way of settings" 1 action \
 
 at_full_speed || exit 0
 mkdir repository && cd repository && ln -s ../action . || exit 1
-example 1 >../steps.yml
+example 2 >../steps.yml
 raftsim() { "$RAFTSIM" "$@"; }
 gitlab() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
 pipelines() # name, exit status
@@ -95,7 +99,7 @@ pipelines() # name, exit status
     expect "  the job for GitLab" "$2" gitlab
 }
 pipelines "an empty repository fails" 2
-expect "the guide's first example ends with a regression" 1 eval "$(sed -n '/^### /q; s/^\$ //p' "$top/docs/ci.md")"
+expect "the guide's baseline example ends with a regression" 1 eval "$(sed -n '/^## Scenarios as/,/^### /s/^\$ //p' "$top/docs/ci.md")"
 pipelines "the files that it leaves pass" 0
 sed -i 's/"preset": "etcd-3.6"/&, "election_ticks": 20/' scenarios/mine.json
 pipelines "a doubled timeout fails" 1
@@ -105,3 +109,28 @@ pipelines "a deleted scenario fails" 2
 echo '{"cluster": {"nodes": 3}}' >scenarios/other.json
 pipelines "it also fails if another scenario remains" 2
 holds "  and the report names its baseline" grep -q 'scenarios/mine.baseline has no scenario' junit/raftsim.xml
+
+# ---- only a preset and a settings file, in a shallow clone ----
+
+commit() { git add . && git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change && git rev-parse HEAD; }
+git init -q ../origin && cd ../origin && mkdir deploy || exit 1
+empty=$(commit)
+echo 'election-timeout: 1000' >deploy/etcd.yaml
+base=$(commit)
+echo 'election-timeout: 2000' >deploy/etcd.yaml
+commit >/dev/null
+git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
+example 1 >../steps.yml
+stand_in ../few-seeds "exec '$RAFTSIM' \"\$@\" --runs 20"
+RAFTSIM=$PWD/../few-seeds
+BASE_SHA=$base expect "a pull request is compared with its base" 1 workflow ../steps.yml pull_request
+holds "  and the summary names the change" grep -q '1000 ms → 2000 ms' step.md
+expect "a push tests the file" 0 workflow ../steps.yml push
+holds "  and writes JUnit XML" test -s junit/raftsim.xml
+BASE_SHA=$empty expect "a new file is tested" 0 workflow ../steps.yml pull_request
+BASE_SHA=missing expect "a base that cannot be fetched is an error" 2 workflow ../steps.yml pull_request
+expect "flags reach the test, and a tolerance does not" 1 action \
+    "preset: etcd-3.6, settings: deploy/etcd.yaml, tolerance: 5%, flags: --nodes=2"
+export RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/etcd.yaml
+expect "the job for GitLab tests the file" 0 gitlab
+RAFTSIM_BASE=$base expect "  and compares it in a merge request" 1 gitlab

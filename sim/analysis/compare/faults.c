@@ -39,7 +39,7 @@ static bool read_on_same_shape(struct compare_report *report, const struct fault
     reshaped.setup = all->clusters[0]->setup;
     reshaped.topic = all->clusters[0]->topic;
     reshaped.elector = all->clusters[0]->elector;
-    reshaped.peer = all->clusters[1];
+    reshaped.other = all->clusters[1];
     return read_pair(report, fault, (const struct starter *[]){&reshaped, all->clusters[1]}, error);
 }
 

@@ -356,6 +356,10 @@ static bool check_mode(const struct compare_flags *given, const char *file, stru
         return refuse(error, "expected FILE or --preset, got both");
     if (scenario_flag(given))
         return refuse(error, "--preset does not work with %s; compare a scenario from raftsim new", scenario_flag(given));
+    for (size_t i = 0; i < system_setting_count(); i++)
+        if (given->cluster.own[i])
+            return refuse(error, "--%s would override both files; set it in them instead",
+                          system_setting_at(given->cluster.preset->name, i));
     return given->deployed.count == 2 ||
            refuse(error, "--preset needs --settings OLD --settings NEW; to check one file, use raftsim test");
 }
@@ -389,6 +393,19 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
     return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status, written);
 }
 
+/* A flag such as --nodes must not hide that the files differ in that number. */
+static void note_overridden(const struct cluster_flags *given, struct cluster_shape *shape)
+{
+    const bool overridden[SHAPE_PARTS] = {[SHAPE_VOTERS] = given->nodes > 0,
+                                          [SHAPE_BROKERS] = given->brokers > 0,
+                                          [SHAPE_ZONES] = given->zones != NULL};
+    for (int part = 0; part < SHAPE_PARTS; part++) {
+        const struct shape_fact *fact = &shape->facts[part];
+        if (overridden[part] && shape_is_known(fact))
+            shape_leave_out(shape, fact->key, short_count(fact->value).text, fact->line);
+    }
+}
+
 static int compare_preset(const char *program, const struct compare_flags *given)
 {
     struct described_cluster clusters[2] = {0};
@@ -402,7 +419,8 @@ static int compare_preset(const char *program, const struct compare_flags *given
         struct described_cluster *cluster = &clusters[side];
         all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
         ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings, &error);
-        cluster->starter.peer = &clusters[!side].starter;
+        note_overridden(&given->cluster, &cluster->found.shape);
+        cluster->starter.other = &clusters[!side].starter;
         all.clusters[side] = &cluster->starter;
         all.shapes[side] = &cluster->found.shape;
     }
