@@ -107,7 +107,7 @@ static bool is_kafka(const struct starter *starter)
 }
 
 /* Reads the file into a small scenario, and into the `values` that are not given yet. */
-static bool read_file(struct described_cluster *cluster, const char *file,
+static bool read_file(struct described_cluster *cluster, const char *file, bool may_be_empty,
                       struct system_value *values, struct error *error)
 {
     struct starter *starter = &cluster->starter;
@@ -115,8 +115,10 @@ static bool read_file(struct described_cluster *cluster, const char *file,
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
-    cluster->deployed = (struct json){.file = "new", .root = root};
-    json_adopt(&cluster->deployed, root, &(struct json_mark){0});
+    /* Only a file that is marked as given by a flag may lack known settings. */
+    static const char *const flag[] = {DEPLOYED_KEY};
+    cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
+    json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
     if (!deployed_read_values(&cluster->deployed, values, &cluster->found, error))
         return false;
     starter->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
@@ -131,7 +133,7 @@ static bool take_settings(struct described_cluster *cluster, const struct cluste
     struct starter *starter = &cluster->starter;
     struct starter_origin *origin = &starter->origins[STARTER_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
-    if (file && !read_file(cluster, file, values, error))
+    if (file && !read_file(cluster, file, flags->has_two_files, values, error))
         return false;
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (flags->own[i]) {

@@ -16,6 +16,8 @@ struct cluster_flags {
      * the replicas to the number of brokers instead of refusing them. */
     bool to_edit;
     bool needs_zones; /* three zones are assumed if nothing states any */
+    bool
+        has_two_files; /* one may lack settings, as a change can add the first or remove the last */
 };
 
 bool take_preset(void *field, const char *argument, struct error *error);

@@ -212,11 +212,11 @@ static void add_producers(const struct runs *runs, uint32_t before, uint32_t aft
 static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
-void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first, const struct cluster_shape *second)
+void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
+                                 const struct cluster_shape *second)
 {
     struct text list = {0};
-    if (!first || !second ||
-        !shape_add_differences(first, second, &list))
+    if (!first || !second || !shape_add_differences(first, second, &list))
         return;
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
     found->items[found->count++] =
@@ -230,7 +230,8 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
     struct differences found = find_in_cluster(runs, before, after, exercised);
     add_producers(runs, before, after, exercised, &found);
-    unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape, runs->sides[after].plan->deployed_shape);
+    unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape,
+                                runs->sides[after].plan->deployed_shape);
     paths_close(&own);
     return found;
 }

@@ -13,7 +13,8 @@
  * It may run the seeds again. The caller closes the result. */
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after);
 /* Adds one item that lists what two settings files change outside the simulation, if anything. */
-void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first, const struct cluster_shape *second);
+void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
+                                 const struct cluster_shape *second);
 /* Has runs->exercised gained one of these settings since they were found? */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised);

@@ -1,6 +1,7 @@
 #include "sim/analysis/compare/faults.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "sim/analysis/starter/objectives.h"
@@ -49,7 +50,8 @@ static bool find_edits(struct fault_comparison *all, struct error *error)
     must(!all->faults[0].row.why_not); /* Any cluster can have the first fault, a crash. */
     bool ok = read_on_same_shape(&report, all, all->faults, error);
     if (ok)
-        edits_text(&report.variants[0].scenario, &report.variants[1].scenario, &(struct settings){0}, &all->edits);
+        edits_text(&report.variants[0].scenario, &report.variants[1].scenario,
+                   &(struct settings){0}, &all->edits);
     sides_close(&report);
     return ok;
 }
@@ -76,7 +78,8 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
         if (!fault->row.why_not && !read_pair(&fault->report, fault, all->clusters, error))
             return false;
     }
-    return find_edits(all, error) && (!all->seeds_given || runs_can_hold(all->request.first, all->request.last, error));
+    return find_edits(all, error) &&
+           (!all->seeds_given || runs_can_hold(all->request.first, all->request.last, error));
 }
 
 /* ---- the shapes ---- */
@@ -127,6 +130,19 @@ static bool is_noise(const struct fault_comparison *all, const struct change_ver
            change->harms.verdict != WORTH_UNSURE && change->harms.seeds >= usual_seeds(all);
 }
 
+/* More seeds could prove a loss only where a mean has already risen by a noticeable amount. */
+static bool seems_slower(const struct change_verdict *change)
+{
+    for (const struct comparison *c = change->comparisons; c < change->comparisons + change->count;
+         c++) {
+        const struct change *mean = c->unsettled_outages ? &c->outage : &c->changes[CHANGE_MEAN];
+        double margin = fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms);
+        if (c->verdict == WORTH_UNSURE && (!mean->gap.known || mean->gap.number > margin / 2))
+            return true;
+    }
+    return false;
+}
+
 /* Among a dozen rows, one is often significant by chance. A row that does not pass is therefore
  * judged again on other seeds. A rare harm might not recur there, so it keeps its seeds. */
 static void confirm(const struct fault_comparison *all, struct compare_report *report,
@@ -135,7 +151,8 @@ static void confirm(const struct fault_comparison *all, struct compare_report *r
     const struct change_verdict *change = &report->variants[1].change;
     if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
         report->runs->lost || change_gate(change) == VERDICT_PASS ||
-        change->harms.verdict == WORTH_WORSE || change->reason || compare_is_unsafe(report->runs))
+        change->harms.verdict == WORTH_WORSE || change->reason || compare_is_unsafe(report->runs) ||
+        (is_noise(all, change) && !seems_slower(change)))
         return;
     uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * usual_seeds(all));
     if (change->harms.verdict != WORTH_UNSURE && !*report->variants[1].missed.name)
@@ -150,7 +167,8 @@ static bool may_be_price(const struct change_verdict *change)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         enum worth worth = change->harms.rows[id].worth;
         if ((worth == WORTH_WORSE || worth == WORTH_UNSURE) &&
-            (harm_at(id)->kind != HARM_EXCESS || id == HARM_records_dropped || id == HARM_not_survived))
+            (harm_at(id)->kind != HARM_EXCESS || id == HARM_records_dropped ||
+             id == HARM_not_survived))
             return false;
     }
     return !change->undecided && change->harms.acks.worth != WORTH_WORSE;
@@ -162,8 +180,7 @@ static bool passes_on_same_shape(const struct fault_comparison *all,
 {
     struct compare_report report = {0};
     struct error ignored;
-    bool passes =
-        read_on_same_shape(&report, all, fault, &ignored);
+    bool passes = read_on_same_shape(&report, all, fault, &ignored);
     const struct variant *a = &report.variants[0], *b = &report.variants[1];
     if (passes && a->scenario.digest != b->scenario.digest) {
         sides_compare(&report, request);
@@ -265,7 +282,8 @@ static void conclude(struct fault_comparison *all)
 void fault_comparison_run(struct fault_comparison *all)
 {
     if (all->seeds_given)
-        objectives_note_runs(&all->faults[0].report.variants[1].scenario, all->request.last - all->request.first + 1);
+        objectives_note_runs(&all->faults[0].report.variants[1].scenario,
+                             all->request.last - all->request.first + 1);
     all->gate = VERDICT_PASS;
     for (size_t i = 0; i < all->count && !interrupt_signal(); i++) {
         struct compared_fault *fault = &all->faults[i];

@@ -31,7 +31,7 @@ struct fault_comparison {
 
     struct compared_fault faults[STARTER_ROWS_MAX];
     size_t count;
-    struct text edits; /* a line for each changed setting, apart from the shape */
+    struct text edits;              /* a line for each changed setting, apart from the shape */
     struct differences unexercised; /* changes that no fault tested */
     struct text lost_reserve;       /* a sentence, if B tolerates fewer failures than A */
     /* The row that the headline is about, or NULL if there is none. */

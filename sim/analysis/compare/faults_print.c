@@ -222,8 +222,9 @@ static void print_legend(const struct fault_comparison *all, struct doc *doc)
     struct text *text = doc_paragraph(doc, "", 0);
     for (size_t i = 0; i < all->count; i++)
         if (all->faults[i].row.why_not)
-            text_add(text, "%s%s (%s)", text->count ? ", " : "Not tested: ",
-                     all->faults[i].row.title, all->faults[i].row.why_not);
+            text_add(text, "%s%s (%s)",
+                     text->count ? ", " : "Not tested: ", all->faults[i].row.title,
+                     all->faults[i].row.why_not);
     text_add(text, "%s", text->count ? "." : "");
 }
 
@@ -231,7 +232,7 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
 {
     for (int side = 0; side < 2; side++)
         text_add(doc_paragraph(doc, "\n", 0), "%c uses settings from %s.", "AB"[side],
-                 all->clusters[side]->settings_summary);
+                 all -> clusters[side] -> settings_summary);
     for (const struct compared_fault *fault = all->faults; fault < all->faults + all->count;
          fault++) {
         if (!fault->report.runs)

@@ -107,7 +107,8 @@ void compare_judge(struct compare_report *report, double tolerance)
     const struct criteria *criteria = &report->criteria;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         struct variant *variant = &report->variants[side];
-        variant->change = (report->is_part ? change_judge_part : change_judge)(report->runs, criteria, 0, side, tolerance);
+        variant->change = (report->is_part ? change_judge_part : change_judge)(
+            report->runs, criteria, 0, side, tolerance);
         change_weigh_objectives(&variant->change, &report->variants[0].objectives,
                                 &variant->objectives);
     }

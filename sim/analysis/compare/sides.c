@@ -178,7 +178,7 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
     struct runs *runs = report->runs;
     struct missed_limit checks[SIDES_MAX] = {0};
     if (!report->is_part)
-    objectives_note_runs(runs->sides[runs->side_count - 1].plan, runs->last - runs->first + 1);
+        objectives_note_runs(runs->sides[runs->side_count - 1].plan, runs->last - runs->first + 1);
     sweep_checks_execute(runs, jobs, checks);
     for (uint32_t side = 0; side < report->side_count; side++) {
         struct variant *variant = &report->variants[side];

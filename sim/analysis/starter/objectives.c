@@ -2,7 +2,8 @@
 
 #include <stdio.h>
 
-static bool is_decided_elsewhere(struct objective_answers *const *rows, size_t count, uint32_t position)
+static bool is_decided_elsewhere(struct objective_answers *const *rows, size_t count,
+                                 uint32_t position)
 {
     for (size_t i = 0; i < count; i++) {
         const struct objective_answer *answer = &rows[i]->items[position];

@@ -73,7 +73,8 @@ static const struct flag flags[] = {
      "read B's Raft settings from your system's configuration file. If you give two files, A uses "
      "the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
-    FLAG_PRESET(AT(cluster), "instead of FILE, run this system's standard faults on two --settings files"),
+    FLAG_PRESET(AT(cluster),
+                "instead of FILE, run this system's standard faults on two --settings files"),
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
     {"strict", NULL,
@@ -188,13 +189,13 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
 static struct comparison_request request_of(const struct compare_flags *given,
                                             struct seeds_flag seeds, double usual_tolerance)
 {
-    return (struct comparison_request){
-        .first = seeds.first,
-        .last = seeds.last,
-        .metrics = &given->metrics.settings,
-        .tolerance = given->tolerance < 0 ? usual_tolerance : given->tolerance,
-        .jobs = (uint32_t)given->jobs,
-        .for_csv = given->format == SWEEP_CSV};
+    return (struct comparison_request){.first = seeds.first,
+                                       .last = seeds.last,
+                                       .metrics = &given->metrics.settings,
+                                       .tolerance = given->tolerance < 0 ? usual_tolerance
+                                                                         : given->tolerance,
+                                       .jobs = (uint32_t)given->jobs,
+                                       .for_csv = given->format == SWEEP_CSV};
 }
 
 /* A gate that lacks only seeds tries once more, unless the user chose them. */
@@ -319,7 +320,8 @@ static int compare_file(const char *program, const struct compare_flags *given, 
                                     .is_gate = given->strict || given->deployed.count,
                                     .verbose = given->verbose,
                                     .colour = colour_wanted(given->colour)};
-    int status = read_sides(&report, given, file) ? check_and_compare(&report, given) : STATUS_USAGE;
+    int status =
+        read_sides(&report, given, file) ? check_and_compare(&report, given) : STATUS_USAGE;
     sides_close(&report);
     return status;
 }
@@ -355,13 +357,16 @@ static bool check_mode(const struct compare_flags *given, const char *file, stru
     if (file)
         return refuse(error, "expected FILE or --preset, got both");
     if (scenario_flag(given))
-        return refuse(error, "--preset does not work with %s; compare a scenario from raftsim new", scenario_flag(given));
+        return refuse(error, "--preset does not work with %s; compare a scenario from raftsim new",
+                      scenario_flag(given));
     for (size_t i = 0; i < system_setting_count(); i++)
         if (given->cluster.own[i])
             return refuse(error, "--%s would override both files; set it in them instead",
                           system_setting_at(given->cluster.preset->name, i));
     return given->deployed.count == 2 ||
-           refuse(error, "--preset needs --settings OLD --settings NEW; to check one file, use raftsim test");
+           refuse(
+               error,
+               "--preset needs --settings OLD --settings NEW; to check one file, use raftsim test");
 }
 
 static int run_faults(struct fault_comparison *all, const struct compare_flags *given)
@@ -390,7 +395,8 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
     if (!written)
         complain(&error);
     int status = all->crashed ? STATUS_OWN_FAULT : verdict_status(all->gate);
-    return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status, written);
+    return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status,
+                             written);
 }
 
 /* A flag such as --nodes must not hide that the files differ in that number. */
@@ -418,7 +424,8 @@ static int compare_preset(const char *program, const struct compare_flags *given
     for (int side = 0; ok && side < 2; side++) {
         struct described_cluster *cluster = &clusters[side];
         all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
-        ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings, &error);
+        ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings,
+                              &error);
         note_overridden(&given->cluster, &cluster->found.shape);
         cluster->starter.other = &clusters[!side].starter;
         all.clusters[side] = &cluster->starter;
@@ -426,7 +433,8 @@ static int compare_preset(const char *program, const struct compare_flags *given
     }
     if (ok && clusters[0].found.is_empty && clusters[1].found.is_empty)
         ok = refuse(&error, "%.500s", clusters[1].starter.settings_summary);
-    int status = ok && fault_comparison_read(&all, &error) ? run_faults(&all, given) : complain(&error);
+    int status =
+        ok && fault_comparison_read(&all, &error) ? run_faults(&all, given) : complain(&error);
     fault_comparison_close(&all);
     described_cluster_close(&clusters[0]);
     described_cluster_close(&clusters[1]);
@@ -435,16 +443,17 @@ static int compare_preset(const char *program, const struct compare_flags *given
 
 static int command(int argc, char **argv)
 {
-    struct compare_flags given = {.format = SWEEP_TEXT, .tolerance = -1};
+    struct compare_flags given = {
+        .format = SWEEP_TEXT, .tolerance = -1, .cluster.has_two_files = true};
     struct error error;
     int operands = 0;
     if (!cluster_flags_take_own(&given.cluster, &argc, argv, &error))
         return complain(&error);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
-    int status = end != FLAGS_GO ? flags_status(end)
+    int status = end != FLAGS_GO                               ? flags_status(end)
                  : !check_mode(&given, argv[operands], &error) ? complain(&error)
-                 : given.cluster.preset ? compare_preset(argv[0], &given)
-                 : compare_file(argv[0], &given, argv[operands]);
+                 : given.cluster.preset                        ? compare_preset(argv[0], &given)
+                                        : compare_file(argv[0], &given, argv[operands]);
     for (uint32_t i = 0; i < given.deployed.count; i++)
         free(given.deployed.items[i]);
     return status;

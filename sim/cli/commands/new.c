@@ -183,6 +183,7 @@ static int make_new(int argc, char **argv)
     if (end != FLAGS_GO)
         return flags_status(end);
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
+    given.cluster.has_two_files = given.also_for != NULL;
     struct described_cluster cluster, other = {0};
     bool ok = cluster_describe(&cluster, &given.cluster, settings_flag_file(&given.settings),
                                &given.settings.settings, &error);
