@@ -31,6 +31,8 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
         if (chosen->row && chosen->row->needs_acks)
             allowed.least_ms =
                 fmax(allowed.least_ms, criteria_sampling_error_ms(criteria, runs, sides));
+        if (criteria->ignores_start_times && allowed.of_cold_start)
+            allowed.least_ms = INFINITY;
         compare_sides(c, runs, chosen->metric, sides, allowed);
         moves[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }

@@ -35,6 +35,7 @@ struct criteria {
         uint32_t listed;             /* after criteria_settle; as in the row, or 0 */
     } items[CRITERIA_MAX];
     uint32_t count;
+    bool ignores_start_times; /* only the time after a fault is judged */
 };
 
 /* The total time of the commonest cause of episodes in a scenario's first runs. */

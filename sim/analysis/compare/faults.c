@@ -9,6 +9,7 @@
 #include "sim/scenario/edits.h"
 
 enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40, SECOND_TRY_FACTOR = 4 };
+#define TOLERANCE_FOR_FIX .25
 
 /* ---- the scenarios ---- */
 
@@ -237,6 +238,31 @@ static void find_unexercised(struct fault_comparison *all)
     unexercised_add_unsimulated(&all->unexercised, all->shapes[0], all->shapes[1]);
 }
 
+/* Within a row, a fixed harm outweighs any delay. Across rows it outweighs only a small one, such
+ * as the extra round trip of pre-vote. */
+static void excuse_cost_of_fix(struct fault_comparison *all)
+{
+    struct compared_fault *end = all->faults + all->count;
+    bool fixes = false;
+    for (const struct compared_fault *fault = all->faults; fault < end; fault++)
+        fixes |= fault->worth == WORTH_BETTER &&
+                 fault->report.variants[1].change.harms.verdict == WORTH_BETTER;
+    for (struct compared_fault *fault = all->faults; fixes && fault < end; fault++) {
+        const struct compare_report *report = &fault->report;
+        if (!report->runs || fault->gate == VERDICT_PASS || fault->gate == VERDICT_SAFETY ||
+            report->variants[1].change.reason || report->variants[1].change.undecided)
+            continue;
+        struct change_verdict lenient =
+            change_between(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
+        if (change_gate(&lenient) == VERDICT_PASS || is_noise(all, &lenient)) {
+            fault->excuse = EXCUSE_FIX;
+            fault->worth = WORTH_SAME;
+            fault->gate = VERDICT_PASS;
+        }
+        change_close(&lenient);
+    }
+}
+
 static bool is_graver(const struct compared_fault *one, const struct compared_fault *other)
 {
     if (one->gate != other->gate)
@@ -293,6 +319,8 @@ void fault_comparison_run(struct fault_comparison *all)
         all->crashed |= fault->report.runs->lost > 0;
         all->gate = fault->gate < all->gate ? fault->gate : all->gate;
     }
+    if (!all->tolerance_given)
+        excuse_cost_of_fix(all);
     conclude(all);
 }
 

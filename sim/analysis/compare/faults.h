@@ -10,6 +10,7 @@
 enum fault_excuse {
     EXCUSE_NONE,
     EXCUSE_NOISE, /* its times vary too much to prove them equal, but none is significantly worse */
+    EXCUSE_FIX,   /* it is a little slower, but B fixes a harm in another row */
     EXCUSE_GROWTH /* A's settings would do no better on B's larger cluster */
 };
 
@@ -27,7 +28,7 @@ struct fault_comparison {
     const struct starter *clusters[2];
     const struct cluster_shape *shapes[2]; /* what the two files state */
     struct comparison_request request;
-    bool seeds_given, verbose;
+    bool seeds_given, tolerance_given, verbose;
 
     struct compared_fault faults[STARTER_ROWS_MAX];
     size_t count;

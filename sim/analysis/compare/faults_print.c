@@ -21,7 +21,7 @@ static const char *result_of(const struct compared_fault *fault)
         return fault->worth == WORTH_WORSE ? "worse" : "missed";
     if (fault->gate == VERDICT_UNDECIDED)
         return fault->worth == WORTH_MIXED ? "mixed" : "unsure";
-    if (fault->excuse == EXCUSE_GROWTH)
+    if (fault->excuse == EXCUSE_GROWTH || fault->excuse == EXCUSE_FIX)
         return "cost";
     if (fault->worth == WORTH_SAME && b->change.harms.harms[0] & b->change.harms.harms[1])
         return "weakness";
@@ -31,7 +31,7 @@ static const char *result_of(const struct compared_fault *fault)
 static enum light fault_light(const struct compared_fault *fault)
 {
     return light_of(fault->gate == VERDICT_PASS,
-                    fault->excuse == EXCUSE_GROWTH ||
+                    strcmp(result_of(fault), "cost") == 0 ||
                         change_has_caveat(&fault->report.variants[1].change));
 }
 
@@ -213,18 +213,21 @@ static void print_legend(const struct fault_comparison *all, struct doc *doc)
     static const char *const meanings[][2] = {
         {"missed", "B misses an objective"},
         {"weakness", "both sides have this harm, in that share of their runs"},
-        {"cost", "only B's added nodes or copies cause this, so it passes"},
+        {"cost", "accepted as the price of more copies, or of a harm that B fixes"},
         {"similar", "no significant change, but the times vary widely"}};
     doc_print(doc, "\n");
     for (size_t i = 0; i < countof(meanings); i++)
         if (count_results(all, meanings[i][0]))
             text_add(doc_paragraph(doc, "", 0), "%s: %s.", meanings[i][0], meanings[i][1]);
     struct text *text = doc_paragraph(doc, "", 0);
-    for (size_t i = 0; i < all->count; i++)
-        if (all->faults[i].row.why_not)
-            text_add(text, "%s%s (%s)",
-                     text->count ? ", " : "Not tested: ", all->faults[i].row.title,
-                     all->faults[i].row.why_not);
+    for (size_t i = 0; i < all->count; i++) {
+        const struct starter_row *row = &all->faults[i].row;
+        if (!row->why_not)
+            continue;
+        text_add(text, "%s%s", text->count ? ", " : "Not tested: ", row->title);
+        if (i + 1 == all->count || all->faults[i + 1].row.why_not != row->why_not)
+            text_add(text, " (%s)", row->why_not);
+    }
     text_add(text, "%s", text->count ? "." : "");
 }
 

@@ -198,7 +198,7 @@ static void close_results(struct compare_report *report)
     if (report->runs)
         runs_close(report->runs);
     free(report->runs);
-    report->criteria = (struct criteria){0};
+    report->criteria = (struct criteria){.ignores_start_times = report->is_part};
     report->metric_count = 0;
 }
 

@@ -418,6 +418,7 @@ static int compare_preset(const char *program, const struct compare_flags *given
     struct fault_comparison all = {.program = program,
                                    .request = request_of(given, given->seeds, BASELINE_TOLERANCE),
                                    .seeds_given = given->seeds.given,
+                                   .tolerance_given = given->tolerance >= 0,
                                    .verbose = given->verbose};
     struct error error;
     bool ok = true;
