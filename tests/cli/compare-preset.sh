@@ -1,0 +1,49 @@
+# The formats and refusals of `compare --preset`, and differences that are not simulated.
+. tests/cli/lib/deployments.sh
+etcd_file three 3
+etcd_file one 1
+etcd_file logs 3 '# a comment' 'log-level: debug'
+sed -i 's/2380/12380/g' logs.yaml
+
+expect "comments, log levels and addresses pass" 0 etcd_change three logs --runs 2
+holds "  as the same" said '^THE SAME'
+expect "one voter in place of three fails" 1 etcd_change three one --runs 12 --summary comment.md
+tells "  with the reason and the change" "B IS WORSE (leader crashes)" "voters: 3 → 1"
+holds "  in 80 columns" fits
+holds "  on one screen" test "$(wc -l <out)" -le 30
+holds "  and as Markdown" grep -q '^| leader crashes | worse' comment.md
+expect "the JSON has the same verdict" 1 etcd_change three one --runs 12 --format json
+holds "  and a row per fault" in_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
+why=$(python3 -c "import json; print(json.load(open('out'))['faults'][0]['why'])")
+eval "$why" >out 2>err
+tells "  whose command explains the harm" "without a leader"
+expect "a missed objective fails an unchanged cluster" 1 etcd_change three logs --runs 2 --objective 'client.wait_ms.max<=1s'
+holds "  and leads the answer" said '^OBJECTIVE MISSED'
+expect "a summary that cannot be written has its own status" 74 etcd_change one one --runs 1 --summary /dev/full
+
+# ---- what is not simulated ----
+
+plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}}'
+with_scenario() { "$program" compare mine.json --settings "$1.yaml" --settings "$2.yaml" --runs 4; }
+expect "a scenario's size does not hide a change of the members" 6 with_scenario three one
+tells "  which is named" "NOT JUDGED" "initial-cluster"
+holds "  and is not the same" lacks "THE SAME"
+expect "irrelevant differences pass with a scenario too" 0 with_scenario three logs
+expect "--nodes does not hide it either" 6 etcd_change three one --runs 1 --nodes 3
+kafka_file usual 3 2 3
+kafka_file fetches 3 2 3 replica.fetch.wait.max.ms=40000
+expect "a relevant setting that raftsim lacks does not pass" 6 kafka_change usual fetches --runs 1
+tells "  and is named" "NOT JUDGED" "replica.fetch.wait.max.ms"
+
+# ---- refusals ----
+
+both=(compare --preset etcd --settings three.yaml --settings one.yaml)
+refused "a preset needs two files" "--settings OLD --settings NEW" compare --preset etcd --settings one.yaml
+refused "a preset excludes a scenario" "got both" "${both[@]}" mine.json
+refused "the cluster's flags need a preset" "--nodes needs --preset" compare mine.json --nodes 3
+for flag in --set=seed=1 --both=seed=1 --with=mine.json --matrix=seed=1,2 --out=page --format=csv --until-failover --election-timeout=900; do
+    refused "a preset refuses $flag" "${flag%%=*}" "${both[@]}" "$flag"
+done
+echo 'colour: red' >other.yaml
+refused "two files without settings are refused" "no setting" compare --preset etcd --settings other.yaml --settings other.yaml
+expect "a change may add the first setting" 0 etcd_change other three --runs 1

@@ -1,0 +1,20 @@
+# Small settings files, and `compare --preset` on two of them. The test goes on in its own folder.
+. tests/cli/lib/claims.sh
+program=$(realpath "$program")
+cd "$folder" || exit 1
+
+etcd_file() # name, voters, more lines ...
+{
+    printf '%s\n' 'name: m1' "initial-cluster: $(seq -s, "$2" | sed 's|[0-9]|m&=http://m&:2380|g')" "${@:3}" >"$1.yaml"
+}
+kafka_file() # name, replicas, min ISR, offsets replicas, more lines ...
+{
+    printf '%s\n' process.roles=broker node.id=4 controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093 \
+        "default.replication.factor=$2" "min.insync.replicas=$3" "offsets.topic.replication.factor=$4" "${@:5}" >"$1.properties"
+}
+etcd_change() { "$program" compare --preset etcd-3.6 --settings "$1.yaml" --settings "$2.yaml" "${@:3}"; }
+kafka_change() { "$program" compare --preset kraft --settings "$1.properties" --settings "$2.properties" "${@:3}"; }
+in_json() # a Python condition on the output `d`, and on its `rows` by name
+{
+    python3 -c "import json; d = json.load(open('out')); rows = {row['fault']: row for row in d['faults']}; assert $1"
+}
