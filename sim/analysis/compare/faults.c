@@ -216,7 +216,20 @@ static void run_fault(const struct fault_comparison *all, struct compared_fault 
 
 /* ---- all rows ---- */
 
-/* Each row adds to `exercised`, so the last one that is asked knows what remains. */
+/* A higher min ISR that leaves a spare replica acts only after a second failure, and then protects
+ * data. A change that adds copies must not be stopped for it. */
+static void drop_min_isr(struct differences *found)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < found->count; i++)
+        if (ends_with(found->items[i].path, ".min_insync_replicas"))
+            difference_close(&found->items[i]);
+        else
+            found->items[kept++] = found->items[i];
+    found->count = kept;
+}
+
+/* Each row adds to `exercised`, so the shortest list is what no row exercised. */
 static void find_unexercised(struct fault_comparison *all)
 {
     struct paths exercised = {0};
@@ -227,6 +240,8 @@ static void find_unexercised(struct fault_comparison *all)
         runs->exercised = &exercised;
         struct differences found = unexercised_find(runs, 0, 1);
         runs->exercised = NULL;
+        if (has_grown(all->clusters[0], all->clusters[1]))
+            drop_min_isr(&found);
         bool fewer = !all->unexercised.count || found.count < all->unexercised.count;
         differences_close(fewer ? &all->unexercised : &found);
         if (fewer)

@@ -46,6 +46,8 @@ static struct pair_figure figure_of_fault(const struct compared_fault *fault)
                                                  change->harms.outweighed));
     if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
         return figure_of_comparison(change->comparisons);
+    if (fault->excuse && change->harms.verdict != WORTH_WORSE)
+        return figure_of_comparison(change->decider);
     return figure_of_headline(&fault->report);
 }
 
