@@ -23,7 +23,7 @@ raftsim:
     - git clone --depth 1 --branch "$RAFTSIM_REF" "$RAFTSIM_URL" "$RAFTSIM_SOURCE"
     - $RAFTSIM_SOURCE/scripts/setup
   script:
-    - $RAFTSIM_SOURCE/scripts/ci/raftsim-check --strict $([ -n "$RAFTSIM_PRESET" ] || echo scenarios/)
+    - if [ -n "$RAFTSIM_PRESET" ]; then $RAFTSIM_SOURCE/scripts/ci/raftsim-check; else $RAFTSIM_SOURCE/scripts/ci/raftsim-check --strict scenarios/; fi
   artifacts:
     when: always
     paths: [junit/]

@@ -121,6 +121,7 @@ static void add_leading(const struct compared_fault *fault, struct text *text)
 
 static void add_headline(const struct fault_comparison *all, struct text *text)
 {
+    const struct variant *crash = all->faults[0].report.variants;
     size_t tested = all->count - count_results(all, "not tested");
     if (!all->complete)
         text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
@@ -133,7 +134,8 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
                  tested);
     else
         text_add(text, "%s: B is not significantly worse in any of %zu faults.",
-                 count_results(all, "similar") ? "PASSED" : "THE SAME", tested);
+                 crash[0].scenario.digest == crash[1].scenario.digest ? "THE SAME" : "PASSED",
+                 tested);
 }
 
 /* ---- the two clusters ---- */
