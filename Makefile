@@ -51,12 +51,14 @@ scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 # Tests that repeat or search many runs, score recorded logs, or build and install: the stage cli-long.
 long     := $(patsubst %,tests/cli/%.sh,advice advice-holds explain-brief folders gates objectives-judged study tune \
                 build calm-routes connections-drawn drawn field_reports flag-pairs install \
-                library-swarm lint live-members needless own-elector real-logs storms)
+                library-swarm lint live-members needless own-elector real-logs storms \
+                compare-preset-verdicts standard-faults-all)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
                 advice-brief advice-holds brief-batches explain-brief objectives-judged \
                 fair-gates gate-reach needless-causes needless-gate study-headlines \
+                compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages asan asan-units asan-cli $(stages),$(goals)),1)

@@ -1,7 +1,6 @@
 #include "sim/cli/cluster_flags.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/bind.h"
@@ -27,12 +26,13 @@ const char *settings_flag_file(const struct settings_flag *flag)
 
 bool cluster_flags_check(const struct cluster_flags *flags, struct error *error)
 {
-    const char *flag = flags->nodes     ? "nodes"
-                       : flags->brokers ? "brokers"
-                       : flags->zones   ? "zones"
-                       : flags->rtt     ? "rtt"
-                       : flags->metrics ? "metrics"
-                                        : NULL;
+    const char *flag = flags->nodes      ? "nodes"
+                       : flags->brokers  ? "brokers"
+                       : flags->replicas ? "replicas"
+                       : flags->zones    ? "zones"
+                       : flags->rtt      ? "rtt"
+                       : flags->metrics  ? "metrics"
+                                         : NULL;
     return flags->preset || !flag ||
            refuse(error, "--%s needs --preset; to change a scenario, use --set", flag);
 }
@@ -106,12 +106,13 @@ static bool is_kafka(const struct starter *starter)
     return preset_is_of("kraft", starter->preset->name);
 }
 
-/* Reads the file into a small scenario, and into the `values` that are not given yet. */
+/* Reads the file into a small scenario, and into the `values` that are not given yet. No real topic
+ * has the name of that scenario's, so it gets only the brokers' defaults. */
 static bool read_file(struct described_cluster *cluster, const char *file, bool may_be_empty,
                       struct system_value *values, struct error *error)
 {
     struct starter *starter = &cluster->starter;
-    cJSON *root = cJSON_Parse(is_kafka(starter) ? "{\"topics\": [{\"name\": \"orders\"}]}" : "{}");
+    cJSON *root = cJSON_Parse(is_kafka(starter) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
@@ -139,7 +140,8 @@ static bool take_settings(struct described_cluster *cluster, const struct cluste
         if (flags->own[i]) {
             must(system_value_parse(i, flags->own[i], &values[i]));
             *origin = from_flag("flags");
-        } else if (values[i].given && origin->kind == STARTER_ASSUMED) {
+        } else if (values[i].given && system_setting_is_timer(i) &&
+                   origin->kind == STARTER_ASSUMED) {
             *origin = from_file(file, 0);
         }
     }
@@ -190,26 +192,24 @@ static bool take_voters(struct described_cluster *cluster, const struct cluster_
     return check_count(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters", error);
 }
 
-static bool take_replicas(struct described_cluster *cluster, bool to_edit, struct error *error)
+static bool take_replicas(struct described_cluster *cluster, const struct cluster_flags *flags,
+                          struct error *error)
 {
     struct starter *starter = &cluster->starter;
     uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
     starter->replicas = stated(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
     starter->offsets_replicas =
         stated(cluster, STARTER_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
-    if (to_edit) {
+    if (flags->to_edit) {
         starter->replicas = min_u64(starter->replicas, brokers);
         starter->offsets_replicas = min_u64(starter->offsets_replicas, brokers);
     }
+    if (flags->replicas) {
+        starter->replicas = flags->replicas;
+        starter->origins[STARTER_REPLICAS] = from_flag("--replicas");
+    }
     starter->min_isr =
         stated(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR, starter->replicas > 2 ? 2 : 1);
-    /* A value for this topic overrides the brokers' default. */
-    const cJSON *key = json_member(starter->topic, "min_insync_replicas");
-    uint64_t of_topic = key ? strtoull(json_number(key), NULL, 10) : starter->min_isr;
-    if (of_topic != starter->min_isr) {
-        starter->min_isr = of_topic;
-        starter->origins[STARTER_MIN_ISR] = from_file(starter->file, 0);
-    }
     return check_count(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
                        " (the number of brokers) as replication factor", error) &&
            check_count(&starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas,
@@ -224,13 +224,16 @@ static bool take_brokers(struct described_cluster *cluster, const struct cluster
     struct starter_origin *origin = &starter->origins[STARTER_BROKERS];
     const struct shape_fact *facts = cluster->found.shape.facts;
     if (!is_kafka(starter))
-        return !flags->brokers ||
-               refuse(error, "--brokers: only Kafka has brokers; add --preset kraft");
+        return (!flags->brokers && !flags->replicas) ||
+               refuse(error, "%s; add --preset kraft",
+                      flags->brokers ? "--brokers: only Kafka has brokers"
+                                     : "--replicas: only Kafka has topics");
     if (flags->brokers == 1 || flags->brokers > BROKERS_MAX)
         return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
                       flags->brokers);
     starter->combined = shape_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
-    uint64_t needed = max_u64(facts[SHAPE_REPLICAS].value, facts[SHAPE_OFFSETS_REPLICAS].value);
+    uint64_t needed = max_u64(flags->replicas ? flags->replicas : facts[SHAPE_REPLICAS].value,
+                              facts[SHAPE_OFFSETS_REPLICAS].value);
     uint64_t assumed =
         max_u64(min_u64(needed, BROKERS_MAX), starter->combined ? starter->nodes : 3);
     starter->brokers = stated(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
@@ -239,7 +242,7 @@ static bool take_brokers(struct described_cluster *cluster, const struct cluster
         *origin = from_flag("--brokers");
     }
     return check_count(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
-           take_replicas(cluster, flags->to_edit, error);
+           take_replicas(cluster, flags, error);
 }
 
 static bool take_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
@@ -305,6 +308,8 @@ static void add_flags(struct described_cluster *cluster, const struct cluster_fl
         text_add(text, " --nodes %" PRIu64, starter->nodes);
     if (flags->brokers)
         text_add(text, " --brokers %" PRIu64, flags->brokers);
+    if (flags->replicas)
+        text_add(text, " --replicas %" PRIu64, flags->replicas);
     add_flag(text, "zones", flags->zones);
     add_flag(text, "rtt", flags->rtt);
     add_flag(text, "metrics", flags->metrics);

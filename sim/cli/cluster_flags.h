@@ -9,15 +9,15 @@
 /* A field is 0 or NULL if its flag was not given. */
 struct cluster_flags {
     const struct preset *preset;
-    uint64_t nodes, brokers;
+    uint64_t nodes, brokers, replicas;
     const char *zones, *rtt, *metrics;
     const char *own[SYSTEM_SETTINGS_MAX]; /* the values of the system's own flags */
     /* `new` writes a scenario to edit: it assumes five Raft voters instead of three, and reduces
      * the replicas to the number of brokers instead of refusing them. */
     bool to_edit;
     bool needs_zones; /* three zones are assumed if nothing states any */
-    bool
-        has_two_files; /* one may lack settings, as a change can add the first or remove the last */
+    /* One file may then lack settings, as a change can add the first or remove the last. */
+    bool has_two_files;
 };
 
 bool take_preset(void *field, const char *argument, struct error *error);
@@ -30,6 +30,7 @@ bool take_preset(void *field, const char *argument, struct error *error);
 #define FLAGS_CLUSTER(at)                                                                          \
     CLUSTER_ROW(nodes, "N", "number of voters, or of Kafka's controllers", take_count, at),        \
         CLUSTER_ROW(brokers, "N", "number of Kafka brokers", take_count, at),                      \
+        CLUSTER_ROW(replicas, "N", "replication factor of Kafka's topics", take_count, at),        \
         CLUSTER_ROW(                                                                               \
             zones, "N|NAMES",                                                                      \
             "spread the nodes over N zones, or over named ones such as us-east,eu-west,ap-south",  \

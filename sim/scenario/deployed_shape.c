@@ -7,6 +7,8 @@
 #include "sim/scenario/groups.h"
 #include "sim/scenario/scenario.h"
 
+enum { DEFAULT_FACTOR = 3 };
+
 static void add_value(struct json *json, struct json_mark mark, cJSON *object, const char *key,
                       cJSON *value)
 {
@@ -72,7 +74,6 @@ static void note_simulated(struct shape_fact *fact, uint32_t value)
 /* A reassignment names enough brokers for the factor that its scenario was written for. */
 static uint32_t most_replicas(const cJSON *root)
 {
-    enum { DEFAULT_FACTOR = 3 };
     const cJSON *timeline = json_member(root, "timeline");
     for (const cJSON *item = timeline ? timeline->child : NULL; item; item = item->next) {
         const char *action = cJSON_GetStringValue(json_member(item, "do"));
@@ -92,9 +93,11 @@ static void add_factors(struct json *json, struct json_mark mark, uint32_t broke
             continue;
         uint32_t possible =
             (uint32_t)min_u64(min_u64(factor->value, brokers), most_replicas(json->root));
-        if (possible && !json_member(topic, "replication_factor"))
+        /* A file that omits the factor says nothing about the scenario's topics. */
+        if (factor->state == SHAPE_STATED && possible && !json_member(topic, "replication_factor"))
             add_count(json, mark, topic, "replication_factor", possible);
-        note_simulated(factor, count_of(topic, "replication_factor", 0));
+        note_simulated(factor, count_of(topic, "replication_factor",
+                                        (uint32_t)min_u64(brokers, DEFAULT_FACTOR)));
     }
     if (!topics)
         note_simulated(factor, 0);

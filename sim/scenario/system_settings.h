@@ -83,6 +83,7 @@ const char *system_setting_source(size_t position);
  * performance.raft_multiplier? */
 bool system_setting_is(const char *preset, size_t position, const char *word, size_t size);
 bool system_setting_is_switch(size_t position);
+bool system_setting_is_timer(size_t position);
 /* Reads a value: "1500" and "1.5s" are 1500 ms, "true" is 1. False: it is none. Whether the system
  * takes it as written is for system_set_up to say. */
 bool system_value_parse(size_t position, const char *text, struct system_value *value);

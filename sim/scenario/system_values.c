@@ -94,6 +94,11 @@ static bool profile_parse(const char *text, double *number)
     return false;
 }
 
+bool system_setting_is_timer(size_t position)
+{
+    return (setting_at(position)->parts & TIMERS) != 0;
+}
+
 bool system_setting_is_switch(size_t position)
 {
     return setting_at(position)->unit == UNIT_OF_SWITCH ||

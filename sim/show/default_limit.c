@@ -40,9 +40,11 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
     text_add(text, "Limit: %s", short_span(limits.least_ns).text);
     if (limits.most_ns > limits.least_ns)
         text_add(text, " to %s", short_span(limits.most_ns).text);
-    text_add(text, " per failover; set yours with --objective '%s<=%s'.",
-             limits.lacks_clients ? "failover_ms" : "client.wait_ms",
-             duration_write(round_down(limits.least_ns, 1)).text);
+    text_add(
+        text, " per failover; set yours with --objective '%s<=%s'.",
+        limits.lacks_clients ? "failover_ms" : "client.wait_ms",
+        duration_write(limits.suggested_ns ? limits.suggested_ns : round_down(limits.least_ns, 1))
+            .text);
 }
 
 void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc)

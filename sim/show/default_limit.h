@@ -10,7 +10,8 @@
 /* The limits of several scenarios. {0} is empty. */
 struct default_limits {
     uint64_t least_ns, most_ns;
-    bool lacks_clients; /* some scenario has no waits to limit */
+    uint64_t suggested_ns; /* the objective to suggest; 0: about the least limit */
+    bool lacks_clients;    /* some scenario has no waits to limit */
 };
 
 /* Ignores a scenario whose objectives limit all failovers or waits. */

@@ -134,3 +134,12 @@ expect "flags reach the test, and a tolerance does not" 1 action \
 export RAFTSIM_PRESET=etcd-3.6 RAFTSIM_SETTINGS=deploy/etcd.yaml
 expect "the job for GitLab tests the file" 0 gitlab
 RAFTSIM_BASE=$base expect "  and compares it in a merge request" 1 gitlab
+
+git config user.name test && git config user.email test@example.org
+echo 'election-timeout: 1000' >deploy/fast.yaml && cp deploy/etcd.yaml deploy/slow.yaml
+echo 'election-timeout: 1' >deploy/repaired.yaml && ln -sf fast.yaml deploy/etcd.yaml
+git add deploy && git commit -qm links
+ln -sf slow.yaml deploy/etcd.yaml && cp deploy/fast.yaml deploy/repaired.yaml
+RAFTSIM_BASE=HEAD expect "a link that leads to another file than in the base is compared with that one" 1 gitlab
+RAFTSIM_BASE=HEAD RAFTSIM_SETTINGS=deploy/repaired.yaml expect "a change that repairs an invalid file passes" 0 gitlab
+holds "  and is tested alone" said '^PASSED: etcd-3.6'

@@ -6,6 +6,8 @@ etcd_file five 5
 etcd_file no-pre-vote 3 'pre-vote: false'
 etcd_file five-slow 5 'election-timeout: 2000'
 expect "two voters in place of three fail" 1 etcd_change three two --runs 12
+etcd_file one 1
+expect "a second voter is not excused as growth" 1 etcd_change one two --runs 25
 
 at_full_speed || exit 0
 expect "five voters in place of three pass" 0 etcd_change three five

@@ -47,3 +47,37 @@ done
 echo 'colour: red' >other.yaml
 refused "two files without settings are refused" "no setting" compare --preset etcd --settings other.yaml --settings other.yaml
 expect "a change may add the first setting" 0 etcd_change other three --runs 1
+echo 'election-timeout: 1' >broken.yaml
+refused "an invalid old file is named as such" "cannot simulate the old settings" \
+    compare --preset etcd --settings broken.yaml --settings three.yaml
+
+# ---- which differences count ----
+
+expect "removing the members is not judged, although three are assumed" 6 etcd_change three other --runs 1
+tells "  and is named" "initial-cluster: 3 to not set"
+for line in 'unsafe-no-fsync: true' 'force-new-cluster: true' 'strict-reconfig-check: false'; do
+    etcd_file risky 3 "$line"
+    expect "$line is not judged" 6 etcd_change three risky --runs 1
+done
+etcd_file tidy 3 'max-snapshots: 9'
+expect "keeping more snapshots passes" 0 etcd_change three tidy --runs 1
+kafka_file few-copies 3 2 3 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1
+kafka_file more-copies 3 2 3 transaction.state.log.replication.factor=3 transaction.state.log.min.isr=2
+expect "more replicas of a topic that is not simulated pass" 0 kafka_change few-copies more-copies --runs 1
+holds "  but are not called the same" lacks "THE SAME"
+expect "  fewer are not judged" 6 kafka_change more-copies few-copies --runs 1
+
+compose() # name, the extra variables of each broker ...
+{
+    local id=0 variables
+    echo 'services:' >"$1.yaml"
+    for variables in "${@:2}"; do
+        id=$((id + 1))
+        echo "  k$id: {image: kafka, environment: {KAFKA_PROCESS_ROLES: 'broker,controller', $variables}}" >>"$1.yaml"
+    done
+}
+compose_change() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
+wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 9000'
+compose on-one "$wait" 'A: b' 'A: b'
+compose on-all "$wait" "$wait" "$wait"
+expect "giving every broker a setting that one had is not judged" 6 compose_change on-one on-all

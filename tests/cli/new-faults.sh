@@ -23,7 +23,7 @@ write --nodes 3 --fault rolling-restart
 expect "a rolling restart also suits a larger cluster" 0 "$program" run "$folder/new.json" --set cluster.nodes=7
 write --pre-vote=false --fault rejoin
 holds "term churn is not excused if the user turned pre-vote off" has '.expected_harms == null'
-refused "a single node has no follower" "needs at least 2 --nodes" new --nodes 1 --fault rejoin
+refused "a single node has no follower" "needs a second node" new --nodes 1 --fault rejoin
 
 write --fault pause --objective 'client.wait_ms.p99<=5s'
 holds "--objective replaces the suggested objectives, and gets enough seeds" has '

@@ -37,3 +37,9 @@ holds "the long refusal ends between two words" grep -qE '(setting|\(line|\),) \
 echo offsets.topic.replication.factor=2 >offsets.properties
 expect "new reads the factor of the offsets topic" 0 "$program" new --preset kraft --settings offsets.properties
 holds "and lists it as used" complained "offsets.topic.replication.factor = 2 (line 1)"
+
+printf 'process.roles=broker\nlog.dirs=/a\n' >server.properties
+plan own '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.0", "settings": "server.properties"}},
+    "topics": [{"name": "a", "partitions": 2}]}'
+expect "a broker's file may omit the replication factor" 0 "$program" run own.json -v
+tells "the scenario's topic then keeps its three replicas, with a note" "a (2 partitions, RF 3" "but the scenario has 3"

@@ -185,6 +185,19 @@ for (const width of [1200, 390]) {
   });
 }
 
+for (const width of [1200, 390])
+  test(`the standard faults at ${width} px: nothing overlaps or sticks out, and a row plays its run`, async () => {
+    const out = join(folder, `faults-${width}`);
+    spawnSync(RAFTSIM, ['test', '--preset', 'consul', '--zones', '3', '--runs', '3', '--objective', 'client.wait_ms<=20s', '--out', out]);
+    const page = await open(join(out, 'index.html'), width);
+    if (SHOTS) await page.screenshot({path: join(SHOTS, `faults-${width}.png`), fullPage: true});
+    assert.equal(await page.locator('figure').count(), 2);
+    assert.deepEqual([...await page.evaluate(flaws), ...page.wrong], []);
+    await page.locator('.results td.held a').first().click();
+    await page.locator('canvas#picture').waitFor();
+    await page.close();
+  });
+
 test('the overview can be filtered and sorted, and a failure opens its picture', async () => {
   const page = await open(made.overview ??= overview()), rows = page.locator('.results tbody tr:visible');
   await page.getByRole('searchbox').fill('kraft CRASH');

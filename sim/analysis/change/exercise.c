@@ -213,10 +213,11 @@ static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
 void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
-                                 const struct cluster_shape *second)
+                                 const struct cluster_shape *second,
+                                 enum shape_comparison comparison)
 {
     struct text list = {0};
-    if (!first || !second || !shape_add_differences(first, second, &list))
+    if (!first || !second || !shape_add_differences(first, second, comparison, &list))
         return;
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
     found->items[found->count++] =
@@ -231,7 +232,7 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
     struct differences found = find_in_cluster(runs, before, after, exercised);
     add_producers(runs, before, after, exercised, &found);
     unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape,
-                                runs->sides[after].plan->deployed_shape);
+                                runs->sides[after].plan->deployed_shape, SHAPE_ANY_DIFFERENCE);
     paths_close(&own);
     return found;
 }
@@ -244,13 +245,35 @@ static const char *fault_of(const struct key_difference *difference)
     return field && field->exercise ? field->exercise->fault : "different faults";
 }
 
+static void add_unsimulated(const struct key_difference *item, bool is_first, struct text *text)
+{
+    text_add(text, "%s files differ in settings that were not simulated: %s.",
+             is_first ? "the" : " The", item->path);
+}
+
+void unexercised_by_faults_text(const struct differences *unexercised, struct text *text)
+{
+    const struct key_difference *items = unexercised->items;
+    size_t simulated = 0;
+    for (const char *last = "";
+         simulated < unexercised->count && items[simulated].field != &unsimulated; simulated++) {
+        const char *dot = strrchr(items[simulated].path, '.');
+        const char *key = dot ? dot + 1 : items[simulated].path;
+        if (strcmp(key, last) != 0) /* each topic has the key */
+            text_add(text, "%s%s", simulated ? ", " : "no standard fault exercises ", key);
+        last = key;
+    }
+    text_add(text, "%s", simulated ? "." : "");
+    if (simulated < unexercised->count)
+        add_unsimulated(&items[simulated], !simulated, text);
+}
+
 void unexercised_text(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
         if (items[i].field == &unsimulated) {
-            text_add(text, "%s files differ in settings that were not simulated: %s.",
-                     i ? " The" : "the", items[i].path);
+            add_unsimulated(&items[i], i == 0, text);
             continue;
         }
         bool continues = i > 0 && fault_of(&items[i - 1]) == fault_of(&items[i]);

@@ -14,12 +14,15 @@
 struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after);
 /* Adds one item that lists what two settings files change outside the simulation, if anything. */
 void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
-                                 const struct cluster_shape *second);
+                                 const struct cluster_shape *second,
+                                 enum shape_comparison comparison);
 /* Has runs->exercised gained one of these settings since they were found? */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised);
 /* Adds a sentence for each: "No run exercised KEY: that takes a crash of the leader." */
 void unexercised_text(const struct differences *unexercised, struct text *text);
+/* The same for the standard faults, where the user has no scenario to change. */
+void unexercised_by_faults_text(const struct differences *unexercised, struct text *text);
 /* Adds the list "not_judged" to a JSON object, or adds to that list. `side` may be NULL. */
 void unexercised_add_json(struct cJSON *object, const struct differences *unexercised,
                           const char *side);

@@ -8,7 +8,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/scenario/edits.h"
 
-enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40, SECOND_TRY_FACTOR = 4 };
+enum { SECOND_TRY_FACTOR = 4 };
 #define TOLERANCE_FOR_FIX .25
 
 /* ---- the scenarios ---- */
@@ -41,8 +41,10 @@ static bool read_on_same_shape(struct compare_report *report, const struct fault
     reshaped.setup = all->clusters[0]->setup;
     reshaped.topic = all->clusters[0]->topic;
     reshaped.elector = all->clusters[0]->elector;
-    reshaped.other = all->clusters[1];
-    return read_pair(report, fault, (const struct starter *[]){&reshaped, all->clusters[1]}, error);
+    struct starter b = *all->clusters[1];
+    reshaped.other = &b;
+    b.other = &reshaped;
+    return read_pair(report, fault, (const struct starter *[]){&reshaped, &b}, error);
 }
 
 static bool find_edits(struct fault_comparison *all, struct error *error)
@@ -61,8 +63,8 @@ static const char *why_not_on(const struct starter *cluster, const char *name)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
     for (size_t i = 0, count = starter_rows(cluster, rows); i < count; i++)
-        if (strcmp(rows[i].name, name) == 0)
-            return rows[i].why_not;
+        if (strcmp(rows[i].name, name) == 0 && !rows[i].why_not)
+            return NULL;
     return "does not apply to A";
 }
 
@@ -106,20 +108,31 @@ static void add_lost_reserve(const struct starter *a, const struct starter *b, s
     }
 }
 
+/* A second voter is no gain, because the quorum then needs both. A higher min ISR must leave a
+ * spare replica. */
 static bool has_grown(const struct starter *a, const struct starter *b)
 {
-    return b->nodes >= a->nodes && b->brokers >= a->brokers && b->replicas >= a->replicas &&
-           b->offsets_replicas >= a->offsets_replicas &&
-           (b->min_isr == a->min_isr || (b->min_isr > a->min_isr && b->min_isr < b->replicas)) &&
-           b->nodes + b->brokers + b->replicas + b->offsets_replicas + b->min_isr >
-               a->nodes + a->brokers + a->replicas + a->offsets_replicas + a->min_isr;
+    const uint64_t counts[][2] = {{a->nodes, b->nodes},
+                                  {a->brokers, b->brokers},
+                                  {a->zones.count, b->zones.count},
+                                  {a->replicas, b->replicas},
+                                  {a->offsets_replicas, b->offsets_replicas},
+                                  {a->min_isr, b->min_isr}};
+    bool grown = false;
+    for (size_t i = 0; i < countof(counts); i++) {
+        if (counts[i][1] < counts[i][0])
+            return false;
+        grown |= counts[i][1] > counts[i][0];
+    }
+    return grown && (b->nodes == a->nodes || b->nodes > 2) &&
+           (b->min_isr == a->min_isr || b->min_isr < b->replicas);
 }
 
 /* ---- one row ---- */
 
 static uint64_t usual_seeds(const struct fault_comparison *all)
 {
-    return all->clusters[0]->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
+    return starter_table_seeds(all->clusters[0]);
 }
 
 static bool is_noise(const struct fault_comparison *all, const struct change_verdict *change)
@@ -250,7 +263,8 @@ static void find_unexercised(struct fault_comparison *all)
             break;
     }
     paths_close(&exercised);
-    unexercised_add_unsimulated(&all->unexercised, all->shapes[0], all->shapes[1]);
+    unexercised_add_unsimulated(&all->unexercised, all->shapes[0], all->shapes[1],
+                                SHAPE_RISKS_ONLY);
 }
 
 /* Within a row, a fixed harm outweighs any delay. Across rows it outweighs only a small one, such

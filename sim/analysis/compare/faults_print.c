@@ -100,7 +100,7 @@ static void add_not_judged(const struct fault_comparison *all, struct text *text
     if (!all->unexercised.count && !all->lost_reserve.count)
         return;
     text_add(text, "NOT JUDGED: ");
-    unexercised_text(&all->unexercised, text);
+    unexercised_by_faults_text(&all->unexercised, text);
     if (all->lost_reserve.count)
         text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
 }
@@ -119,9 +119,18 @@ static void add_leading(const struct compared_fault *fault, struct text *text)
     text_close(&own);
 }
 
-static void add_headline(const struct fault_comparison *all, struct text *text)
+static bool is_same(const struct fault_comparison *all)
 {
     const struct variant *crash = all->faults[0].report.variants;
+    struct text list = {0};
+    uint32_t differences =
+        shape_add_differences(all->shapes[0], all->shapes[1], SHAPE_ANY_DIFFERENCE, &list);
+    text_close(&list);
+    return !differences && crash[0].scenario.digest == crash[1].scenario.digest;
+}
+
+static void add_headline(const struct fault_comparison *all, struct text *text)
+{
     size_t tested = all->count - count_results(all, "not tested");
     if (!all->complete)
         text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
@@ -134,8 +143,7 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
                  tested);
     else
         text_add(text, "%s: B is not significantly worse in any of %zu faults.",
-                 crash[0].scenario.digest == crash[1].scenario.digest ? "THE SAME" : "PASSED",
-                 tested);
+                 is_same(all) ? "THE SAME" : "PASSED", tested);
 }
 
 /* ---- the two clusters ---- */
@@ -150,6 +158,9 @@ static void add_changes(const struct fault_comparison *all, struct text *lines)
             text_add(lines, "%s: %s%s → %s%s\n", b[i].name, a[i].value,
                      a[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "", b[i].value,
                      b[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "");
+    if (all->clusters[0]->combined != all->clusters[1]->combined)
+        text_add(lines, "controllers: %s\n",
+                 all->clusters[1]->combined ? "dedicated → combined" : "combined → dedicated");
     text_add(lines, "%s", text_of(&all->edits));
 }
 

@@ -72,8 +72,8 @@ struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint
 /* Runs the seeds, and judges each side by its own objectives and checks. */
 void sides_execute(struct compare_report *report, uint32_t jobs);
 struct comparison_request {
-    uint64_t first, last;           /* seeds */
-    const struct settings *metrics; /* these replace the table of criteria */
+    uint64_t first, last;    /* seeds */
+    struct settings metrics; /* these replace the table of criteria */
     double tolerance;
     uint32_t jobs;
     bool for_csv;
@@ -198,8 +198,6 @@ enum drawn compare_web(const void *report, const char *folder, const char *name,
 void compare_declare_files(struct out_folder *folder, const char *name);
 /* A page's banner from "VERDICT: the rest". */
 void web_sentence(struct doc *doc, enum light light, const char *sentence);
-/* Prints which file of the folder to open. */
-void print_page_path(const char *folder);
 /* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);
 /* Says what its column "at 99 %" means. */

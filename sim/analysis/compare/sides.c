@@ -206,8 +206,8 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
 {
     close_results(report);
     struct runs *runs = sides_open_runs(report, request->first, request->last);
-    for (uint32_t i = 0; i < request->metrics->count; i++)
-        criteria_add_named(&report->criteria, runs, request->metrics->items[i]);
+    for (uint32_t i = 0; i < request->metrics.count; i++)
+        criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
     if (!report->criteria.count)
         criteria_add_usual(&report->criteria, runs);
     if (request->for_csv)

@@ -167,11 +167,3 @@ void web_sentence(struct doc *doc, enum light light, const char *sentence)
     web_verdict(doc, light, text_of(&word), colon ? colon + 2 : sentence);
     text_close(&word);
 }
-
-void print_page_path(const char *folder)
-{
-    struct text path = {0};
-    text_escape(&path, folder);
-    printf("\nOpen %s/index.html\n", text_of(&path));
-    text_close(&path);
-}

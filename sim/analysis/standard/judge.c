@@ -1,40 +1,6 @@
 /* The verdict of a row, from the harms and objectives that the suite found. */
-#include <stdio.h>
-#include <string.h>
-
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
-
-static bool is_decided_elsewhere(const struct suite *suite, uint32_t position)
-{
-    for (uint32_t i = 0; i < suite->count; i++) {
-        const struct objective_answer *answer = &suite->cases[i].objectives.items[position];
-        if (answer->state != OBJECTIVE_UNDECIDED && answer->value.known)
-            return true;
-    }
-    return false;
-}
-
-/* Packet loss may cause two failovers in 400 runs, and no affordable sweep has enough for their
- * p99. Those two must still be within the limit. */
-void standard_settle_objectives(struct suite *suite)
-{
-    for (struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-        for (uint32_t i = 0; i < one->objectives.count; i++) {
-            struct objective_answer *answer = &one->objectives.items[i];
-            bool rare =
-                answer->runs_needed && one->seeds >= objective_runs_needed(answer->objective);
-            bool absent = !answer->value.known && is_decided_elsewhere(suite, i);
-            if (answer->state != OBJECTIVE_UNDECIDED || !(rare || absent) ||
-                objective_is_needless(answer->objective))
-                continue;
-            answer->state = OBJECTIVE_MET;
-            answer->runs_needed = 0;
-            answer->reason[0] = '\0';
-            if (absent)
-                snprintf(answer->value_text, sizeof answer->value_text, "did not occur");
-        }
-}
 
 static bool has_failed_runs(const struct suite_case *one, enum suite_kind kind)
 {
@@ -75,16 +41,37 @@ static bool is_weakness(const struct suite_case *one, const struct suite_case *r
     return !has_failed_runs(one, SUITE_LIVENESS) || has_failed_runs(reference, SUITE_LIVENESS);
 }
 
-static enum standard_verdict verdict_of(const struct suite_case *one,
-                                        const struct suite_case *reference)
+static bool is_much_longer(struct result_time time, struct result_time usual)
 {
+    return time.known && (!usual.known || time.ms > 2 * usual.ms);
+}
+
+static struct result_time median_failover(const struct suite_case *one)
+{
+    const struct result_cause *failover = results_main_failover(&one->results);
+    return failover ? failover->times.p50 : (struct result_time){0};
+}
+
+/* A harm is not the system's own if more voters or replicas would make it much shorter. */
+static bool needs_copies(const struct suite_case *one, const struct suite_case *larger)
+{
+    return larger && (is_much_longer(median_failover(one), median_failover(larger)) ||
+                      is_much_longer(one->results.waits.p50, larger->results.waits.p50));
+}
+
+static enum standard_verdict verdict_of(const struct suite_case *one,
+                                        struct standard_references references)
+{
+    const struct suite_case *reference = references.usual;
     if (always_fails(one))
         return STANDARD_FAILED;
-    if (!standard_is_complete(one) || (reference && !standard_is_complete(reference)))
+    if (!standard_is_complete(one) || (reference && !standard_is_complete(reference)) ||
+        (references.larger && !standard_is_complete(references.larger)))
         return STANDARD_UNDECIDED;
     bool harmed = standard_harms(one) || has_failed_runs(one, SUITE_LIVENESS) ||
                   has_failed_runs(one, SUITE_EXPECTATION);
-    if (harmed && !(reference && is_weakness(one, reference)))
+    if (harmed &&
+        (!reference || !is_weakness(one, reference) || needs_copies(one, references.larger)))
         return STANDARD_FAILED;
     if (one->harms & HARMS_OF_SCENARIO || one->harm_runs[HARM_fault_not_fired] ||
         has_failed_runs(one, SUITE_UNDECIDED) ||
@@ -93,10 +80,10 @@ static enum standard_verdict verdict_of(const struct suite_case *one,
     return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
 }
 
-void standard_judge(struct standard_row *row, const struct suite_case *reference)
+void standard_judge(struct standard_row *row, struct standard_references references)
 {
     struct suite_case *one = row->one;
-    row->verdict = verdict_of(one, reference);
+    row->verdict = verdict_of(one, references);
     if (row->verdict == STANDARD_FAILED)
         one->kind = one->kind < SUITE_HARM ? one->kind : SUITE_HARM;
     else if (row->verdict == STANDARD_UNDECIDED)

@@ -3,6 +3,7 @@
 #define SIM_ANALYSIS_STANDARD_PARTS_H
 
 #include "sim/analysis/standard/standard.h"
+#include "sim/show/gnuplot/draw.h"
 
 /* The harms of the cluster, without those that only say that nothing was tested. */
 static inline uint32_t standard_harms(const struct suite_case *one)
@@ -16,14 +17,24 @@ static inline bool standard_is_complete(const struct suite_case *one)
     return one->over && one->ended == one->jobs;
 }
 
+static inline struct table_figure standard_longest_wait(const struct suite_case *one)
+{
+    struct result_time wait = one->results.waits.longest;
+    return (struct table_figure){wait.known && standard_is_complete(one), wait.at_least,
+                                 .value = wait.ms};
+}
+
 /* ---- judge.c ---- */
 
-/* Settles the objectives whose metric a fault causes rarely or never. */
-void standard_settle_objectives(struct suite *suite);
 /* Would the case pass if the reference cluster had its harms too? */
 bool standard_may_be_weakness(const struct suite_case *one);
-/* Sets the row's verdict, and its case's kind. `reference` is NULL if none was run. */
-void standard_judge(struct standard_row *row, const struct suite_case *reference);
+/* The same fault on other clusters. Each is NULL if it was not run. */
+struct standard_references {
+    const struct suite_case *usual;  /* with default settings and a sound shape */
+    const struct suite_case *larger; /* with the user's settings and that shape */
+};
+/* Sets the row's verdict, and its case's kind. */
+void standard_judge(struct standard_row *row, struct standard_references references);
 
 /* ---- reason.c ---- */
 
@@ -31,5 +42,12 @@ void standard_judge(struct standard_row *row, const struct suite_case *reference
 void standard_find_reason(struct standard_row *row);
 /* If a row failed, adds a sentence for each flaw of the cluster, such as having two voters. */
 void standard_flaws(const struct standard *standard, struct text *text);
+
+/* ---- charts.c ---- */
+
+void standard_declare_charts(struct out_folder *folder);
+/* Draws the charts into the folder, and adds them to the page. */
+enum drawn standard_draw_charts(const struct standard *standard, const char *folder,
+                                struct doc *page, struct error *error);
 
 #endif

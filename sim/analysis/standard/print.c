@@ -1,14 +1,20 @@
 #include "sim/analysis/standard/print.h"
 
+#include <inttypes.h>
+#include <math.h>
 #include <string.h>
 
 #include "sim/analysis/standard/parts.h"
+#include "sim/base/quantity.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 
 enum { LABEL_COLUMNS = 12 };
+
+static const char *const verdict_labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
+                                                              "Survived", "Not tested"};
 
 /* Only text has a column for labels. */
 static struct text *labelled(struct doc *doc, const char *label)
@@ -24,8 +30,21 @@ static struct text *labelled(struct doc *doc, const char *label)
 static void add_size(struct text *text, uint64_t count, const char *noun,
                      struct starter_origin origin)
 {
-    text_add(text, "%s%s", short_counted(count, noun).text,
-             origin.kind == STARTER_ASSUMED ? " (assumed)" : "");
+    text_add(text, "%" PRIu64 " %s%s%s", count, origin.kind == STARTER_ASSUMED ? "assumed " : "",
+             noun, count == 1 ? "" : "s");
+}
+
+static void add_shape(const struct starter *cluster, struct text *text)
+{
+    if (cluster->brokers) {
+        add_size(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
+        text_add(text, ", ");
+        add_size(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
+        text_add(text, " and ");
+    }
+    add_size(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
+             cluster->origins[STARTER_VOTERS]);
+    text_add(text, "%s", cluster->combined ? " on the brokers" : "");
 }
 
 void standard_headline(const struct standard *standard, struct text *text)
@@ -40,14 +59,7 @@ void standard_headline(const struct standard *standard, struct text *text)
              : undecided ? "UNDECIDED"
                          : "PASSED",
              cluster->preset->name);
-    add_size(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
-             cluster->origins[STARTER_VOTERS]);
-    if (cluster->brokers) {
-        text_add(text, ", ");
-        add_size(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
-        text_add(text, " and ");
-        add_size(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
-    }
+    add_shape(cluster, text);
     if (failed)
         text_add(text, " failed under %u of %u faults", failed, tested);
     else if (undecided || weak)
@@ -78,17 +90,16 @@ static uint32_t count_alike(const struct standard_row *row, const struct standar
 
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
-    static const char *const labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
-                                                          "Survived", "Not tested"};
-    struct text *text = labelled(doc, labels[row->verdict]);
+    struct text *text = labelled(doc, verdict_labels[row->verdict]);
     text_add(text, "%s", row->title);
     if (others)
         text_add(text, " (and %s)", short_counted(others, "more fault").text);
     text_add(text, ": %s", text_of(&row->reason));
 }
 
-void standard_print_reasons(const struct standard *standard, enum standard_verdict verdict,
-                            struct doc *doc)
+/* Rows with the same cause share a paragraph. */
+static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
+                          struct doc *doc)
 {
     const struct standard_row *end = standard->rows + standard->count;
     if (verdict == STANDARD_FAILED)
@@ -101,6 +112,53 @@ void standard_print_reasons(const struct standard *standard, enum standard_verdi
                  "A default cluster does the same. To fail on it, add --strict.");
 }
 
+static void print_objectives(const struct suite *suite, struct doc *doc)
+{
+    for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
+        uint32_t met = 0;
+        for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
+            met += one->objectives.count && one->objectives.items[i].state == OBJECTIVE_MET;
+        struct text *text = labelled(doc, "Objective");
+        objective_name_text(&suite->cases->objectives.items[i], text);
+        text_add(text, " is met under %u of %u faults.", met, suite->count);
+    }
+}
+
+/* A user who names a file may believe that the whole shape came from it. */
+static void print_missing_shape(const struct starter *cluster, struct doc *doc)
+{
+    const struct {
+        enum starter_property property;
+        bool applies;
+        const char *words;
+    } parts[] = {{STARTER_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
+                 {STARTER_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
+                 {STARTER_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
+                 {STARTER_ZONES, cluster->origins[STARTER_ZONES].unclear != NULL,
+                  "zones that raftsim can simulate (--zones)"},
+                 {STARTER_REPLICAS, cluster->brokers > 0,
+                  "your topics' replication factor (--replicas; Kafka's default is 1)"}};
+    struct text *text = NULL;
+    for (size_t i = 0; cluster->file && i < countof(parts); i++) {
+        if (!parts[i].applies || cluster->origins[parts[i].property].kind != STARTER_ASSUMED)
+            continue;
+        const char *before = text ? ", nor " : "The settings file does not give ";
+        text = text ? text : labelled(doc, "Check");
+        text_add(text, "%s%s", before, parts[i].words);
+    }
+    if (text)
+        text_add(text, ".");
+}
+
+void standard_print_findings(const struct standard *standard, struct doc *doc)
+{
+    if (!standard_count(standard, STANDARD_FAILED))
+        print_missing_shape(standard->cluster, doc);
+    for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
+        print_reasons(standard, verdict, doc);
+    print_objectives(standard->suite, doc);
+}
+
 /* ---- the cluster ---- */
 
 static void print_facts_of(const struct starter *cluster, unsigned kind, const char *label,
@@ -109,7 +167,9 @@ static void print_facts_of(const struct starter *cluster, unsigned kind, const c
     struct starter_fact facts[STARTER_PROPERTIES];
     struct text *text = NULL;
     for (size_t i = 0, count = starter_facts(cluster, facts); i < count; i++) {
-        if (facts[i].origin.kind != kind)
+        /* The summary of the settings file already lists its facts. */
+        if (facts[i].origin.kind != kind ||
+            (cluster->file && facts[i].origin.source == cluster->file))
             continue;
         if (text)
             text_add(text, "; ");
@@ -128,23 +188,17 @@ void standard_print_facts(const struct standard *standard, struct doc *doc)
 {
     const struct starter *cluster = standard->cluster;
     if (cluster->settings_summary)
-        text_add(labelled(doc, "Settings"), "%s", cluster->settings_summary);
-    print_facts_of(cluster, STARTER_FROM_FILE, "Read", doc);
+        text_add(labelled(doc, "Read"), "%s", cluster->settings_summary);
+    print_facts_of(cluster, STARTER_FROM_FILE, "Measured", doc);
     print_facts_of(cluster, STARTER_FROM_FLAG, "Given", doc);
     print_facts_of(cluster, STARTER_ASSUMED, "Assumed", doc);
     if (standard->change_flags.count)
         text_add(labelled(doc, "Changed by"), "%s", text_of(&standard->change_flags) + 1);
     notes_print(&standard->suite->cases->scenario, NULL, doc);
+    print_reasons(standard, STANDARD_NOT_TESTED, doc);
 }
 
 /* ---- the table ---- */
-
-static struct table_figure longest_wait(const struct suite_case *one)
-{
-    struct result_time wait = one->results.waits.longest;
-    return (struct table_figure){wait.known && standard_is_complete(one), wait.at_least,
-                                 .value = wait.ms};
-}
 
 static bool loses_data(const struct suite_case *one)
 {
@@ -161,7 +215,7 @@ static void print_row(const struct standard_row *row, const struct table_row *li
     doc_cell(doc, figure_text(line->figures[QUANTITY_FAILOVER][FIGURE_TYPICAL], true).text);
     doc_cell(doc, figure_text(line->figures[QUANTITY_CONVERGENCE][FIGURE_TYPICAL], true).text);
     doc_cell(doc, line->runs ? short_number(line->figures[QUANTITY_CHURN]->value, 1).text : "-");
-    doc_cell(doc, figure_text(longest_wait(row->one), true).text);
+    doc_cell(doc, figure_text(standard_longest_wait(row->one), true).text);
     doc_cell(doc, loses_data(row->one) ? "LOST" : line->runs ? "kept" : "-");
 }
 
@@ -192,16 +246,18 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
 
 /* ---- the screen ---- */
 
-static void print_objectives(const struct suite *suite, struct doc *doc)
+/* Without an objective, the verdict rests on a limit that the timeouts imply. The suggested
+ * objective is one that the survived faults meet. */
+static void print_default_limit(const struct standard *standard, struct doc *doc)
 {
-    for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
-        uint32_t met = 0;
-        for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-            met += one->objectives.count && one->objectives.items[i].state == OBJECTIVE_MET;
-        struct text *text = labelled(doc, "Objective");
-        objective_name_text(&suite->cases->objectives.items[i], text);
-        text_add(text, " is met under %u of %u faults.", met, suite->count);
-    }
+    struct default_limits limits = {0};
+    double wait_ms = 0;
+    default_limits_add(&limits, &standard->suite->cases->scenario);
+    for (uint32_t i = 0; i < standard->count; i++)
+        if (standard->rows[i].verdict == STANDARD_SURVIVED)
+            wait_ms = fmax(wait_ms, standard_longest_wait(standard->rows[i].one).value);
+    limits.suggested_ns = round_up((uint64_t)(wait_ms * NS_PER_MS), 1);
+    default_limits_print(limits, doc);
 }
 
 static void print_command(const struct standard_row *row, struct doc *doc)
@@ -209,30 +265,34 @@ static void print_command(const struct standard_row *row, struct doc *doc)
     text_add(doc_command(doc, "Explain", LABEL_COLUMNS), "%s", text_of(&row->command));
 }
 
-/* Prints one command for each cause of the most serious verdict. */
+/* Prints a command for the first causes of the most serious verdict. */
 static void print_commands(const struct standard *standard, struct doc *doc)
 {
+    enum { COMMANDS_MAX = 2 };
     enum standard_verdict worst = 0;
-    uint32_t omitted = 0;
+    uint32_t printed = 0;
+    uint32_t not_survived = 0;
     while (worst < STANDARD_WEAKNESS && !standard_count(standard, worst))
         worst++;
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
-        if (row->verdict == worst && !count_alike(row, standard->rows, row))
-            print_command(row, doc);
-        else
-            omitted += row->verdict < STANDARD_SURVIVED;
+        not_survived += row->verdict < STANDARD_SURVIVED;
+        if (row->verdict != worst || count_alike(row, standard->rows, row) ||
+            printed == COMMANDS_MAX)
+            continue;
+        print_command(row, doc);
+        printed++;
     }
-    if (omitted)
+    if (printed < not_survived)
         doc_print(doc, "Add -v for the reason and the command of each fault.\n");
 }
 
-static void print_details(const struct standard_row *row, struct doc *doc)
+void standard_print_details(const struct standard_row *row, struct doc *doc)
 {
-    doc_print(doc, "\n");
-    text_add(labelled(doc, standard_verdict_name(row->verdict)), "%s%s%s", row->title,
+    text_add(labelled(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
              row->reason.count ? ": " : "", text_of(&row->reason));
     objectives_write(&row->one->objectives, NULL, doc);
+    doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_command(row, doc);
 }
 
@@ -240,21 +300,21 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
 {
     standard_headline(standard, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(standard_light(standard)));
-    for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
-        standard_print_reasons(standard, verdict, doc);
-    print_objectives(standard->suite, doc);
+    standard_print_findings(standard, doc);
     doc_print(doc, "\n");
     standard_print_facts(standard, doc);
-    standard_print_reasons(standard, STANDARD_NOT_TESTED, doc);
     doc_print(doc, "\n");
     standard_print_table(standard, doc);
     if (standard_light(standard) != LIGHT_RED)
-        default_limit_print(&standard->suite->cases->scenario, LIGHT_GREEN, doc);
+        print_default_limit(standard, doc);
     if (!verbose)
         print_commands(standard, doc);
-    for (uint32_t i = 0; verbose && i < standard->count; i++)
-        if (standard->rows[i].one)
-            print_details(&standard->rows[i], doc);
+    for (uint32_t i = 0; verbose && i < standard->count; i++) {
+        if (!standard->rows[i].one)
+            continue;
+        doc_print(doc, "\n");
+        standard_print_details(&standard->rows[i], doc);
+    }
 }
 
 /* ---- JSON ---- */

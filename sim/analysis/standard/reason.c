@@ -114,12 +114,18 @@ static void add_quorum_flaw(const struct starter *cluster, struct text *text)
 
 static void add_replica_flaws(const struct starter *cluster, struct text *text)
 {
+    const struct starter_origin *origin = &cluster->origins[STARTER_REPLICAS];
+    bool is_default = origin->kind == STARTER_FROM_FILE && !origin->line;
     if (cluster->replicas <= cluster->min_isr)
         text_add(next_sentence(text),
                  "With replication factor %" PRIu64 " and min ISR %" PRIu64
                  ", writes stop when one replica is down.",
                  cluster->replicas, cluster->min_isr);
-    if (cluster->offsets_replicas <= cluster->min_isr)
+    if (cluster->replicas <= cluster->min_isr && cluster->brokers > 1 && is_default)
+        text_add(text,
+                 " That factor is Kafka's default; if your topics have another, pass --replicas.");
+    if (cluster->offsets_replicas <= cluster->min_isr &&
+        cluster->origins[STARTER_OFFSETS_REPLICAS].kind != STARTER_ASSUMED)
         text_add(next_sentence(text),
                  "The offsets topic has %s, so consumers cannot commit when one is down.",
                  short_counted(cluster->offsets_replicas, "replica").text);

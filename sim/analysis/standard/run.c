@@ -5,11 +5,10 @@
 #include <string.h>
 
 #include "sim/analysis/standard/parts.h"
+#include "sim/analysis/starter/objectives.h"
 #include "sim/base/interrupt.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
-
-enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
 
 /* ---- the rows ---- */
 
@@ -66,12 +65,13 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct starter_row *fault = &standard->faults[i];
         struct standard_row *row = &standard->rows[i];
-        *row = (struct standard_row){fault->name, fault->title, .verdict = STANDARD_NOT_TESTED};
+        *row = (struct standard_row){fault->name, fault->title, .verdict = STANDARD_NOT_TESTED,
+                                     .cause = fault->why_not};
         if (fault->why_not)
             text_add(&row->reason, "%s", fault->why_not);
         else if (!starter_write(&row->scenario, cluster, fault, STARTER_TO_TEST, error) ||
                  !suite_add_text(suite, fault->name, text_of(&row->scenario),
-                                 cluster->brokers ? KAFKA_SEEDS : RAFT_SEEDS, error))
+                                 starter_table_seeds(cluster), error))
             return false;
     }
     for (uint32_t i = 0, next = 0; i < standard->count; i++)
@@ -93,29 +93,60 @@ static uint64_t reference_seeds(const struct suite_case *one)
     return one->seeds * WANTED_HITS / hits;
 }
 
+/* A row of another cluster, run to tell a weakness of the system from a flaw of this cluster. */
+struct reference {
+    struct settings unchanged;
+    struct text scenario;
+    struct suite suite;
+};
+
+/* Returns the case of the same fault on `cluster`, or NULL if that cluster cannot have it. */
+static const struct suite_case *run_reference(struct reference *reference,
+                                              const struct standard *standard, uint32_t number,
+                                              const struct starter *cluster,
+                                              const struct suite_plan *plan)
+{
+    const struct standard_row *row = &standard->rows[number];
+    struct error error;
+    reference->suite = (struct suite){.program = standard->suite->program,
+                                      .settings = &reference->unchanged,
+                                      .first_seed = row->one->scenario.sweep_first,
+                                      .runs = reference_seeds(row->one)};
+    if (!starter_write(&reference->scenario, cluster, &standard->faults[number], STARTER_TO_TEST,
+                       &error))
+        return NULL;
+    const char *text = text_of(&reference->scenario);
+    if (!standard->changes.count && strcmp(text, text_of(&row->scenario)) == 0)
+        return row->one;
+    if (!suite_add_text(&reference->suite, row->name, text, 0, &error))
+        return NULL;
+    if (!interrupt_signal())
+        suite_run(&reference->suite, plan);
+    return reference->suite.cases;
+}
+
+static void reference_close(struct reference *reference)
+{
+    suite_close(&reference->suite);
+    text_close(&reference->scenario);
+}
+
 static void judge_row(struct standard *standard, uint32_t number, const struct suite_plan *plan)
 {
     struct standard_row *row = &standard->rows[number];
-    if (standard->strict || !standard_may_be_weakness(row->one)) {
-        standard_judge(row, NULL);
-        return;
-    }
     const struct starter sound = starter_reference(standard->cluster);
-    const struct settings unchanged = {0};
-    struct suite reference = {.program = standard->suite->program,
-                              .settings = &unchanged,
-                              .first_seed = row->one->scenario.sweep_first,
-                              .runs = reference_seeds(row->one)};
-    struct text text = {0};
-    struct error error;
-    bool valid = starter_write(&text, &sound, &standard->faults[number], STARTER_TO_TEST, &error) &&
-                 suite_add_text(&reference, row->name, text_of(&text), 0, &error);
-    bool same = !standard->changes.count && strcmp(text_of(&text), text_of(&row->scenario)) == 0;
-    if (valid && !same && !interrupt_signal())
-        suite_run(&reference, plan);
-    standard_judge(row, same ? row->one : valid ? reference.cases : NULL);
-    suite_close(&reference);
-    text_close(&text);
+    struct reference usual = {0};
+    struct reference reshaped = {0};
+    struct standard_references references = {0};
+    if (!standard->strict && standard_may_be_weakness(row->one))
+        references.usual = run_reference(&usual, standard, number, &sound, plan);
+    if (references.usual && starter_lacks_copies(standard->cluster)) {
+        struct starter larger = starter_with_shape(standard->cluster, &sound);
+        references.larger = run_reference(&reshaped, standard, number, &larger, plan);
+    }
+    standard_judge(row, references);
+    reference_close(&usual);
+    reference_close(&reshaped);
 }
 
 static void set_command(struct standard *standard, uint32_t number)
@@ -149,7 +180,10 @@ static void add_figures(struct results_table *table, const struct standard_row *
 void standard_run(struct standard *standard, const struct suite_plan *plan)
 {
     suite_run(standard->suite, plan);
-    standard_settle_objectives(standard->suite);
+    struct objective_answers *answers[STARTER_ROWS_MAX];
+    for (uint32_t i = 0; i < standard->suite->count; i++)
+        answers[i] = &standard->suite->cases[i].objectives;
+    starter_settle_objectives(answers, standard->suite->count);
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->one) {

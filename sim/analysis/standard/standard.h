@@ -23,7 +23,7 @@ struct standard_row {
     /* NULL if the row is not tested. Once it is judged, its `kind` agrees with `verdict`. */
     struct suite_case *one;
     enum standard_verdict verdict;
-    const char *cause;   /* the harm or objective behind the verdict, or NULL */
+    const char *cause;   /* the harm, objective or obstacle behind the verdict, or NULL */
     struct text reason;  /* whole sentences; empty if the cluster survived */
     uint64_t seed;       /* shows what `reason` says; otherwise the first seed */
     struct text command; /* explains that seed; empty if the row is not tested */

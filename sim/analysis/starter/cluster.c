@@ -32,6 +32,24 @@ struct starter starter_reference(const struct starter *given)
     return sound;
 }
 
+bool starter_lacks_copies(const struct starter *given)
+{
+    const struct starter sound = starter_reference(given);
+    return given->nodes < sound.nodes || given->brokers < sound.brokers ||
+           given->replicas < sound.replicas || given->offsets_replicas < sound.offsets_replicas;
+}
+
+struct starter starter_with_shape(const struct starter *given, const struct starter *shape)
+{
+    struct starter reshaped = *given;
+    reshaped.nodes = shape->nodes;
+    reshaped.brokers = shape->brokers;
+    reshaped.replicas = shape->replicas;
+    reshaped.min_isr = shape->min_isr;
+    reshaped.offsets_replicas = shape->offsets_replicas;
+    return reshaped;
+}
+
 static void add_zones(struct text *text, const struct zones *zones)
 {
     for (uint64_t zone = 0; zone < zones->count; zone++)
@@ -73,6 +91,8 @@ size_t starter_facts(const struct starter *given, struct starter_fact facts[STAR
         [STARTER_DISK] = {.name = "disk sync"},
         [STARTER_TIMERS] = {.name = "timers"},
     };
+    if (given->elector && given->origins[STARTER_TIMERS].kind == STARTER_ASSUMED)
+        all[STARTER_TIMERS].name = "other timers";
     if (given->combined)
         all[STARTER_VOTERS].name = "combined controllers";
     add_zones(&all[STARTER_ZONES].value, &given->zones);

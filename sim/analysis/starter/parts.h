@@ -58,7 +58,8 @@ void plan_long_run(struct starter_plan *plan);
 /* Does the scenario state this value, rather than read it from the settings file? */
 static inline bool starter_copies(const struct starter *given, enum starter_property property)
 {
-    return !given->follows || given->origins[property].kind != STARTER_FROM_FILE;
+    const struct starter_origin *origin = &given->origins[property];
+    return !given->follows || origin->kind != STARTER_FROM_FILE || !origin->line;
 }
 
 static inline uint64_t whole_seconds(uint64_t ns)

@@ -221,7 +221,7 @@ static void plan_replace(struct starter_plan *plan)
 
 static const char *needs_peer(const struct starter *given)
 {
-    return given->nodes < 2 ? "needs at least 2 --nodes" : NULL;
+    return given->nodes < 2 ? "needs a second node" : NULL;
 }
 
 const struct starter_fault raft_faults[] = {

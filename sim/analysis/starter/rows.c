@@ -57,6 +57,12 @@ bool starter_find_row(const struct starter *given, const char *name, struct star
                   name, suggest_hint(&nearest).text);
 }
 
+uint64_t starter_table_seeds(const struct starter *given)
+{
+    enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
+    return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
+}
+
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row)
 {

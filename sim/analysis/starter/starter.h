@@ -71,6 +71,10 @@ void starter_add_origin(struct text *text, const struct starter_origin *origin);
 /* Returns the same system with default settings, the default network and a sound shape. Each row
  * that applies to `given` also applies to the result, which has no objectives and no flags. */
 struct starter starter_reference(const struct starter *given);
+/* Has the cluster fewer voters, brokers or replicas than that reference? */
+bool starter_lacks_copies(const struct starter *given);
+/* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
+struct starter starter_with_shape(const struct starter *given, const struct starter *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */
 uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
 
@@ -90,6 +94,8 @@ size_t starter_rows(const struct starter *given, struct starter_row rows[STARTER
 /* Finds the row that --fault names. Refuses an unknown name, and a row that does not apply. */
 bool starter_find_row(const struct starter *given, const char *name, struct starter_row *row,
                       struct error *error);
+/* Returns the default number of seeds per row, for commands that run the whole table. */
+uint64_t starter_table_seeds(const struct starter *given);
 /* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row);

@@ -10,25 +10,25 @@
 /* What came of a scenario, the gravest first: id, name, exit status, what JUnit calls it. An error
  * is no verdict of the scenario's. */
 #define SUITE_KINDS(X)                                                                             \
-    X(REFUSED, "scenario error", 2, "error")                                                       \
-    X(FAULT, "fault of raftsim", 70, "error")                                                      \
-    X(NONDETERMINISTIC, "two runs from one seed", 5, "error")                                      \
-    X(SAFETY, "safety broken", 3, "failure")                                                       \
-    X(LIBRARY, "library failed", 3, "failure")                                                     \
-    X(LIVENESS, "liveness absent", 4, "failure")                                                   \
-    X(OBJECTIVE, "objective missed", 1, "failure")                                                 \
-    X(HARM, "unexpected harm", 1, "failure")                                                       \
-    X(EXPECTATION, "expectation missed", 1, "failure")                                             \
-    X(WORSE, "worse than baseline", 1, "failure")                                                  \
-    X(CHANGED, "behaviour changed", 1, "failure")                                                  \
-    X(UNDECIDED, "undecided", 6, "error")                                                          \
-    X(AMBER, "passed, but with a harm", 0, NULL)                                                   \
-    X(UNCONFIRMED, "passed, objective open", 0, NULL)                                              \
-    X(VETOED, "passed, but not advised", 0, NULL)                                                  \
-    X(AS_EXPECTED, "fails as expected", 0, NULL)                                                   \
-    X(PASSED, "passed", 0, NULL)                                                                   \
-    X(SKIPPED, "skipped", 0, "skipped")                                                            \
-    X(NOT_RUN, "not run", 0, "skipped")
+    X(REFUSED, "scenario error", 2, ERROR)                                                         \
+    X(FAULT, "fault of raftsim", 70, ERROR)                                                        \
+    X(NONDETERMINISTIC, "two runs from one seed", 5, ERROR)                                        \
+    X(SAFETY, "safety broken", 3, FAILURE)                                                         \
+    X(LIBRARY, "library failed", 3, FAILURE)                                                       \
+    X(LIVENESS, "liveness absent", 4, FAILURE)                                                     \
+    X(OBJECTIVE, "objective missed", 1, FAILURE)                                                   \
+    X(HARM, "unexpected harm", 1, FAILURE)                                                         \
+    X(EXPECTATION, "expectation missed", 1, FAILURE)                                               \
+    X(WORSE, "worse than baseline", 1, FAILURE)                                                    \
+    X(CHANGED, "behaviour changed", 1, FAILURE)                                                    \
+    X(UNDECIDED, "undecided", 6, ERROR)                                                            \
+    X(AMBER, "passed, but with a harm", 0, PASSED)                                                 \
+    X(UNCONFIRMED, "passed, objective open", 0, PASSED)                                            \
+    X(VETOED, "passed, but not advised", 0, PASSED)                                                \
+    X(AS_EXPECTED, "fails as expected", 0, PASSED)                                                 \
+    X(PASSED, "passed", 0, PASSED)                                                                 \
+    X(SKIPPED, "skipped", 0, SKIPPED)                                                              \
+    X(NOT_RUN, "not run", 0, SKIPPED)
 
 #define X(id, name, status, junit) SUITE_##id,
 enum suite_kind { SUITE_KINDS(X) SUITE_KIND_COUNT };

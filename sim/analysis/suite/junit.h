@@ -1,19 +1,13 @@
-/* A suite as JUnit's XML, by the schemas of Ant's tasks and of Jenkins' plugin. Each case also has
- * `file` and `line`, which neither schema knows, but by which GitLab and others point at the code.
- */
+/* The results of a suite as a JUnit report. */
 #ifndef SIM_ANALYSIS_SUITE_JUNIT_H
 #define SIM_ANALYSIS_SUITE_JUNIT_H
 
-#include <stdio.h>
-
 #include "sim/analysis/suite/cases.h"
+#include "sim/show/junit.h"
 
-struct junit {
-    const struct suite *suite;
-    const char *timestamp; /* "2026-11-25T15:30:00": when it began, UTC */
-    double elapsed_s;
-};
-
-void junit_write(const struct junit *junit, FILE *out);
+enum junit_outcome suite_kind_outcome(enum suite_kind kind);
+/* Adds the changes made by --set, the answers to objectives, and the harms. */
+void suite_junit_properties(const struct suite *suite, struct junit *junit);
+void suite_junit(const struct suite *suite, struct junit_times times, FILE *out);
 
 #endif

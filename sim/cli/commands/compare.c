@@ -13,6 +13,7 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
+#include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 
 struct compare_flags {
@@ -189,13 +190,13 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
 static struct comparison_request request_of(const struct compare_flags *given,
                                             struct seeds_flag seeds, double usual_tolerance)
 {
-    return (struct comparison_request){.first = seeds.first,
-                                       .last = seeds.last,
-                                       .metrics = &given->metrics.settings,
-                                       .tolerance = given->tolerance < 0 ? usual_tolerance
-                                                                         : given->tolerance,
-                                       .jobs = (uint32_t)given->jobs,
-                                       .for_csv = given->format == SWEEP_CSV};
+    return (struct comparison_request){
+        .first = seeds.first,
+        .last = seeds.last,
+        .metrics = {given->metrics.settings.count, given->metrics.items},
+        .tolerance = given->tolerance < 0 ? usual_tolerance : given->tolerance,
+        .jobs = (uint32_t)given->jobs,
+        .for_csv = given->format == SWEEP_CSV};
 }
 
 /* A gate that lacks only seeds tries once more, unless the user chose them. */
@@ -288,7 +289,7 @@ static int compare(struct compare_report *report, const struct compare_flags *gi
     if (page->folder->path && !draw_wanted(page))
         written = false;
     else if (page->folder->path && given->format == SWEEP_TEXT)
-        print_page_path(page->folder->path);
+        web_print_path(page->folder->path);
     matrix_free(matrix);
     return status_with_files(status_of(report), written);
 }
@@ -404,6 +405,7 @@ static void note_overridden(const struct cluster_flags *given, struct cluster_sh
 {
     const bool overridden[SHAPE_PARTS] = {[SHAPE_VOTERS] = given->nodes > 0,
                                           [SHAPE_BROKERS] = given->brokers > 0,
+                                          [SHAPE_REPLICAS] = given->replicas > 0,
                                           [SHAPE_ZONES] = given->zones != NULL};
     for (int part = 0; part < SHAPE_PARTS; part++) {
         const struct shape_fact *fact = &shape->facts[part];
@@ -427,6 +429,10 @@ static int compare_preset(const char *program, const struct compare_flags *given
         all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
         ok = cluster_describe(cluster, &given->cluster, all.files[side], &given->both.settings,
                               &error);
+        if (!ok && side == 0) { /* scripts/ci/raftsim-check looks for these words */
+            const struct error why = error;
+            refuse(&error, "cannot simulate the old settings: %.400s", why.text);
+        }
         note_overridden(&given->cluster, &cluster->found.shape);
         cluster->starter.other = &clusters[!side].starter;
         all.clusters[side] = &cluster->starter;

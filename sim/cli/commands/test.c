@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/standard/files.h"
 #include "sim/analysis/standard/print.h"
 #include "sim/analysis/standard/run.h"
 #include "sim/analysis/suite/junit.h"
@@ -25,6 +26,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
+#include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 
 enum { WORKERS_MAX = 1024, NAME_COLUMNS = 30 };
@@ -75,7 +77,7 @@ static const struct flag flags[] = {
      take_tolerance, .offset = AT(tolerance)},
     {"junit", "FILE", "also write a JUnit XML report", take_output, .offset = AT(junit)},
     FLAG_SUMMARY(AT(summary)),
-    {"out", "DIR", "also write DIR/index.html, with plots of the failures", take_folder,
+    {"out", "DIR", "also write DIR/index.html, with playable runs", take_folder,
      .offset = AT(folder)},
     {"format", "NAME", "text (the default), or table, json or csv with one row per scenario",
      take_format, .offset = AT(format)},
@@ -219,21 +221,26 @@ static bool open_files(struct session *session, struct error *error)
            (!given->summary || file_out_open(&session->summary, given->summary, error));
 }
 
+static struct junit_times times_of(const struct session *session)
+{
+    return (struct junit_times){session->timestamp, wall_s() - session->began_s};
+}
+
+static bool keep_files(struct session *session, struct error *error)
+{
+    return (!session->junit.stream || file_out_keep(&session->junit, error)) &&
+           (!session->summary.stream || file_out_keep(&session->summary, error));
+}
+
 static bool write_files(struct session *session, struct overview *overview,
                         const struct suite_end *end, struct error *error)
 {
-    struct junit junit = {overview->suite, session->timestamp, end->elapsed_s};
-    if (session->junit.stream) {
-        junit_write(&junit, session->junit.stream);
-        if (!file_out_keep(&session->junit, error))
-            return false;
-    }
-    if (session->summary.stream) {
+    if (session->junit.stream)
+        suite_junit(overview->suite, times_of(session), session->junit.stream);
+    if (session->summary.stream)
         suite_markdown(overview, end, session->summary.stream);
-        if (!file_out_keep(&session->summary, error))
-            return false;
-    }
-    return !session->folder.path || overview_write(overview, &session->folder, error);
+    return keep_files(session, error) &&
+           (!session->folder.path || overview_write(overview, &session->folder, error));
 }
 
 static void print_end(const struct overview *overview, const struct suite_end *end,
@@ -271,7 +278,10 @@ static int open_outputs(struct session *session)
 {
     struct error error;
     session->folder.path = session->given->folder.path;
-    overview_declare_files(&session->folder);
+    if (session->given->cluster.preset)
+        standard_declare_files(&session->folder);
+    else
+        overview_declare_files(&session->folder);
     int status = check_output_folder(&session->folder, &session->given->folder);
     if (status != STATUS_HELD)
         return status;
@@ -380,7 +390,17 @@ static int run_faults(struct session *session)
     standard_run(standard, &plan);
     progress_end(&session->progress);
     print_faults(standard, session->given);
-    return exit_status(standard->suite, interrupt_signal(), true, &error);
+    if (session->junit.stream)
+        standard_write_junit(standard, times_of(session), session->junit.stream);
+    if (session->summary.stream)
+        standard_write_markdown(standard, session->summary.stream);
+    bool written = keep_files(session, &error);
+    bool drawn =
+        !written || !session->folder.path || standard_write_page(standard, &session->folder);
+    if (written && drawn && session->folder.path && session->given->format <= FORMAT_TABLE)
+        web_print_path(session->folder.path);
+    return status_with_files(exit_status(standard->suite, interrupt_signal(), written, &error),
+                             drawn);
 }
 
 static bool check_preset_flags(const struct test_flags *given, int operands, struct error *error)

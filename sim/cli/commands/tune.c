@@ -11,6 +11,7 @@
 #include "sim/base/quantity.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
@@ -136,7 +137,7 @@ static int print_result(const struct tune_report *report, const struct tune_flag
     }
     bool drawn = !page->folder->path || draw_wanted(page);
     if (page->folder->path && drawn && !given->json)
-        print_page_path(page->folder->path);
+        web_print_path(page->folder->path);
     return status_with_files(status_of(report->tune), drawn);
 }
 

@@ -17,6 +17,8 @@ struct shape_fact mention_fact(const struct mention *mention, uint32_t value)
     struct shape_fact fact = {.state = SHAPE_STATED, .value = value, .line = mention->line};
     escape_into(fact.key, sizeof fact.key, mention->word);
     fact.hash = name_hash(mention->value ? mention->value : "");
+    for (const struct entry *item = mention->items; item; item = item->next)
+        fact.hash += name_hash(word_of(item));
     return fact;
 }
 
@@ -26,6 +28,7 @@ struct shape_fact fact_unreadable(struct shape_fact fact, const char *format, ..
     va_start(arguments, format);
     vsnprintf(fact.why, sizeof fact.why, format, arguments);
     va_end(arguments);
+    fact.hash += name_hash(fact.why);
     fact.state = SHAPE_UNREADABLE;
     fact.value = 0;
     return fact;
@@ -141,11 +144,15 @@ static void agree(struct shape_fact *fact, struct shape_fact next)
         *fact = contradiction(*fact, next);
 }
 
+enum { ALL_SERVERS, ONLY_VOTERS };
+
 /* What the clues of each kind say together. */
 struct evidence {
     struct shape_fact members, expected, join, doubt, roles, zones;
-    struct map joined, zone_sizes;
-    uint32_t zoned, largest_zone; /* numbers of servers */
+    struct map joined;
+    struct map voting;                         /* the containers that have the controller role */
+    struct map zone_sizes;                     /* by zone, and ALL_SERVERS or ONLY_VOTERS */
+    uint32_t zoned, largest_zone, most_voters; /* numbers of servers */
     const struct clue *cluster;
     bool has_server, lists_differ;
 };
@@ -163,15 +170,28 @@ static void take_members(const struct outline_walk *walk, const struct clue *clu
     map_close(&members);
 }
 
-static void take_zone(const struct outline_walk *walk, const struct mention *mention,
+static uint64_t container_of(const struct outline_walk *walk, const struct mention *mention)
+{
+    const struct owner *owner = owners_nearest(&walk->owners, mention->owner, OWNER_PROGRAM);
+    return owner ? (uint64_t)(owner - walk->owners.items) : 0;
+}
+
+static void take_zone(const struct outline_walk *walk, const struct clue *clue,
                       struct evidence *evidence)
 {
-    if (!mention->value || strchr(mention->value, '$')) {
+    const struct mention *mention = &clue->mention;
+    if (clue->key->note) {
+        evidence->zones = fact_unreadable(mention_fact(mention, 0), "%s", clue->key->note);
+    } else if (!mention->value || strchr(mention->value, '$')) {
         evidence->zones = not_literal(walk, mention);
     } else if (*mention->value && evidence->zones.state != SHAPE_UNREADABLE) {
-        uint64_t size = ++*map_put(&evidence->zone_sizes, name_hash(mention->value), 0, 0);
+        uint64_t zone = name_hash(mention->value);
+        uint64_t size = ++*map_put(&evidence->zone_sizes, zone, ALL_SERVERS, 0);
+        uint64_t voters = *map_put(&evidence->zone_sizes, zone, ONLY_VOTERS, 0) +=
+            map_find(&evidence->voting, container_of(walk, mention), 0) != NULL;
         evidence->largest_zone = (uint32_t)max_u64(evidence->largest_zone, size);
-        evidence->zones = mention_fact(mention, (uint32_t)evidence->zone_sizes.count);
+        evidence->most_voters = (uint32_t)max_u64(evidence->most_voters, voters);
+        evidence->zones = mention_fact(mention, (uint32_t)evidence->zone_sizes.count / 2);
         evidence->zoned++;
     }
 }
@@ -202,7 +222,7 @@ static void take_clue(const struct outline_walk *walk, const struct clue *clue,
         agree(&evidence->roles, mention_fact(mention, mention_roles(mention)));
         break;
     case CLUE_ZONE:
-        take_zone(walk, mention, evidence);
+        take_zone(walk, clue, evidence);
         break;
     case CLUE_CLUSTER:
         if (mention->value && !evidence->cluster)
@@ -269,8 +289,12 @@ static void set_brokers(const struct evidence *evidence, const struct server_cou
         at_least(facts[SHAPE_COMBINED].value && voters->value ? *voters : servers->brokers);
 }
 
-static struct shape_fact zones_of(const struct evidence *evidence, const struct shape_fact *servers)
+/* A scenario spreads servers and voters evenly, so any other layout cannot be simulated. */
+static struct shape_fact zones_of(const struct evidence *evidence, const struct shape_fact *facts)
 {
+    const struct shape_fact *servers =
+        &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS];
+    uint32_t voters = facts[SHAPE_VOTERS].value;
     struct shape_fact zones = evidence->zones;
     if (zones.state != SHAPE_STATED)
         return zones;
@@ -279,6 +303,9 @@ static struct shape_fact zones_of(const struct evidence *evidence, const struct 
     if ((evidence->largest_zone - 1) * zones.value >= evidence->zoned)
         return fact_unreadable(zones, "puts %u of %u servers into one zone", evidence->largest_zone,
                                evidence->zoned);
+    if (evidence->most_voters > 1 && (evidence->most_voters - 1) * zones.value >= voters)
+        return fact_unreadable(zones, "puts %u of %u controllers into one zone",
+                               evidence->most_voters, voters);
     return zones;
 }
 
@@ -286,6 +313,12 @@ void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct clust
 {
     struct evidence evidence = {0};
     struct shape_fact *facts = shape->facts;
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        if (!clue->is_ignored && clue->key->kind == CLUE_ROLES &&
+            mention_roles(&clue->mention) & SERVER_VOTES)
+            map_put(&evidence.voting, container_of(walk, &clue->mention), 0, 0);
+    }
     for (size_t i = 0; i < walk->clue_count; i++)
         if (!walk->clues[i].is_ignored)
             take_clue(walk, &walk->clues[i], &evidence, shape);
@@ -293,8 +326,7 @@ void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct clust
     if (!facts[SHAPE_VOTERS].state)
         facts[SHAPE_VOTERS] = voters_of(&evidence, &servers);
     set_brokers(&evidence, &servers, facts);
-    facts[SHAPE_ZONES] =
-        zones_of(&evidence, &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS]);
+    facts[SHAPE_ZONES] = zones_of(&evidence, facts);
     /* A controller's file does not show what the brokers' files set. */
     is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
@@ -305,5 +337,6 @@ void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct clust
         }
     }
     map_close(&evidence.joined);
+    map_close(&evidence.voting);
     map_close(&evidence.zone_sizes);
 }

@@ -11,6 +11,7 @@
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/words.h"
 
 enum { UNUSED_SHOWN = 20 };
 
@@ -307,7 +308,12 @@ static bool is_ignored(const struct judge *judge, const struct clue *clue)
     if (clue->key->kind == CLUE_ROLES && mention->form == FORM_VARIABLE &&
         kinship_of_prefix(walk, mention) == KIN_OURS)
         return owners_nearest(&walk->owners, mention->owner, OWNER_PROSE) != NULL;
-    return why_unused(judge, mention, &(struct wanted){.name = clue->key->name}).given ||
+    struct mention outside = *mention;
+    const struct owner *owners = walk->owners.items;
+    while (clue->key->within && outside.owner && owners[outside.owner].kind == OWNER_SECTION &&
+           is_one_of(clue->key->within, owners[outside.owner].name))
+        outside.owner = owners[outside.owner].parent;
+    return why_unused(judge, &outside, &(struct wanted){.name = clue->key->name}).given ||
            owners_nearest(&walk->owners, mention->owner, OWNER_TOPIC);
 }
 
@@ -330,6 +336,14 @@ static bool is_source_of_fact(const struct cluster_shape *shape, const struct me
     return false;
 }
 
+/* Limits on what is kept on disk do not affect availability, so they must not stop a gate. */
+static bool is_housekeeping(const char *name)
+{
+    size_t prefix;
+    return has_word(name, "retention history token") ||
+           ends_in_name(name, strlen(name), "max-snapshots", &prefix);
+}
+
 /* Settings of the system that raftsim does not simulate; each once, though every node has it. */
 static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *walk)
 {
@@ -342,7 +356,8 @@ static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *
             map_find(&of_shape, name_hash(mention->word), mention->owner) ||
             is_source_of_fact(&lookup->shape, mention))
             continue;
-        shape_leave_out(&lookup->shape, mention->word, mention->value, mention->line);
+        if (!is_housekeeping(mention->word))
+            shape_leave_out(&lookup->shape, mention->word, mention->value, mention->line);
         if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
             lookup_leave_out(lookup, mention->word, mention->line, "");
     }
@@ -401,6 +416,27 @@ static uint32_t find_defaults_mark(struct excerpt file)
     return 0;
 }
 
+/* Does the file hold all settings of its servers? It does if it is the system's own file, or if it
+ * configures containers by variables and refers to no other source. */
+static bool is_whole(const struct outline_walk *walk, enum syntax syntax, const char *text)
+{
+    static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
+    if (strstr(text, "{{"))
+        return false;
+    if (walk->any_own_file)
+        return syntax == walk->program->syntax;
+    for (size_t i = 0; i < countof(references); i++)
+        if (strstr(text, references[i]))
+            return false;
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        if (clue->key->kind == CLUE_ROLES && clue->mention.form == FORM_VARIABLE &&
+            owners_nearest(&walk->owners, clue->mention.owner, OWNER_PROGRAM))
+            return true;
+    }
+    return false;
+}
+
 bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);
@@ -423,8 +459,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
     struct judge judge = {.lookup = lookup, .walk = &walk, .error = error};
-    bool is_whole = walk.any_own_file && syntax == lookup->program->syntax && !strstr(text, "{{");
-    ok = ok && judge_mentions(&judge, is_whole);
+    ok = ok && judge_mentions(&judge, is_whole(&walk, syntax, text));
     map_close(&judge.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,

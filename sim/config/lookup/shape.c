@@ -1,10 +1,12 @@
 #include "sim/config/lookup/shape.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/escape.h"
 #include "sim/base/quantity.h"
+#include "sim/config/lookup/names.h"
 
 static const char *const part_names[SHAPE_PARTS] = {
     "voters", "brokers", "roles", "zones", "replicas", "min ISR", "offsets replicas"};
@@ -52,38 +54,68 @@ void shape_add_facts(const struct cluster_shape *shape, struct text *text)
     }
 }
 
+/* ---- settings that are not simulated ---- */
+
 static const struct unsimulated_setting *find(const struct cluster_shape *shape, const char *key)
 {
-    for (uint32_t i = 0; shape && i < shape->unsimulated_count; i++)
+    for (uint32_t i = 0; i < shape->unsimulated_count; i++)
         if (strcmp(shape->unsimulated[i].key, key) == 0)
             return &shape->unsimulated[i];
     return NULL;
 }
 
-void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value, uint32_t line)
+static bool counts_copies(const char *key, const char *value)
 {
-    struct unsimulated_setting setting = {.line = line, .hash = name_hash(value ? value : "")};
-    escape_into(setting.key, sizeof setting.key, key);
-    escape_into(setting.value, sizeof setting.value, value ? value : "set");
-    /* The last place stands for all settings that do not fit. */
-    if (!find(shape, setting.key) && shape->unsimulated_count >= UNSIMULATED_MAX - 1) {
-        snprintf(setting.key, sizeof setting.key, "other settings");
-        *setting.value = '\0';
-        setting.hash += name_hash(key);
-    }
-    const struct unsimulated_setting *known = find(shape, setting.key);
-    if (!known)
-        shape->unsimulated[shape->unsimulated_count++] = setting;
-    else if (known->hash != setting.hash)
-        shape->unsimulated[known - shape->unsimulated].hash += setting.hash;
+    enum { DIGITS_MAX = 5 };
+    size_t prefix;
+    size_t size = strlen(key);
+    return value && *value && !value[strspn(value, "0123456789")] && strlen(value) <= DIGITS_MAX &&
+           !ends_in_name(key, size, "min.insync.replicas", &prefix) &&
+           (ends_in_name(key, size, "replicas", &prefix) ||
+            ends_in_name(key, size, "replica.count", &prefix) ||
+            ends_in_name(key, size, "replication.factor", &prefix));
 }
 
-static void add_difference(const struct unsimulated_setting *a, const struct unsimulated_setting *b,
-                           uint32_t position, struct text *text)
+void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value, uint32_t line)
 {
-    text_add(text, "%s%s", position ? ", " : "", a ? a->key : b->key);
-    if (!a || !b || strcmp(a->value, b->value) != 0)
-        text_add(text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
+    enum { SAFE_COPIES = 3 };
+    struct unsimulated_setting first = {.line = line, .counts_copies = true};
+    uint64_t hash = name_hash(value ? value : "");
+    bool is_copies = counts_copies(key, value);
+    escape_into(first.key, sizeof first.key, key);
+    escape_into(first.value, sizeof first.value, value ? value : "set");
+    /* The last place stands for all settings that do not fit. */
+    if (!find(shape, first.key) && shape->unsimulated_count >= UNSIMULATED_MAX - 1) {
+        snprintf(first.key, sizeof first.key, "other settings");
+        *first.value = '\0';
+        hash += name_hash(key);
+        is_copies = false;
+    }
+    if (!find(shape, first.key))
+        shape->unsimulated[shape->unsimulated_count++] = first;
+    struct unsimulated_setting *setting =
+        &shape->unsimulated[find(shape, first.key) - shape->unsimulated];
+    uint64_t copies = is_copies ? strtoull(value, NULL, 10) : 0;
+    setting->count++;
+    setting->hash += hash;
+    setting->counts_copies &= is_copies;
+    setting->copies += copies;
+    setting->shortfall += SAFE_COPIES - min_u64(copies, SAFE_COPIES);
+}
+
+/* ---- two files ---- */
+
+struct shape_pair {
+    const struct cluster_shape *a, *b;
+    enum shape_comparison comparison;
+    struct text *text;
+    uint32_t count;
+};
+
+static struct text *next_difference(struct shape_pair *pair)
+{
+    text_add(pair->text, "%s", pair->count++ ? ", " : "");
+    return pair->text;
 }
 
 static bool is_unsimulated(const struct shape_fact *fact)
@@ -98,29 +130,89 @@ static bool facts_differ(const struct shape_fact *a, const struct shape_fact *b)
     return a->value != b->value || !a->state != !b->state;
 }
 
-uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
-                               struct text *text)
+static void compare_facts(struct shape_pair *pair, size_t part)
 {
-    static const struct shape_fact none;
-    uint32_t count = 0;
-    for (size_t part = 0; part < SHAPE_PARTS; part++) {
-        const struct shape_fact *old = a ? &a->facts[part] : &none;
-        const struct shape_fact *new = b ? &b->facts[part] : &none;
-        if (!(is_unsimulated(old) || is_unsimulated(new)) || !facts_differ(old, new))
-            continue;
-        text_add(text, "%s%s (", count++ ? ", " : "", part_names[part]);
-        add_state(part, old, text);
-        text_add(text, " to ");
-        add_state(part, new, text);
-        text_add(text, ")");
-    }
-    for (uint32_t i = 0; a && i < a->unsimulated_count; i++) {
-        const struct unsimulated_setting *other = find(b, a->unsimulated[i].key);
-        if (!other || other->hash != a->unsimulated[i].hash)
-            add_difference(&a->unsimulated[i], other, count++, text);
-    }
-    for (uint32_t i = 0; b && i < b->unsimulated_count; i++)
+    const struct shape_fact *old = &pair->a->facts[part];
+    const struct shape_fact *new = &pair->b->facts[part];
+    /* An assumption replaces a removed value, and may equal it by chance. */
+    bool is_removed = old->state == SHAPE_STATED && !new->state;
+    bool grows = old->value && new->state == SHAPE_AT_LEAST &&new->value > old->value;
+    if (!(is_unsimulated(old) || is_unsimulated(new) || is_removed) || !facts_differ(old, new) ||
+        (grows && pair->comparison == SHAPE_RISKS_ONLY))
+        return;
+    struct text *text = next_difference(pair);
+    text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
+    add_state(part, old, text);
+    text_add(text, " to ");
+    add_state(part, new, text);
+    text_add(text, ")");
+}
+
+static uint64_t server_count(const struct cluster_shape *shape, enum shape_part part)
+{
+    return shape->facts[part].state == SHAPE_STATED ? shape->facts[part].value : 0;
+}
+
+/* A file that repeats a setting for each server repeats it more often when it gains servers. */
+static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
+                            const struct unsimulated_setting *b)
+{
+    if (!a || !b || a->hash * b->count != b->hash * a->count)
+        return true;
+    bool scales = a->count == b->count;
+    for (enum shape_part part = SHAPE_VOTERS; part <= SHAPE_BROKERS; part++)
+        scales |= server_count(pair->a, part) &&
+                  a->count * server_count(pair->b, part) == b->count * server_count(pair->a, part);
+    return !scales;
+}
+
+static bool only_adds_copies(const struct unsimulated_setting *a,
+                             const struct unsimulated_setting *b)
+{
+    if (!b || !b->counts_copies || (a && !a->counts_copies))
+        return false;
+    return a ? b->shortfall <= a->shortfall && b->copies >= a->copies : !b->shortfall;
+}
+
+/* A min ISR of 2 is safe if every topic in the file has three replicas. */
+static bool raises_min_isr_safely(const struct shape_pair *pair,
+                                  const struct unsimulated_setting *a,
+                                  const struct unsimulated_setting *b)
+{
+    size_t prefix;
+    for (uint32_t i = 0; i < pair->b->unsimulated_count; i++)
+        if (pair->b->unsimulated[i].counts_copies && pair->b->unsimulated[i].shortfall)
+            return false;
+    return b && ends_in_name(b->key, strlen(b->key), "min.isr", &prefix) &&
+           b->hash == b->count * name_hash("2") && (!a || a->hash == a->count * name_hash("1"));
+}
+
+static void compare_settings(struct shape_pair *pair, const char *key)
+{
+    const struct unsimulated_setting *a = find(pair->a, key);
+    const struct unsimulated_setting *b = find(pair->b, key);
+    if (!settings_differ(pair, a, b) ||
+        (pair->comparison == SHAPE_RISKS_ONLY &&
+         (only_adds_copies(a, b) || raises_min_isr_safely(pair, a, b))))
+        return;
+    struct text *text = next_difference(pair);
+    text_add(text, "%s", key);
+    if (!a || !b || strcmp(a->value, b->value) != 0)
+        text_add(text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
+    if (b && b->line && b->count == 1)
+        text_add(text, " on line %u", b->line);
+}
+
+uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
+                               enum shape_comparison comparison, struct text *text)
+{
+    struct shape_pair pair = {a, b, comparison, text, 0};
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
+        compare_facts(&pair, part);
+    for (uint32_t i = 0; i < a->unsimulated_count; i++)
+        compare_settings(&pair, a->unsimulated[i].key);
+    for (uint32_t i = 0; i < b->unsimulated_count; i++)
         if (!find(a, b->unsimulated[i].key))
-            add_difference(NULL, &b->unsimulated[i], count++, text);
-    return count;
+            compare_settings(&pair, b->unsimulated[i].key);
+    return pair.count;
 }

@@ -42,7 +42,12 @@ enum { UNSIMULATED_MAX = 64 };
 struct unsimulated_setting {
     char key[80], value[80]; /* long ones are shortened */
     uint32_t line;
-    uint64_t hash; /* of all values that the file gives to the key */
+    uint32_t count; /* how often the file sets the key */
+    uint64_t hash;  /* the sum of the hashes of those values */
+    /* For a key that counts replicas: the sum of its values, and how far they fall short of three.
+     */
+    bool counts_copies;
+    uint64_t copies, shortfall;
 };
 
 struct cluster_shape {
@@ -64,10 +69,14 @@ void shape_add_facts(const struct cluster_shape *shape, struct text *text);
 /* Notes a setting that is not simulated. `value` may be NULL. */
 void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value,
                      uint32_t line);
+
+enum shape_comparison {
+    SHAPE_ANY_DIFFERENCE,
+    SHAPE_RISKS_ONLY /* leaves out numbers of servers and replicas that only grow */
+};
 /* Adds the unsimulated facts and settings in which two files differ, as in
- * "replica.fetch.wait.max.ms (500 to 900), quorum-read (not set to true)", and returns their
- * number. Either shape may be NULL. */
+ * "replica.fetch.wait.max.ms (500 to 900) on line 7", and returns their number. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
-                               struct text *text);
+                               enum shape_comparison comparison, struct text *text);
 
 #endif

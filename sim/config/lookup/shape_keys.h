@@ -27,7 +27,10 @@ struct shape_key {
      * that kind. A path omits "spec", "values" and the system's name. NULL: wherever settings
      * count. */
     const char *paths;
-    const char *note; /* CLUE_MEMBERS: shown if the list has fewer than three members */
+    const char *within; /* a section of the system's own that holds the key, or NULL */
+    /* CLUE_MEMBERS: shown if the list has fewer than three members. CLUE_ZONE: why the value is
+     * not the name of a zone. */
+    const char *note;
     /* CLUE_NUMBER: */
     enum shape_part part;
     uint32_t by_default;

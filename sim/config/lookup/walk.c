@@ -93,9 +93,10 @@ static bool identify(const struct outline_walk *walk, const char *word, size_t s
 /* Does it seem to change elections, by its name and a number, a time or a switch as its value? */
 static bool seems_relevant(const struct mention *mention)
 {
-    static const char *const stems[] = {"elect",     "heart",      "vote",           "raft",
-                                        "quorum",    "snapshot",   "broker.session", "replica",
-                                        "rebalance", "controlled", "lease",          "offsets"};
+    static const char *const stems[] = {
+        "elect",          "heart",   "vote",      "raft",        "quorum",      "snapshot",
+        "broker.session", "replica", "rebalance", "controlled",  "lease",       "offsets",
+        "fsync",          "min.isr", "min_isr",   "new-cluster", "new_cluster", "reconfig"};
     char lower[WORD_MAX + 1] = "";
     bool time;
     double number;

@@ -1,5 +1,7 @@
 #include "sim/observe/measure/coordinator_wait.h"
 
+#include "sim/cluster/stream.h"
+
 /* A coordinator that cannot write still answers heartbeats between the commits that time out.
  * Waits that follow each other so closely are one outage. */
 static void add_answered(struct intervals *all, struct interval wait)
@@ -9,8 +11,6 @@ static void add_answered(struct intervals *all, struct interval wait)
     all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
     all->items[all->count++] = wait;
 }
-
-#include "sim/cluster/stream.h"
 
 void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
 {

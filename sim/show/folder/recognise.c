@@ -48,6 +48,7 @@ static const struct {
     {".csv", "*,verdict,light,change,failover.cause,runs,convergence.p50_ms,*"},
     {".json", "{\n\t\"schema\":\t\"raftsim-study/1\",\n*"},
     {".json", "{\n\t\"schema\":\t\"raftsim-test/1\",\n*"},
+    {".json", "{\n\t\"schema\":\t\"raftsim-faults/1\",\n*"},
     {".tsv", "unix_time\trun_time\tevent\taction\tnodes\tlinks\n*"},
 };
 

@@ -57,6 +57,14 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
     return ok;
 }
 
+void web_print_path(const char *folder)
+{
+    struct text path = {0};
+    text_escape(&path, folder);
+    printf("\nOpen %s/index.html\n", text_of(&path));
+    text_close(&path);
+}
+
 bool web_write_table(const char *folder, const struct results_table *table, cJSON *tree,
                      struct error *error)
 {

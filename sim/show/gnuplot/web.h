@@ -19,6 +19,8 @@ struct web_page {
 };
 /* Writes the page around `body`, and frees what that holds. False: `error` names the file. */
 bool web_write(const struct web_page *page, struct doc *body, struct error *error);
+/* Tells the user on stdout where the page of this folder is. */
+void web_print_path(const char *folder);
 
 /* Writes results.csv and results.json into a page's folder, and frees the tree. */
 bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *tree,

@@ -1,0 +1,132 @@
+/* Bar charts with a lane for each fault: the clients' longest wait, and each objective. */
+#include "sim/analysis/compare/limit_charts.h"
+#include "sim/analysis/standard/parts.h"
+#include "sim/show/objectives.h"
+
+#define WAITS_NAME "waits"
+#define OBJECTIVE_NAME "objective-%u"
+
+struct canvas {
+    const struct standard *standard;
+    const char *folder;
+    struct doc *page;
+    struct error *error;
+};
+
+void standard_declare_charts(struct out_folder *folder)
+{
+    draw_file_names(&folder->declared, WAITS_NAME);
+    for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
+        draw_file_names(&folder->declared, OBJECTIVE_NAME, i);
+}
+
+static struct diagram lanes_of(const struct standard *standard, struct axis x)
+{
+    enum { LANE_PIXELS = 36 };
+    const struct suite *suite = standard->suite;
+    struct diagram diagram = {.x = x,
+                              .y = {.label = "", .lanes = true, .to = suite->count},
+                              .height = suite->count * LANE_PIXELS};
+    text_add(&diagram.y.ticks, "'' 0");
+    text_add(&diagram.note, "%s, %s per fault", standard->cluster->preset->name,
+             short_counted(suite->cases->seeds, "run").text);
+    return diagram;
+}
+
+struct bar {
+    struct value value;
+    const char *value_text;
+    enum light light;
+    const char *meaning; /* of the colour, for the key */
+};
+
+static void add_bar(struct diagram *diagram, const struct standard *standard,
+                    const struct standard_row *row, struct bar bar)
+{
+    static const enum colour colours[] = {
+        [LIGHT_GREEN] = GREEN, [LIGHT_AMBER] = ORANGE, [LIGHT_RED] = VERMILION};
+    bool in_key = false;
+    for (size_t i = 0; i < diagram->count; i++)
+        in_key |= diagram->series[i].name && diagram->series[i].colour == colours[bar.light];
+    if (!in_key)
+        diagram_add(diagram, SERIES_BOXES, colours[bar.light], bar.meaning);
+    struct text words = {0};
+    text_add(&words, "%s: %s", row->title, bar.value_text);
+    bar_add(diagram, diagram->y.to - (double)(row->one - standard->suite->cases), bar.value,
+            colours[bar.light], text_of(&words));
+    text_close(&words);
+}
+
+/* Closes the diagram. */
+static enum drawn draw(const struct canvas *canvas, struct diagram *diagram, const char *name,
+                       const char *caption)
+{
+    diagram->x.to = diagram->x.to > 0 ? diagram->x.to * 1.06 : 1;
+    enum drawn drawn = diagram_draw(diagram, canvas->folder, name, canvas->error);
+    web_figure(canvas->page,
+               &(struct web_figure){canvas->folder, name, text_of(&diagram->title), caption});
+    diagram_close(diagram);
+    return drawn;
+}
+
+static enum drawn draw_waits(const struct canvas *canvas)
+{
+    static const char *const meanings[] = {
+        [LIGHT_GREEN] = "survived", [LIGHT_AMBER] = "weakness", [LIGHT_RED] = "did not pass"};
+    const struct standard *standard = canvas->standard;
+    struct diagram diagram = lanes_of(standard, (struct axis){.label = "wait", .time = true});
+    text_add(&diagram.title, "Longest wait of a client");
+    for (uint32_t i = 0; i < standard->count; i++) {
+        const struct standard_row *row = &standard->rows[i];
+        if (!row->one)
+            continue;
+        struct table_figure wait = standard_longest_wait(row->one);
+        enum light light = standard->table.rows[i].light;
+        add_bar(&diagram, standard, row,
+                (struct bar){{.known = wait.known, .number = wait.value},
+                             figure_text(wait, true).text,
+                             light,
+                             meanings[light]});
+    }
+    return draw(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
+}
+
+static enum drawn draw_objective(const struct canvas *canvas, uint32_t position)
+{
+    static const enum light lights[] = {[OBJECTIVE_MET] = LIGHT_GREEN,
+                                        [OBJECTIVE_UNDECIDED] = LIGHT_AMBER,
+                                        [OBJECTIVE_MISSED] = LIGHT_RED};
+    const struct standard *standard = canvas->standard;
+    const struct objective_answer *first = &standard->suite->cases->objectives.items[position];
+    const struct bound *limit = first->limit;
+    struct diagram diagram = lanes_of(
+        standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
+    objective_name_text(first, &diagram.title);
+    for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
+         row++) {
+        if (!row->one || position >= row->one->objectives.count)
+            continue;
+        const struct objective_answer *answer = &row->one->objectives.items[position];
+        add_bar(&diagram, standard, row,
+                (struct bar){answer->value, answer->value_text, lights[answer->state],
+                             objective_state_name(answer->state)});
+    }
+    diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
+    char name[32];
+    snprintf(name, sizeof name, OBJECTIVE_NAME, position + 1);
+    return draw(canvas, &diagram, name, "The vertical line is the objective's limit.");
+}
+
+enum drawn standard_draw_charts(const struct standard *standard, const char *folder,
+                                struct doc *page, struct error *error)
+{
+    const struct canvas canvas = {standard, folder, page, error};
+    enum drawn drawn = DRAWN;
+    doc_print(page, "<div class=\"figures\">\n");
+    for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard->suite->cases->objectives.count; i++)
+        drawn = draw_objective(&canvas, i);
+    if (drawn != DRAWN_FAILED)
+        drawn = draw_waits(&canvas);
+    doc_print(page, "</div>\n");
+    return drawn;
+}

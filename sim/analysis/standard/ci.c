@@ -1,0 +1,69 @@
+/* The results of the standard faults for CI systems: Markdown and JUnit. */
+#include <stdlib.h>
+
+#include "sim/analysis/standard/files.h"
+#include "sim/analysis/standard/print.h"
+#include "sim/analysis/suite/junit.h"
+#include "sim/base/markdown.h"
+#include "sim/show/comment.h"
+
+void standard_write_markdown(const struct standard *standard, FILE *out)
+{
+    struct doc doc = {.format = DOC_MARKDOWN};
+    struct text headline = {0};
+    standard_headline(standard, &headline);
+    doc_print(&doc, "## raftsim: %s\n\n**", standard->cluster->preset->name);
+    markdown_cell(doc_text(&doc), text_of(&headline));
+    doc_print(&doc, "**\n");
+    text_close(&headline);
+    standard_print_findings(standard, &doc);
+    standard_print_facts(standard, &doc);
+    standard_print_table(standard, &doc);
+    if (standard_light(standard) != LIGHT_GREEN) {
+        comment_fold(&doc, "Details");
+        for (uint32_t i = 0; i < standard->count; i++)
+            if (standard->rows[i].verdict < STANDARD_SURVIVED)
+                standard_print_details(&standard->rows[i], &doc);
+        comment_fold_end(&doc);
+    }
+    doc_write(&doc, out);
+}
+
+static void add_case(const struct standard *standard, const struct standard_row *row,
+                     struct junit *junit)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    struct text class = {0};
+    const char *file = standard->cluster->file;
+    if (row->one)
+        standard_print_details(row, &doc);
+    char *detail = doc_take(&doc);
+    text_add(&class, "faults.%s", standard->cluster->preset->name);
+    junit_add_case(junit,
+                   &(struct junit_case){.class = text_of(&class),
+                                        .name = row->name,
+                                        .file = file ? file : standard->cluster->preset->name,
+                                        .line = 1,
+                                        .work_ns = row->one ? row->one->work_ns : 0,
+                                        .outcome = row->one ? suite_kind_outcome(row->one->kind)
+                                                            : JUNIT_SKIPPED,
+                                        .message = text_of(&row->reason),
+                                        .type = row->cause,
+                                        .detail = detail});
+    free(detail);
+    text_close(&class);
+}
+
+void standard_write_junit(const struct standard *standard, struct junit_times times, FILE *out)
+{
+    struct junit junit = {0};
+    struct doc screen = {.columns = COLUMNS_USUAL};
+    suite_junit_properties(standard->suite, &junit);
+    for (uint32_t i = 0; i < standard->count; i++)
+        add_case(standard, &standard->rows[i], &junit);
+    standard_print(standard, false, &screen);
+    char *lines = doc_take(&screen);
+    text_add(&junit.output, "%s", lines);
+    free(lines);
+    junit_write(&junit, times, out);
+}

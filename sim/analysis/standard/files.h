@@ -1,0 +1,16 @@
+/* The files that `test --preset` writes: a page, a summary for CI, and a JUnit report. */
+#ifndef SIM_ANALYSIS_STANDARD_FILES_H
+#define SIM_ANALYSIS_STANDARD_FILES_H
+
+#include "sim/analysis/standard/standard.h"
+#include "sim/show/gnuplot/draw.h"
+#include "sim/show/junit.h"
+
+void standard_declare_files(struct out_folder *folder);
+/* Writes index.html with its charts and tables, and each row's scenario and animation into runs/.
+ * Returns false after it has printed why the files were not written. */
+bool standard_write_page(struct standard *standard, struct out_folder *folder);
+void standard_write_markdown(const struct standard *standard, FILE *out);
+void standard_write_junit(const struct standard *standard, struct junit_times times, FILE *out);
+
+#endif

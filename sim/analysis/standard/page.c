@@ -1,0 +1,146 @@
+/* The overview page of the standard faults. */
+#include <string.h>
+
+#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/explain/page/picture/run.h"
+#include "sim/analysis/standard/files.h"
+#include "sim/analysis/standard/parts.h"
+#include "sim/analysis/standard/print.h"
+#include "sim/base/file.h"
+#include "sim/base/html.h"
+#include "sim/base/interrupt.h"
+#include "sim/show/gnuplot/web.h"
+
+struct faults_page {
+    struct standard *standard;
+    const char *final_folder; /* where the files will be once they leave the stage */
+};
+
+void standard_declare_files(struct out_folder *folder)
+{
+    out_folder_declare(folder, "index.html");
+    out_folder_declare(folder, "runs/fault-*.json");
+    out_folder_declare(folder, "runs/fault-*-seed[0-9]*.html");
+    web_declare_table(folder);
+    standard_declare_charts(folder);
+}
+
+static bool write_scenario(const struct standard_row *row, const char *folder, const char *name,
+                           struct error *error)
+{
+    struct text path = {0};
+    struct file_out file = {0};
+    text_add(&path, "%s/%s.json", folder, name);
+    bool ok = file_out_open(&file, text_of(&path), error);
+    if (ok) {
+        fputs(text_of(&row->scenario), file.stream);
+        ok = file_out_keep(&file, error);
+    }
+    text_close(&path);
+    return ok;
+}
+
+/* The animation's commands need a file, so the scenario is read again under its saved name. */
+static bool write_run(const struct faults_page *page, uint32_t number, const char *folder,
+                      struct error *error)
+{
+    struct standard *standard = page->standard;
+    const struct standard_row *row = &standard->rows[number];
+    struct scenario scenario = {0};
+    struct text name = {0};
+    struct text saved = {0};
+    struct text file = {0};
+    text_add(&name, "fault-");
+    text_file_name(&name, row->name);
+    text_add(&saved, "%s/runs/%s.json", page->final_folder, text_of(&name));
+    const struct picture_plan plan = {&scenario,          row->seed, standard->suite->program,
+                                      &standard->changes, folder,    text_of(&name)};
+    bool ok = write_scenario(row, folder, text_of(&name), error) &&
+              variant_read(&scenario, text_of(&saved), text_of(&row->scenario), &standard->changes,
+                           error) &&
+              picture_write(&plan, &file, error);
+    if (ok)
+        text_add(&standard->table.rows[number].link, "runs/%s", text_of(&file));
+    scenario_close(&scenario);
+    text_close(&name);
+    text_close(&saved);
+    text_close(&file);
+    return ok;
+}
+
+static bool write_runs(const struct faults_page *page, const char *folder, struct error *error)
+{
+    struct text runs = {0};
+    text_add(&runs, "%s/runs", folder);
+    bool ok = directories_make(text_of(&runs), error);
+    for (uint32_t i = 0; ok && i < page->standard->count && !interrupt_signal(); i++) {
+        const struct suite_case *one = page->standard->rows[i].one;
+        if (one && one->kind > SUITE_FAULT) /* a seed that crashed raftsim would do so again */
+            ok = write_run(page, i, text_of(&runs), error);
+    }
+    text_close(&runs);
+    return ok;
+}
+
+static void add_verdict(const struct standard *standard, struct doc *doc)
+{
+    struct text headline = {0};
+    standard_headline(standard, &headline);
+    char *rest = strchr(headline.data, ' ');
+    *rest++ = '\0';
+    web_verdict(doc, standard_light(standard), text_of(&headline), rest);
+    text_close(&headline);
+    standard_print_findings(standard, doc);
+}
+
+static void add_details(const struct standard *standard, struct doc *doc)
+{
+    web_section(doc, "details", "Details");
+    for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
+         row++) {
+        if (!row->one)
+            continue;
+        doc_print(doc, "<details><summary>");
+        html_words(doc_text(doc), row->title);
+        doc_print(doc, ": %s</summary>\n", standard_verdict_name(row->verdict));
+        standard_print_details(row, doc);
+        doc_print(doc, "</details>\n");
+    }
+}
+
+static enum drawn write_folder(const void *of, const char *folder, const char *name,
+                               struct error *error)
+{
+    const struct faults_page *page = of;
+    const struct standard *standard = page->standard;
+    struct doc doc = {.format = DOC_HTML};
+    struct text path = {0};
+    if (!write_runs(page, folder, error))
+        return DRAWN_FAILED;
+    add_verdict(standard, &doc);
+    doc_print(&doc, "<div class=\"results\">\n");
+    standard_print_table(standard, &doc);
+    doc_print(&doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
+    web_table_links(&doc);
+    enum drawn drawn = standard_draw_charts(standard, folder, &doc, error);
+    web_section(&doc, "cluster", "The cluster");
+    standard_print_facts(standard, &doc);
+    add_details(standard, &doc);
+    text_add(&path, "%s/index.html", folder);
+    const struct web_page head = {text_of(&path), "test", name, "raftsim " RAFTSIM_VERSION};
+    bool ok = web_write(&head, &doc, error) &&
+              web_write_table(folder, &standard->table, standard_tree(standard), error);
+    text_close(&path);
+    return ok ? drawn : DRAWN_FAILED;
+}
+
+bool standard_write_page(struct standard *standard, struct out_folder *folder)
+{
+    const struct faults_page page = {standard, folder->path};
+    struct text title = {0};
+    text_add(&title, "Standard faults: %s", standard->cluster->preset->name);
+    bool written =
+        draw_wanted(&(struct drawing_wanted){"test", folder, text_of(&title), &page, write_folder});
+    text_close(&title);
+    return written;
+}

@@ -1,0 +1,39 @@
+/* A JUnit XML report, by the schemas of Ant's tasks and of the Jenkins plugin. Add properties and
+ * cases to an empty {0}, then write it. All text is escaped. */
+#ifndef SIM_SHOW_JUNIT_H
+#define SIM_SHOW_JUNIT_H
+
+#include <stdio.h>
+
+#include "sim/base/text.h"
+
+enum junit_outcome { JUNIT_PASSED, JUNIT_FAILURE, JUNIT_ERROR, JUNIT_SKIPPED, JUNIT_OUTCOMES };
+
+struct junit_case {
+    const char *class, *name;
+    /* Neither schema has these two, but GitLab and others link to them. */
+    const char *file;
+    uint32_t line;
+    uint64_t work_ns;
+    enum junit_outcome outcome;
+    const char *message;       /* one line, unless the case passed */
+    const char *type, *detail; /* for a failure or an error */
+};
+
+struct junit {
+    struct text properties, cases;
+    struct text output; /* plain lines for <system-out>, which callers add */
+    uint32_t counts[JUNIT_OUTCOMES];
+};
+
+struct junit_times {
+    const char *timestamp; /* when the tests began, in UTC: "2026-11-25T15:30:00" */
+    double elapsed_s;
+};
+
+void junit_add_property(struct junit *junit, const char *name, const char *value);
+void junit_add_case(struct junit *junit, const struct junit_case *one);
+/* Writes the report and frees what it holds. */
+void junit_write(struct junit *junit, struct junit_times times, FILE *out);
+
+#endif

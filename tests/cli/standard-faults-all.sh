@@ -1,0 +1,26 @@
+# Every preset passes the standard faults, and each row equals a sweep of the file that `new` writes.
+. tests/cli/lib/claims.sh
+cd "$folder" && program=$(cd "$OLDPWD" && realpath "$program") || exit 1
+
+rows_equal_sweeps() # flags that describe the cluster ...
+{
+    local fault count=0
+    "$program" test "$@" --runs 4 --format json >table.json
+    for fault in $(jq -r '.rows[] | select(.runs > 0) | .keys.fault' table.json); do
+        "$program" new "$@" --fault "$fault" >row.json 2>/dev/null
+        "$program" sweep row.json --runs 4 --format json >sweep.json
+        jq -e --arg fault "$fault" --slurpfile sweep sweep.json \
+            '.rows[] | select(.keys.fault == $fault) | .results != null and .results == $sweep[0].results' table.json ||
+            { echo "$fault differs" && return 1; }
+        count=$((count + 1))
+    done
+    [ "$count" -gt 10 ]
+}
+holds "etcd's rows equal sweeps" rows_equal_sweeps --preset kubeadm --nodes 3 --zones 3
+holds "so do those of a cluster that fails" rows_equal_sweeps --preset consul --nodes 2 --raft-multiplier 1
+holds "and Kafka's" rows_equal_sweeps --preset kraft --brokers 4 --replicas 2
+
+at_full_speed || exit 0
+for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
+    expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs 5
+done
