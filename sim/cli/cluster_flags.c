@@ -208,8 +208,8 @@ static bool take_replicas(struct described_cluster *cluster, const struct cluste
         starter->replicas = flags->replicas;
         starter->origins[STARTER_REPLICAS] = from_flag("--replicas");
     }
-    starter->min_isr =
-        stated(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR, starter->replicas > 2 ? 2 : 1);
+    starter->min_isr = stated(cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
+                              min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
     return check_count(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
                        " (the number of brokers) as replication factor", error) &&
            check_count(&starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas,

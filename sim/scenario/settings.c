@@ -446,6 +446,7 @@ void settings_tree(struct json *json, const struct settings *settings)
     static const char empty[] = "{\"cluster\": {}, \"topics\": []}";
     struct error ignored;
     must(json_open(json, "", empty, sizeof empty - 1, &ignored));
+    json->settings = settings->items;
     for (uint32_t i = 0; i < settings->count; i++)
         apply_any(&(struct change){json, i, settings->items[i], &ignored});
 }

@@ -8,6 +8,10 @@ etcd_file five-slow 5 'election-timeout: 2000'
 expect "two voters in place of three fail" 1 etcd_change three two --runs 12
 etcd_file one 1
 expect "a second voter is not excused as growth" 1 etcd_change one two --runs 25
+etcd_file four 4
+expect "a fourth voter that puts half of them into one zone is not excused either" 6 etcd_change three four --zones 3 --runs 3
+echo 'bootstrap_expect = 1' >alone.hcl && echo 'retry_join = ["a", "b"]' >joins.hcl
+expect "nor is an assumed third voter" 6 "$program" compare --preset consul --settings alone.hcl --settings joins.hcl --runs 3
 
 at_full_speed || exit 0
 expect "five voters in place of three pass" 0 etcd_change three five

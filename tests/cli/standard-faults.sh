@@ -60,6 +60,11 @@ expect "Consul's leader with a hung disk does not fail the gate" 0 consul
 holds "  but is shown first" begins_with "Weakness leader's disk hangs"
 expect "  it fails with --strict" 1 consul --strict
 expect "  and if it misses an objective" 1 consul --objective 'client.wait_ms<=30s'
+expect "a stuck partition leader misses an objective on failovers" 1 kafka --objective 'failover_ms<=20s'
+tells "  although it has no failover" "is missed: stuck for"
+expect "two limits on one metric both apply" 1 etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=2s'
+printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
+expect "an assumed min ISR does not fail two offsets replicas" 0 kafka --settings no-min-isr.properties
 
 # ---- files ----
 
@@ -81,5 +86,6 @@ expect "a report that cannot be written has its own status" 74 etcd --junit /dev
 
 refused "a preset excludes scenarios" "got both" test --preset etcd three.yaml
 refused "the cluster's size cannot be changed behind the headline" "cannot change" test --preset etcd --set cluster.nodes=2
+refused "nor can its replicas" "use --replicas" test --preset kraft --set replication.factor=1
 refused "only Kafka has replicas" "only Kafka has topics" test --preset etcd --replicas 3
 refused "more replicas than brokers" "--replicas: expected at most 3" test --preset kraft --brokers 3 --replicas 4

@@ -179,8 +179,9 @@ static void confirm(const struct fault_comparison *all, struct compare_report *r
 static bool may_be_price(const struct change_verdict *change)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        enum worth worth = change->harms.rows[id].worth;
-        if ((worth == WORTH_WORSE || worth == WORTH_UNSURE) &&
+        const struct harm_change *row = &change->harms.rows[id];
+        if ((row->worth == WORTH_WORSE || row->worth == WORTH_UNSURE ||
+             (row->runs[1] && !row->runs[0])) &&
             (harm_at(id)->kind != HARM_EXCESS || id == HARM_records_dropped ||
              id == HARM_not_survived))
             return false;

@@ -109,7 +109,7 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
             print_reason(row, count_alike(row, row + 1, end), doc);
     if (verdict == STANDARD_WEAKNESS && standard_count(standard, verdict))
         text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
-                 "A default cluster does the same. To fail on it, add --strict.");
+                 "A default cluster has the same harm. To fail on it, add --strict.");
 }
 
 static void print_objectives(const struct suite *suite, struct doc *doc)

@@ -15,13 +15,30 @@
 /* A change to these keys would make the printed cluster, or a verdict, untrue. */
 static bool check_change(const char *item, struct error *error)
 {
-    static const char *const fixed[] = {"cluster.nodes",  "cluster.controllers",
-                                        "cluster.zones",  "cluster.raft.preset",
-                                        DEPLOYED_KEY,     "topics",
-                                        "timeline",       "expect",
-                                        "expected_harms", "accept",
-                                        "sweep",          "seed",
+    static const char *const fixed[] = {"cluster.nodes",
+                                        "cluster.controllers",
+                                        "cluster.voters",
+                                        "cluster.learners",
+                                        "cluster.brokers",
+                                        "cluster.zones",
+                                        "cluster.raft.preset",
+                                        DEPLOYED_KEY,
+                                        "topics",
+                                        "timeline",
+                                        "expect",
+                                        "expected_harms",
+                                        "accept",
+                                        "sweep",
+                                        "seed",
                                         STRICT_KEY};
+    /* These are Kafka's names for keys of all topics. */
+    static const char *const of_topics[] = {
+        "replication.factor=", "min.insync.replicas=", "offsets.topic.replication.factor="};
+    for (size_t i = 0; i < countof(of_topics); i++)
+        if (starts_with(item, of_topics[i]))
+            return refuse(error,
+                          "cannot change \"%.*s\" with --preset; use --replicas or --settings",
+                          (int)strlen(of_topics[i]) - 1, of_topics[i]);
     for (size_t i = 0; i < countof(fixed); i++)
         if (setting_affects(item, fixed[i]))
             return refuse(error,
@@ -184,6 +201,8 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     for (uint32_t i = 0; i < standard->suite->count; i++)
         answers[i] = &standard->suite->cases[i].objectives;
     starter_settle_objectives(answers, standard->suite->count);
+    for (uint32_t i = 0; i < standard->suite->count; i++)
+        standard_count_stuck_leader(&standard->suite->cases[i]);
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->one) {

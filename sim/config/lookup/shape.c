@@ -136,7 +136,8 @@ static void compare_facts(struct shape_pair *pair, size_t part)
     const struct shape_fact *new = &pair->b->facts[part];
     /* An assumption replaces a removed value, and may equal it by chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
-    bool grows = old->value && new->state == SHAPE_AT_LEAST &&new->value > old->value;
+    /* A lower bound of two may be the whole cluster, which is no gain. */
+    bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
     if (!(is_unsimulated(old) || is_unsimulated(new) || is_removed) || !facts_differ(old, new) ||
         (grows && pair->comparison == SHAPE_RISKS_ONLY))
         return;
