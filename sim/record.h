@@ -148,7 +148,13 @@
     X(CONSUMED, "consumed", 0, "", "client", "produced", NONE,                                     \
       "a consumer received the records of a partition up to the given one")                        \
     X(COORDINATOR, "coordinator", 0, "broker", "client", "", COORDINATOR,                          \
-      "a consumer found or lost its group's coordinator, or began or ended a wait for it")
+      "a consumer found or lost its group's coordinator, or began or ended a wait for it")         \
+    X(ELECTOR_ANSWERED, "elector_answered", 0, "", "", "", NONE,                                   \
+      "your elector answered a call as the active controller")                                     \
+    X(ELECTOR_COMMAND, "elector_command", 0, "broker", "", "command", NONE,                        \
+      "your elector proposed a command on the Raft leader")                                        \
+    X(ELECTOR_CHANGE, "elector_change", 0, "leader", "partition", "", NONE,                        \
+      "your elector's command changes a partition")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

@@ -115,7 +115,10 @@ struct elector_output {
     uint64_t deadline_ns; /* TIMEOUT is due then, by the node's own clock; UINT64_MAX: never */
     /* Of a user's elector, or NULL; loans until its next step. */
     const char *failure; /* what it did instead of answering */
-    const char *log;     /* lines for people, each ended by a NUL */
+    const char *call;    /* as it was sent */
+    const char *answer;  /* as it was received, without a NUL */
+    size_t answer_size;
+    const char *log; /* lines for people, each ended by a NUL */
     size_t log_size;
 };
 
@@ -127,7 +130,7 @@ static inline void elector_output_clear(struct elector_output *output)
 {
     output->command_count = output->note_count = 0;
     output->deadline_ns = UINT64_MAX;
-    output->failure = NULL;
+    output->failure = output->answer = NULL;
     output->log_size = 0;
 }
 

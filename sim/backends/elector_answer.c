@@ -309,65 +309,13 @@ static bool read_fields(const struct reading *reading, const cJSON *object,
     must(false);
 }
 
-/* ---- reasons: the protocol has none, so that no elector can excuse itself by one ---- */
-
-static enum metadata_reason reason_of_change(const struct reading *reading,
-                                             const struct metadata_change *change)
-{
-    const struct metadata *metadata = reading->metadata;
-    const struct metadata_partition *is = &metadata->partitions[change->partition];
-    if (!is->assigned)
-        return METADATA_INITIAL;
-    if (change->leader == is->leader)
-        return change->isr & ~is->isr   ? METADATA_ISR_EXPAND
-               : change->isr == is->isr ? METADATA_ISR_KEPT
-                                        : METADATA_ISR_SHRINK;
-    if (!is->leader)
-        return METADATA_NO_LEADER;
-    if (metadata->brokers[is->leader].fenced)
-        return METADATA_FENCED;
-    return change->leader == metadata_replica(metadata->layout, change->partition, 0)
-               ? METADATA_PREFERRED
-               : METADATA_TIMEOUT;
-}
-
-static bool elects_uncleanly(const struct reading *reading, const struct metadata_command *command)
-{
-    const struct metadata_layout *layout = reading->metadata->layout;
-    for (uint32_t i = 0; i < command->change_count; i++) {
-        const struct metadata_change *change = &command->changes[i];
-        const struct metadata_partition *is = &reading->metadata->partitions[change->partition];
-        if (metadata_topic(layout, change->partition)->unclean && is->assigned && change->leader &&
-            !(metadata_bit(layout, change->partition, change->leader) & is->isr))
-            return true;
-    }
-    return false;
-}
-
+/* The commands of an elector with broker sessions get their reasons from their host. */
 static enum metadata_reason reason_of(const struct reading *reading,
                                       const struct metadata_command *command)
 {
     const struct elector_input *input = reading->answer->input;
     if (input->kind == ELECTOR_ELECT)
         return input->unclean ? METADATA_FORCED : METADATA_MANUAL;
-    if (elects_uncleanly(reading, command))
-        return METADATA_UNCLEAN;
-    switch (command->kind) {
-    case METADATA_REGISTER:
-        return METADATA_REGISTERED;
-    case METADATA_FENCE:
-        return input->stops && input->broker == command->broker ? METADATA_SHUTDOWN
-                                                                : METADATA_FENCED;
-    case METADATA_UNFENCE:
-        return METADATA_UNFENCED;
-    case METADATA_CHANGE:
-        return command->change_count ? reason_of_change(reading, command->changes)
-                                     : METADATA_ISR_KEPT;
-    case METADATA_ASSIGN:
-    case METADATA_LEADER:
-    case METADATA_ISR:
-        break;
-    }
     if (!reading->metadata->partitions[command->partition].leader)
         return METADATA_INITIAL;
     return reading->answer->config->rules->liveness == ELECTOR_BY_STREAM ? METADATA_STREAM
@@ -394,7 +342,8 @@ static bool read_command(const struct reading *reading, const cJSON *object)
         elector_output_command(reading->answer->output, kind, METADATA_INITIAL);
     if (!read_fields(reading, object, command))
         return false;
-    command->reason = reason_of(reading, command);
+    if (!epochs)
+        command->reason = reason_of(reading, command);
     return true;
 }
 

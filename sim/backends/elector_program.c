@@ -251,6 +251,9 @@ static void step(void *self, const struct elector_input *input, struct elector_o
     output->log_size = program->log.count;
     if (!node->failed) {
         output->deadline_ns = max_u64(node->wake_ns, input->now_ns);
+        output->call = text_of(&program->question);
+        output->answer = program->line.bytes;
+        output->answer_size = program->line.size;
         return;
     }
     link_spoil(&program->link);

@@ -19,6 +19,7 @@ void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
     stream->deadline_ns = 0;
+    stream->blamed.node = 0;
     stream->user_line_count = stream->user_lines_unbroken = 0;
     stream->damage_count = stream->accepted_count = 0;
     empty_group(&stream->first);

@@ -2,6 +2,7 @@
 #ifndef SIM_CLUSTER_STREAM_H
 #define SIM_CLUSTER_STREAM_H
 
+#include "sim/cluster/exchange.h"
 #include "sim/cluster/state.h"
 #include "sim/cluster/unanswered.h"
 #include "sim/record.h"
@@ -70,7 +71,8 @@ struct stream {
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
     struct subscription_group first;
     struct judge judge;
-    struct judge *damage; /* other rules that broke after `judge`, in that order */
+    struct exchange_text blamed; /* the answer of a user's elector that broke the first rule */
+    struct judge *damage;        /* other rules that broke after `judge`, in that order */
     uint32_t damage_count;
     size_t damage_room;
     struct user_line *user_lines; /* sim/cluster/user_log.h; NULL until one is logged */

@@ -359,4 +359,10 @@ bool refuse_at(struct error *error, const struct scenario *scenario, const struc
  * node has no max_entries; 0: no limit. */
 uint64_t append_entries_max(const struct scenario *scenario);
 
+/* Do the partitions have a user's elector with broker sessions, to which the contract applies? */
+static inline bool scenario_has_own_controller(const struct scenario *scenario)
+{
+    return scenario->elector && scenario->elector->build && scenario->elector->epochs;
+}
+
 #endif

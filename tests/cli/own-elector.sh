@@ -7,30 +7,24 @@ down=scenarios/elector/elector-broker-stays-down.json
 if at_full_speed; then
     expect "the example passes the whole suite" 0 "$program" test --elector $example
 fi
-caught() # mistake, exit status, scenario, words in the first ten lines
+stuck() # mistake, the rules that catch it first, scenario, words in the first ten lines
 {
-    expect "the mistake $1 is caught" "$2" "$program" test "scenarios/elector/elector-$3.json" --runs 4 \
-        --elector "$(with_mistake "$1")"
+    expect "the mistake $1 also leaves a partition without a leader" 4 "$program" test \
+        "scenarios/elector/elector-$3.json" --runs 4 --elector "$(with_mistake "$1")" --accept "$2"
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  and the first lines point to it" "$4"
 }
-caught no-epoch 3 broker-stays-down "in leader epoch 0, in which"
-caught any-replica 3 only-a-lagging-replica-is-left "was not in sync when it was chosen"
-caught elects-dead 3 broker-stays-down "is fenced and still in the ISR"
-caught fenced-joins 3 fenced-broker-asked-into-isr "is fenced and still in the ISR"
-caught stale-isr 3 late-isr-request "was a stale ISR request accepted"
-caught empty-isr 4 last-replica-returns "the ISR was emptied"
-caught no-return 4 last-replica-returns "was not elected"
-caught no-sessions 4 controller-and-broker-down "the controller did not fence"
-caught never-shrinks 1 follower-cannot-fetch "client.wait_ms"
-caught ignores-stops 1 broker-stops "partition.leader_changes"
+stuck empty-isr isr-as-requested last-replica-returns "the ISR was emptied"
+stuck no-return elect-on-time last-replica-returns "was not elected"
+stuck no-sessions fence-on-time controller-and-broker-down "the controller did not fence"
 
 expect "a run is the same twice" 0 "$program" run -v $down --elector $example --verify
 tells "and names the elector" "elector example (build " "--elector $example"
 lazy=$(with_mistake no-sessions)
 both=scenarios/elector/elector-controller-and-broker-down.json
-expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s
-expect "explain" 0 "$program" explain $both --elector "$lazy"
+expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s \
+    --accept fence-on-time
+expect "explain" 0 "$program" explain $both --elector "$lazy" --set accept=fence-on-time
 tells "blames the elector" "the controller did not fence"
 tells "and tries no other settings" "Fix the elector first"
 expect "no leader is required while no in-sync replica is healthy" 0 "$program" run $down --elector $example \
@@ -43,7 +37,7 @@ tells "and is not called live either" "should have had a leader by" "Raft is liv
 expect "nor does a sweep count it as live" 0 "$program" sweep scenarios/incidents/stale-elector.json --runs 3
 tells "  but only its Raft" "3 with Raft live"
 expect "a sweep that accepts a rule" 0 "$program" sweep scenarios/elector/elector-all-restart.json --runs 2 \
-    --elector "$(with_mistake any-replica)" --set accept=leader-in-isr
+    --elector "$(with_mistake any-replica)" --set 'accept=["leader-in-isr", "elect-from-isr"]'
 tells "  does not call its runs safe" "safe except for accepted rules"
 expect "explore does not report partitions whose brokers it leaves broken" 0 "$program" explore \
     scenarios/elector/elector-calm.json --seeds 1..25 --strict --out "$folder/found"
@@ -77,7 +71,8 @@ done
 refused "a scenario without topics is refused" 'no "topics"' run scenarios/leader-crash.json --elector $example
 refused "a scenario starts no program" "pass --elector" run $down --set elector.rules=./$example
 refused "a Raft program is no elector" 'in the call "hello"' run $down --elector examples/own-raft/minimal.py
-refused "an operator's request needs an elector that takes it" 'does not support "elect"' run $down --elector $example \
+sed 's/, "takes": \["elect"\]//' $example >"$folder/plain.py" && chmod +x "$folder/plain.py"
+refused "an operator's request needs an elector that takes it" 'does not support "elect"' run $down --elector "$folder/plain.py" \
     --set 'timeline=[{"at": "9s", "do": "elect", "topic": "orders"}]'
 
 # ---- stores and baselines ----
@@ -90,7 +85,7 @@ echo "# another build" >>"$folder/mine.py"
 expect "another build is not added to the store" 2 "$program" sweep "$folder/down.json" "${mine[@]}" --runs 6 \
     --store "$folder/runs.db"
 expect "but is checked against the baseline" 0 "$program" baseline check "$folder/down.json" "${mine[@]}"
-sed -i 's/heard > self.timeout/heard > 2 * self.timeout/' "$folder/mine.py"
+sed -i 's/heard > self.timeout/heard > 1.3 * self.timeout/' "$folder/mine.py"
 expect "which a slower build fails" 1 "$program" baseline check "$folder/down.json" "${mine[@]}"
 cp $example "$folder/mine.py"
 expect "compare gives it to one side" 6 "$program" compare "$folder/down.json" --with-elector "$folder/mine.py" --runs 3 --strict

@@ -1062,7 +1062,8 @@ static void lost_gist(const struct loss *loss, struct text *text)
         text_add(text,
                  " The controller could not elect a new leader until %s's session expired, %s "
                  "after its last heartbeat (%s).",
-                 name_of(explain, episode->lost), length.text, timeout);
+                 name_of(explain, episode->lost),
+                 short_span(fencing->at_ns - fencing->heard_ns).text, timeout);
     heartbeat_text(loss, fencing->broker, fencing->at_ns, text);
 }
 

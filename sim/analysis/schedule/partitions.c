@@ -25,6 +25,61 @@ static const struct row clusters = {
      PLAN("'nodes': ['b1', 'b2', 'b3', 'c1', 'c2', 'c3'], 'controllers': ['c1', 'c2', 'c3'],"
           "'raft': {'preset': 'kraft-4.3'}")}};
 
+/* ---- variations, for a test of an elector ---- */
+
+#define TOPIC(name, keys) "{'name': '" name "', 'partitions': " keys "}"
+#define FIRST_TOPIC(keys) TOPIC("t", "?3, 'replication_factor': 3" keys)
+#define UNCLEAN ", 'unclean_leader_election': true"
+
+static const struct row other_clusters = {
+    {"", "", "", COMBINED(5, "kraft-4.3"),
+     PLAN("'nodes': ['c1', 'b1', 'b2', 'b3', 'b4', 'b5'], 'controllers': ['c1'],"
+          "'raft': {'preset': 'etcd-3.5'}")}};
+
+static const struct row topics = {
+    {"", "[" FIRST_TOPIC(UNCLEAN) "]",
+     "[" FIRST_TOPIC(", 'min_insync_replicas': ?3") "," TOPIC(
+         "u", "?3, 'replication_factor': 2" UNCLEAN) "]",
+     "[" FIRST_TOPIC(UNCLEAN) "," TOPIC("u", "?2, 'replication_factor': 1") "," TOPIC(
+         "v", "?3, 'replication_factor': 2, 'min_insync_replicas': ?2") "]",
+     "[" TOPIC("u", "?30, 'min_insync_replicas': 2") "," FIRST_TOPIC("") "," TOPIC(
+         "v", "?12" UNCLEAN) "]",
+     "[" FIRST_TOPIC(", 'min_insync_replicas': 2") "," TOPIC(
+         "u", "?3, 'replication_factor': 4, 'min_insync_replicas': ?3") "]"}};
+
+/* Other writes keep the metadata log busy while brokers register, and while faults begin. */
+static const struct row other_writes = {
+    {"", "", "", "{'propose': {'every': '25ms', 'until': @300}}"}};
+
+static void vary_cluster(struct draft *draft)
+{
+    const char *other = phrase_choose(draft, &other_clusters);
+    if (*other) {
+        cJSON_Delete(draft->plan);
+        draft->plan = phrase_value(draft, (struct phrase){.text = other});
+    }
+    struct error error;
+    bool is_valid = draft_apply(draft, &(struct settings){0}, &error);
+    must(is_valid);
+    cJSON *elector = json_member(draft->plan, "elector");
+    draft->unit_ns = 3 * NS_PER_S;
+    phrase_offer(draft, draft->plan, "topics", &topics);
+    OFFER(elector, "timeout", "", "", "'4s'", "'6s'");
+    OFFER(elector, "heartbeat", "", "", "'700ms'");
+    OFFER(elector, "check", "", "", "'500ms'");
+    OFFER(elector, "rebalance", "", "", "'5s'");
+    cJSON *writer =
+        phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &other_writes)});
+    if (writer)
+        cJSON_AddItemToArray(json_member(draft->plan, "clients"), writer);
+}
+
+#define ELECT(keys) EVERY(120, "'do': 'elect', 'topic': 't'" keys)
+
+static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
+                                     ELECT(", 'type': 'unclean'"), ELECT(""),
+                                     ELECT(", 'partition': 0")}};
+
 /* ---- faults: the unit of time is a broker's session ---- */
 
 #define OWNER "'partition-leader:t/0'"
@@ -67,13 +122,24 @@ static void put_phrase(struct draft *draft, cJSON *plan, const char *key, struct
     put_value(plan, key, phrase_value(draft, phrase));
 }
 
-/* A broker that is lost at once may have been the last in sync. Then only the judge of liveness
- * knows whether its partitions need a leader. */
-static void expect(struct draft *draft, cJSON *plan, enum loss loss)
+/* Can every partition accept writes without any one broker? */
+static bool has_spare_replicas(const struct metadata_layout *layout)
 {
-    const uint32_t stranded = HARM_BIT(partitions_down) | HARM_BIT(data_lost);
+    for (uint32_t i = 0; i < layout->topic_count; i++)
+        if (layout->topics[i].replication_factor <= layout->topics[i].min_insync)
+            return false;
+    return true;
+}
+
+/* A broker that is lost at once may have been the last in sync. Then only the judge of liveness
+ * knows whether its partitions need a leader. Unclean elections may lose data, and the safety rules
+ * report any other loss. */
+static void expect(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
+{
+    bool strands =
+        loss == LOSS_AT_ONCE || (loss == LOSS_LATER && !has_spare_replicas(&draft->cluster.layout));
     cJSON *expected = phrase_value(draft, (struct phrase){.text = "{'safety': 'holds'}"});
-    if (loss != LOSS_AT_ONCE) {
+    if (!strands) {
         cJSON_AddStringToObject(expected, "partition.leaderless", "== 0");
         cJSON_AddStringToObject(expected, "partition.unavailable_ms@calm", "== 0");
         cJSON_AddStringToObject(expected, "produce.acked@calm", ">= 1");
@@ -81,13 +147,17 @@ static void expect(struct draft *draft, cJSON *plan, enum loss loss)
     if (loss == LOSS_NONE)
         cJSON_AddStringToObject(expected, "partition.under_replicated_ms@calm", "== 0");
     put_value(plan, "expect", expected);
-    schedule_expect_harms(plan, loss == LOSS_AT_ONCE ? stranded : 0);
+    schedule_expect_harms(plan, (strands ? HARM_BIT(partitions_down) : 0) |
+                                    (strands || is_varied ? HARM_BIT(data_lost) : 0));
 }
 
-cJSON *partitions_storm(struct draft *draft, const struct settings *settings, uint64_t seed,
+cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
                         struct error *error)
 {
+    const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
+    if (swarm->elector)
+        vary_cluster(draft);
     if (!draft_apply(draft, settings, error))
         return NULL;
     const struct elector_options *elector = &draft->cluster.elector_options;
@@ -102,12 +172,17 @@ cJSON *partitions_storm(struct draft *draft, const struct settings *settings, ui
     put_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
     for (const struct row *row = faults; row < faults + countof(faults); row++)
         storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
+    if (swarm->elector) {
+        const char *request = phrase_choose(draft, &requests);
+        if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
+            storm_add(draft, plan, "chaos", (struct phrase){request, heal_ns + 3 * session_ns, 0});
+    }
     storm_add(draft, plan, "timeline", (struct phrase){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
     if (loss != LOSS_NONE)
         storm_add(draft, plan, "timeline",
                   (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
     put_phrase(draft, plan, "windows",
                (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
-    expect(draft, plan, loss);
+    expect(draft, plan, loss, swarm->elector);
     return plan;
 }

@@ -539,7 +539,7 @@ cJSON *storm_draw(const struct swarm *swarm, uint64_t seed, bool brief, struct e
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = swarm->file};
         if (storm_is_of_partitions(swarm, seed))
-            plan = partitions_storm(&draft, settings, seed, error);
+            plan = partitions_storm(&draft, swarm, seed, error);
         else if (draw_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                               error) &&
                  (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/brokers/consumer.h"
+#include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/node.h"
 
@@ -37,6 +38,8 @@ static void free_brokers(struct world *world)
         packed_close(&brokers->replicas[i].log);
     free_commands(brokers);
     elector_output_close(&brokers->output);
+    if (brokers->own)
+        own_elector_free(brokers->own);
     free(brokers->parked.items);
     free(brokers->items);
     packed_close(&brokers->records);
@@ -87,6 +90,8 @@ static struct brokers *new_brokers(const struct world *world)
     brokers->clients =
         arena_take(&brokers->arena, scenario->client_count, sizeof(struct network_client *));
     fetch_open(brokers);
+    if (scenario_has_own_controller(scenario))
+        brokers->own = own_elector_new(world->state.node_count);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         brokers->flushes |= scenario->layout.topics[i].flushes;
     list_held(brokers);
@@ -106,6 +111,8 @@ static void reset(struct world *world)
     brokers->parked.first = brokers->parked.end = 0;
     brokers->parked.planned = false;
     brokers->applied = 0;
+    if (brokers->own)
+        own_elector_forget_run(brokers->own);
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
         brokers->items[id].silenced = 0;
         brokers->items[id].clean = false;
@@ -184,7 +191,7 @@ static void broker_start(struct world *world, struct node *node)
     broker->role_term = 0;
     broker->busy_count = broker->decided_count = 0;
     broker->fetches_more = broker->stops = broker->closes = false;
-    broker->leaves_ns = 0;
+    broker->leaves_ns = broker->dropped_index = broker->proposes_ns = 0;
     broker->deadline_own_ns = UINT64_MAX;
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_START});
     if (!holds_partitions(world, node))

@@ -2,6 +2,7 @@
  * Raft applies. */
 #include <string.h>
 
+#include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/user_log.h"
 #include "sim/cluster/world/clock.h"
@@ -49,12 +50,15 @@ static void decide(struct world *world, struct node *node, const struct metadata
                                   brokers->command_count + 1, sizeof *brokers->commands);
     brokers->commands[brokers->command_count] = *command;
     uint64_t id = COMMAND_FIRST + brokers->command_count++;
-    say_decided(world, node, command, id);
     struct broker *broker = broker_of(world, node->state.id);
+    if (!brokers->own)
+        say_decided(world, node, command, id);
+    if (broker->dropped_index)
+        return;
     broker->decided = make_room(broker->decided, &broker->decided_room, broker->decided_count + 1,
                                 sizeof *broker->decided);
     broker->decided[broker->decided_count++] = id;
-    broker_timer(world, node, BROKER_PROPOSE, world->state.now_ns, 0);
+    broker_timer(world, node, BROKER_PROPOSE, max_u64(world->state.now_ns, broker->proposes_ns), 0);
 }
 
 static void arm_elector(struct world *world, struct node *node, uint64_t deadline_own_ns)
@@ -81,6 +85,8 @@ void broker_tell(struct world *world, struct node *node, struct elector_input in
     if (output->failure)
         cluster_break(&world->state, LIBRARY_FAILED, node->state.id, 0, "%s's elector %s",
                       node_name(&world->state, node->state.id), output->failure);
+    if (brokers->own)
+        own_elector_answered(world, node, &input, output);
     for (uint32_t i = 0; i < output->note_count; i++)
         say_note(world, node, &output->notes[i]);
     for (uint32_t i = 0; i < output->command_count; i++)
@@ -105,12 +111,31 @@ void broker_propose(struct world *world, struct node *node, uint64_t id)
     node_step(world, node, &(struct raft_input){.kind = RAFT_PROPOSE, .value = id});
 }
 
+/* A user's elector starts over from its applied metadata, so it is told only when its earlier
+ * commands have been applied. It may retry at once, which must not stop the clock. */
+static void tell_dropped_when_due(struct world *world, struct node *node)
+{
+    const uint64_t retry_ns = 10 * NS_PER_MS;
+    struct broker *broker = broker_of(world, node->state.id);
+    if (node->state.role == RAFT_LEADER && broker->metadata.applied < broker->dropped_index)
+        return;
+    broker->dropped_index = 0;
+    broker->proposes_ns = world->state.now_ns + retry_ns;
+    broker_tell(world, node, (struct elector_input){.kind = ELECTOR_DROPPED});
+}
+
 /* A controller's later commands build on the one that was dropped, so they are dropped with it. */
 void broker_dropped(struct world *world, struct node *node, uint64_t command)
 {
     struct broker *broker = broker_of(world, node->state.id);
     if (!is_metadata_command(command))
         return;
+    if (world->state.brokers->own) {
+        broker->decided_count = 0;
+        broker->dropped_index = node->state.view->last;
+        tell_dropped_when_due(world, node);
+        return;
+    }
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_DROPPED, .command = command});
     while (world->state.brokers->rules->epochs && broker->decided_count > 0)
         broker_tell(world, node,
@@ -130,6 +155,8 @@ void broker_role(struct world *world, struct node *node)
     broker->role_leads = leads;
     broker->role_leader = leader;
     broker->role_term = node->state.term;
+    if (world->state.brokers->own) /* it discards its pending proposals now */
+        broker->decided_count = broker->dropped_index = 0;
     broker_tell(world, node,
                 (struct elector_input){.kind = ELECTOR_ROLE,
                                        .leads = leads,
@@ -148,6 +175,8 @@ struct application {
     bool first; /* no node has applied this entry before */
     enum metadata_reason reason;
     struct metadata_outcome *outcome; /* that is being written down; or NULL */
+    uint64_t id;                      /* of the command */
+    uint32_t position;                /* among its changes, for a user's elector */
 };
 
 /* The leader of a partition learns of its new ISR from the answer, before the metadata log has
@@ -185,13 +214,29 @@ static inline void touch(void *context, uint32_t partition)
                      replica_at(holder->brokers, partition, holder->positions[partition] - 1u));
 }
 
+/* Each change of a user's elector has its own reason. Changes are applied in order. */
+static void take_own_reason(struct application *application, uint32_t partition,
+                            const struct metadata_partition *before)
+{
+    const struct brokers *brokers = application->world->state.brokers;
+    const struct metadata_change *changes =
+        brokers->commands[application->id - COMMAND_FIRST].changes;
+    while (changes[application->position].partition != partition ||
+           changes[application->position].expected_epoch != before->partition_epoch)
+        application->position++;
+    application->reason =
+        own_elector_reason(brokers->own, application->id, application->position++);
+}
+
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
 {
     struct application *application = context;
     struct world *world = application->world;
     uint32_t id = application->node->state.id;
     const struct metadata_partition *now = partition_known(world, id, partition);
-    (void)before;
+    bool was_broken = world->state.stream->judge.broken;
+    if (world->state.brokers->own)
+        take_own_reason(application, partition, before);
     if (application->first)
         world_emit(world, (struct record){.kind = RECORD_PARTITION_CHANGED,
                                           .node = id,
@@ -200,6 +245,8 @@ static void note_change(void *context, uint32_t partition, const struct metadata
                                           .index = partition,
                                           .value = now->partition_epoch,
                                           .detail = (uint8_t)application->reason});
+    if (world->state.brokers->own)
+        own_elector_blame(world, was_broken, application->id, partition);
     if (application->node->state.role == RAFT_LEADER && now->leader && now->leader != id &&
         (application->reason == METADATA_ISR_SHRINK || application->reason == METADATA_ISR_EXPAND ||
          application->reason == METADATA_ISR_KEPT))
@@ -236,7 +283,9 @@ __attribute__((noinline)) static void work_out(struct world *world, struct node 
     struct brokers *brokers = world->state.brokers;
     struct metadata *metadata = &broker_of(world, node->state.id)->metadata;
     struct application application = {world, node, entry.index > brokers->applied,
-                                      command ? command->reason : METADATA_INITIAL, NULL};
+                                      command ? command->reason : METADATA_INITIAL, .id = entry.id};
+    if (brokers->own && brokers->own->views[node->state.id].in_flight == entry.id)
+        brokers->own->views[node->state.id].has_landed = true;
     if (application.first)
         brokers->applied = entry.index;
     if (application.first && is_metadata_command(entry.id)) {
@@ -307,6 +356,22 @@ static void see_own_state(struct world *world, struct node *node)
             replica_follow_metadata(world, node, held->items[i]);
 }
 
+/* A fenced broker must have left its ISRs by now, so a rule that breaks blames the last fence. */
+static void say_applied(struct world *world, const struct node *node, uint64_t from, uint64_t to)
+{
+    const struct brokers *brokers = world->state.brokers;
+    bool was_broken = world->state.stream->judge.broken;
+    world_emit(world, (struct record){
+                          .kind = RECORD_METADATA_APPLIED, .node = node->state.id, .index = to});
+    if (!brokers->own || was_broken || !world->state.stream->judge.broken)
+        return;
+    for (size_t i = brokers->logged_count; i-- > 0 && brokers->logged[i].index > from;)
+        if (command_of(brokers, brokers->logged[i].id)->kind == METADATA_FENCE) {
+            own_elector_blame(world, was_broken, brokers->logged[i].id, ELECTOR_ALL);
+            return;
+        }
+}
+
 /* What a broker does follows from the state at the end of what is applied at once: a broker that
  * reads its log again after a restart does not live through old epochs. */
 void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_t to,
@@ -321,8 +386,7 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
         struct logged_command entry = {index, node_entry(&node->state, index).id};
         others_back = apply_entry(world, node, entry, discarded) || others_back;
     }
-    world_emit(world, (struct record){
-                          .kind = RECORD_METADATA_APPLIED, .node = node->state.id, .index = to});
+    say_applied(world, node, from, to);
     const struct metadata_broker *now = &broker->metadata.brokers[node->state.id];
     broker->knows_any |= broker->touched.count > 0;
     if (broker->knows_any && (now->epoch != before.epoch || now->fenced != before.fenced))
@@ -336,6 +400,8 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
     if (now->epoch != before.epoch && now->incarnation == node->state.incarnation)
         broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_APPLIED});
+    if (broker->dropped_index)
+        tell_dropped_when_due(world, node);
 }
 
 /* ---- to the controller ---- */

@@ -158,12 +158,15 @@ struct broker {
     struct data_disk disk;
     uint64_t *decided; /* commands of its elector that Raft has not been given yet, oldest first */
     size_t decided_count, decided_room;
-    uint32_t silenced;  /* deeds under way that stop its heartbeats */
-    bool stops;         /* told to stop: its heartbeats ask the controller to fence it */
-    uint64_t leaves_ns; /* it stops, and may not exit before */
-    bool closes;        /* the controller has fenced it: it closes its logs and exits */
-    bool clean;         /* its process before this one did so */
-    bool role_leads;    /* what its elector was last told */
+    /* A user's elector hears of a dropped command only when it has applied this index; or 0. */
+    uint64_t dropped_index;
+    uint64_t proposes_ns; /* its commands wait until then */
+    uint32_t silenced;    /* deeds under way that stop its heartbeats */
+    bool stops;           /* told to stop: its heartbeats ask the controller to fence it */
+    uint64_t leaves_ns;   /* it stops, and may not exit before */
+    bool closes;          /* the controller has fenced it: it closes its logs and exits */
+    bool clean;           /* its process before this one did so */
+    bool role_leads;      /* what its elector was last told */
     uint32_t role_leader;
     uint64_t role_term;
 };
@@ -217,7 +220,8 @@ struct brokers {
     bool flushes;          /* some topic does, so writes to partition logs take disk.fsync */
     uint64_t applied;      /* the highest index that any node has applied, in this run */
     struct elector_output output;
-    uint32_t *stopped; /* [partition]: deeds under way that stop produces to it */
+    struct own_elector *own; /* NULL unless the elector is a user's, with broker sessions */
+    uint32_t *stopped;       /* [partition]: deeds under way that stop produces to it */
     size_t stopped_room;
     uint16_t woken[RAFT_NODES_MAX]; /* followers whose parked fetches fetch_wake will answer */
     uint32_t woken_count;

@@ -76,6 +76,8 @@ void page_settings(const struct page *page);
 void page_violation(const struct page *page);
 /* The same of a run that broke a rule, without the command that replays it. */
 void page_broken_rules(const struct page *page);
+/* The call to the user's elector and the answer that broke the first rule; false: there is none. */
+bool page_blamed_answer(const struct page *page);
 /* The last lines that the user's code logged before a failure. */
 void page_user_log(const struct page *page);
 void page_elections(const struct page *page);

@@ -26,11 +26,24 @@ static void rule_lines(const struct page *page, const char *head, const struct j
     text_add(doc_paragraph(page->doc, "", 4), "%s", judge->sentence);
 }
 
+bool page_blamed_answer(const struct page *page)
+{
+    const struct cluster_state *cluster = page->report->run->cluster;
+    const struct exchange_text *blamed = &cluster->stream->blamed;
+    if (!blamed->node)
+        return false;
+    text_add(doc_paragraph(page->doc, "    call", 12), "at %s on %s: %s",
+             short_instant(blamed->at_ns).text, node_name(cluster, blamed->node), blamed->call);
+    text_add(doc_paragraph(page->doc, "    answer", 12), "%s", blamed->answer);
+    return true;
+}
+
 void page_broken_rules(const struct page *page)
 {
     const struct cluster_state *cluster = page->report->run->cluster;
     rule_lines(page, "rule", &cluster->stream->judge);
-    evidence_rows(page, &cluster->stream->judge);
+    if (!page_blamed_answer(page))
+        evidence_rows(page, &cluster->stream->judge);
     for (uint32_t i = 0; i < cluster->stream->damage_count; i++)
         rule_lines(page, "then rule", &cluster->stream->damage[i]);
 }

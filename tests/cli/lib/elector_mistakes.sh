@@ -3,19 +3,30 @@ with_mistake()
 {
     local edit
     case $1 in
-    no-epoch) edit='s/not old or leader != old\["leader"\]/False/' ;;
-    any-replica) edit='s/next(filter(self.is_live, others), 0)/next(filter(self.is_live, self.replicas[partition]), 0)/
-        s/others or \[broker\]/others or [leader or broker]/' ;;
-    elects-dead) edit='s/self.change(partition, leader, others or \[broker\])/self.change(partition, old["isr"][0], old["isr"])/' ;;
-    fenced-joins) edit='s/ and all(map(self.is_live, call\["isr"\]))//' ;;
-    empty-isr) edit='s/others or \[broker\]/others/' ;;
-    no-return) edit='s/if not old\["leader"\] and broker in old\["isr"\]/if False/' ;;
+    acts-early) edit='s/ and self.applied\["index"\] >= self.first_index//' ;;
+    never-registers-again) edit='s/^        if incarnation > known:/        if not known:/' ;;
+    registers-stale) edit='s/"broker": broker, "incarnation": incarnation})/"broker": broker, "incarnation": incarnation + 1})/' ;;
+    restart-unnoticed) edit='s/(incarnation > known or call\["stops"\])/call["stops"]/' ;;
+    unfences-stopping) edit='s/ and not call\["stops"\] and registered/ and registered/' ;;
+    needs-head) edit='s/>= registered\["epoch"\]/>= self.applied["index"]/' ;;
+    short-session) edit='s/heard > self.timeout/heard > self.timeout * 0.8/' ;;
+    long-session) edit='s/heard > self.timeout/heard > self.timeout * 2/' ;;
     no-sessions) edit='s/dict.fromkeys(self.brokers, now)/{}/' ;;
+    ignores-stops) edit='s/call\["stops"\]/False/' ;;
+    no-epoch) edit='s/not old or leader != old\["leader"\]/False/' ;;
+    any-replica) edit='s/if not isr and unclean:/if not isr:/' ;;
+    no-unclean) edit='s/self.repair(number, spec\["unclean"\])/self.repair(number, False)/' ;;
+    no-return) edit='s/else next(iter(isr), 0)/else next(iter(isr), 0) if old["leader"] else 0/' ;;
+    empty-isr) edit='s/isr = isr or old\["isr"\]/pass/' ;;
+    keeps-fenced) edit='s/isr = isr or old\["isr"\]/isr = old["isr"]/' ;;
+    fenced-joins) edit='s/ and all(map(self.is_live, call\["isr"\]))//' ;;
     stale-isr) edit='s/if is_current and /if /' ;;
     never-shrinks) edit='s/if is_current and /if is_current and len(call["isr"]) >= len(old["isr"]) and /' ;;
-    ignores-stops) edit='s/call\["stops"\]/False/' ;;
+    ignores-operators) edit='s/self.repair(call\["partition"\], call\["unclean"\])/[]/' ;;
+    always-rebalances) edit='s/if self.rebalance and call/if call/' ;;
     esac
     sed "$edit" examples/own-elector/elector.py >"${folder:?}/$1.py"
+    cmp -s examples/own-elector/elector.py "$folder/$1.py" && echo "not ok the mistake $1 changes nothing" >&2
     chmod +x "$folder/$1.py"
     echo "$folder/$1.py"
 }

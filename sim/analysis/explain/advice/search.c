@@ -446,7 +446,8 @@ void advice_find(const struct explain *explain, struct advice *advice)
         max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_A_SEED)};
     struct cures singles;
     const struct run *run = explain->run;
-    bool stuck = run_stuck_partition(run) && run->scenario->elector->build;
+    bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
+                 run->cluster->stream->blamed.node;
     *advice = (struct advice){.buggy = *silent_node_find(run->silence, explain->cluster).text
                                            ? "the silent node"
                                        : stuck ? "the elector"

@@ -274,7 +274,13 @@ static void all_of_it(const struct explain *explain)
     struct advice advice;
     advice_find(explain, &advice);
     head(explain, &advice);
-    violation_lines(explain, &lines);
+    if (explain->cluster->stream->blamed.node) {
+        doc_heading(explain->page.doc, "HOW THE RULE WAS BROKEN");
+        doc_print(explain->page.doc, "\n");
+        page_blamed_answer(&explain->page);
+    } else {
+        violation_lines(explain, &lines);
+    }
     section(&explain->page, "HOW THE RULE WAS BROKEN", &lines);
     page_user_log(&explain->page);
     if (is_brief(explain)) {

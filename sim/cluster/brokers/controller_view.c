@@ -1,0 +1,243 @@
+#include "sim/cluster/brokers/controller_view.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void view_open(struct controller_view *view, const struct metadata *applied,
+               const struct elector_options *options)
+{
+    const struct metadata_layout *layout = applied->layout;
+    free(view->brokers);
+    free(view->partitions);
+    *view = (struct controller_view){
+        .applied = applied,
+        .options = options,
+        .intended = view->intended,
+        .brokers = allocate(layout->broker_count + 1, sizeof *view->brokers),
+        .partitions = allocate(layout->partition_count, sizeof *view->partitions),
+        .wake_ns = UINT64_MAX,
+        .round = view->round + 1};
+    metadata_open(&view->intended, layout);
+}
+
+void view_close(struct controller_view *view)
+{
+    metadata_close(&view->intended);
+    free(view->brokers);
+    free(view->partitions);
+}
+
+/* ---- sessions ---- */
+
+struct view_session view_session_of(const struct controller_view *view, uint32_t broker)
+{
+    uint64_t incarnation = view->intended.brokers[broker].incarnation;
+    struct view_session session = view->brokers[broker].sessions[incarnation % VIEW_INCARNATIONS];
+    return session.incarnation == incarnation ? session : (struct view_session){0};
+}
+
+static uint64_t since(const struct controller_view *view, uint64_t at_ns)
+{
+    return view->now_ns - min_u64(at_ns, view->now_ns);
+}
+
+uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker)
+{
+    return since(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
+}
+
+uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker)
+{
+    uint64_t start_ns = max_u64(view->sessions_ns, view->brokers[broker].unfenced_ns);
+    return since(view, max_u64(view_session_of(view, broker).heard_ns, start_ns));
+}
+
+/* An elector may round its times to milliseconds. */
+static bool has_reason_to_fence(const struct controller_view *view, uint32_t broker)
+{
+    return view_longest_silence_ns(view, broker) + NS_PER_MS >= view->options->timeout_ns ||
+           view_session_of(view, broker).has_stopped ||
+           view->brokers[broker].newest > view->intended.brokers[broker].incarnation;
+}
+
+static bool has_reason_to_unfence(const struct controller_view *view, uint32_t broker)
+{
+    const struct metadata_broker *registered = &view->applied->brokers[broker];
+    struct view_session session = view_session_of(view, broker);
+    return registered->epoch && registered->incarnation == session.incarnation &&
+           session.applied >= registered->epoch && !session.stops &&
+           since(view, session.heard_ns) <= view->options->timeout_ns;
+}
+
+bool view_may_fence(const struct controller_view *view, uint32_t broker)
+{
+    return view_permits(view, view->brokers[broker].fence) || has_reason_to_fence(view, broker);
+}
+
+bool view_may_unfence(const struct controller_view *view, uint32_t broker)
+{
+    return view_permits(view, view->brokers[broker].unfence) || has_reason_to_unfence(view, broker);
+}
+
+static struct view_permit new_permit(const struct controller_view *view)
+{
+    return (struct view_permit){view->idle_ns + view_grace_ns(view) + 1};
+}
+
+static void renew_permits(struct controller_view *view)
+{
+    for (uint32_t id = 1; view->active && id <= view->applied->layout->broker_count; id++) {
+        struct view_broker *broker = &view->brokers[id];
+        if (has_reason_to_fence(view, id))
+            broker->fence = new_permit(view);
+        if (has_reason_to_unfence(view, id))
+            broker->unfence = new_permit(view);
+    }
+}
+
+static void receive_heartbeat(struct controller_view *view, const struct elector_input *input)
+{
+    struct view_broker *broker = &view->brokers[input->broker];
+    struct view_session *session = &broker->sessions[input->incarnation % VIEW_INCARNATIONS];
+    broker->heartbeat = *input;
+    broker->newest = max_u64(broker->newest, input->incarnation);
+    if (input->incarnation < session->incarnation)
+        return;
+    if (input->incarnation > session->incarnation)
+        *session = (struct view_session){.incarnation = input->incarnation};
+    if (view->active && input->applied >= session->applied) /* otherwise it was overtaken */
+        session->renewed_ns = view->now_ns;
+    session->applied = max_u64(session->applied, input->applied);
+    session->heard_ns = view->now_ns;
+    session->stops = input->stops;
+    session->has_stopped |= input->stops;
+}
+
+/* ---- partitions ---- */
+
+uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition)
+{
+    const struct metadata_layout *layout = view->applied->layout;
+    uint16_t set = 0;
+    for (uint32_t i = 0; i < metadata_topic(layout, partition)->replication_factor; i++)
+        set |= view_is_unfenced(view, metadata_replica(layout, partition, i)) ? metadata_at(i) : 0;
+    return set;
+}
+
+uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition)
+{
+    const struct metadata_layout *layout = view->applied->layout;
+    uint16_t set = view_unfenced_replicas(view, partition);
+    for (uint32_t i = 0; i < layout->stride; i++)
+        if (set & metadata_at(i) && view_may_fence(view, metadata_replica(layout, partition, i)))
+            set &= (uint16_t)~metadata_at(i);
+    return set;
+}
+
+/* Repeats take no room, and the request with the oldest epoch is forgotten first. */
+static void receive_isr_request(struct controller_view *view, const struct elector_input *input)
+{
+    struct view_isr_request *requests = view->partitions[input->partition].requests;
+    const struct view_isr_request request = {input->partition_epoch, (uint16_t)input->broker,
+                                             input->isr};
+    size_t replaced = 0;
+    for (size_t i = 0; i < VIEW_ISR_REQUESTS; i++) {
+        if (!requests[i].isr || memcmp(&requests[i], &request, sizeof request) == 0) {
+            replaced = i;
+            break;
+        }
+        if (requests[i].partition_epoch <= requests[replaced].partition_epoch)
+            replaced = i;
+    }
+    memmove(&requests[1], &requests[0], replaced * sizeof *requests);
+    requests[0] = request;
+}
+
+/* ---- calls and commands ---- */
+
+/* A gap of more than a heartbeat interval between two calls may be a pause. */
+static void advance(struct controller_view *view, uint64_t now_ns)
+{
+    uint64_t end_ns =
+        min_u64(min_u64(now_ns, view->wake_ns), view->now_ns + view->options->heartbeat_ns);
+    if (view_is_idle(view) && end_ns > view->now_ns)
+        view->idle_ns += end_ns - view->now_ns;
+    view->now_ns = now_ns;
+}
+
+static void follow_metadata(struct controller_view *view)
+{
+    if (view->leads && !view->active && view->applied->applied >= view->index) {
+        view->active = true;
+        view->sessions_ns = view->now_ns;
+    }
+    if (!view->in_flight && view->intended.digest != view->applied->digest)
+        metadata_copy(&view->intended, view->applied);
+    for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
+        uint64_t *unfenced_ns = &view->brokers[id].unfenced_ns;
+        *unfenced_ns =
+            view->applied->brokers[id].fenced ? NS_MAX : min_u64(*unfenced_ns, view->now_ns);
+    }
+}
+
+void view_receive(struct controller_view *view, const struct elector_input *input)
+{
+    advance(view, input->now_ns);
+    if (view->has_landed)
+        view->in_flight = 0;
+    view->has_landed = false;
+    if (input->kind == ELECTOR_ROLE || input->kind == ELECTOR_DROPPED) {
+        view->in_flight = 0;
+        view->round++;
+    }
+    if (input->kind == ELECTOR_ROLE) {
+        view->leads = input->leads;
+        view->active = false;
+        view->index = input->applied;
+        view->elected_ns = view->now_ns;
+        for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++)
+            view->brokers[id].fence = view->brokers[id].unfence = (struct view_permit){0};
+    } else if (input->kind ==
+               ELECTOR_DROPPED) { /* the elector may start over, as after an election */
+        view->sessions_ns = view->now_ns + view_grace_ns(view);
+    }
+    follow_metadata(view);
+    renew_permits(view);
+    if (input->kind == ELECTOR_HEARTBEAT) {
+        receive_heartbeat(view, input);
+        renew_permits(view);
+    } else if (input->kind == ELECTOR_ALTER_ISR) {
+        receive_isr_request(view, input);
+    } else if (input->kind == ELECTOR_ELECT) {
+        struct view_partition *partition = &view->partitions[input->partition];
+        partition->preferred = input->prefers ? new_permit(view) : partition->preferred;
+        partition->unclean = input->unclean ? new_permit(view) : partition->unclean;
+    }
+}
+
+static uint32_t apply(struct controller_view *view, const struct metadata_command *command)
+{
+    return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
+}
+
+/* A command uses up the reasons that the elector had for the opposite one. */
+void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
+{
+    if (command->kind == METADATA_CHANGE)
+        return;
+    struct view_broker *broker = &view->brokers[command->broker];
+    if (command->kind != METADATA_FENCE)
+        broker->fence = (struct view_permit){0};
+    if (command->kind != METADATA_UNFENCE)
+        broker->unfence = (struct view_permit){0};
+    apply(view, &(struct metadata_command){.kind = command->kind,
+                                           .broker = command->broker,
+                                           .incarnation = command->incarnation});
+}
+
+bool view_apply_change(struct controller_view *view, const struct metadata_change *change)
+{
+    struct metadata_change copy = *change;
+    return apply(view, &(struct metadata_command){
+                           .kind = METADATA_CHANGE, .change_count = 1, .changes = &copy}) > 0;
+}

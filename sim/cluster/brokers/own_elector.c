@@ -1,0 +1,190 @@
+#include "sim/cluster/brokers/own_elector.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/cluster/brokers/parts.h"
+
+struct own_elector *own_elector_new(uint32_t node_count)
+{
+    struct own_elector *own = allocate(1, sizeof *own);
+    own->views = allocate(node_count + 1, sizeof *own->views);
+    own->node_count = node_count;
+    return own;
+}
+
+void own_elector_forget_run(struct own_elector *own)
+{
+    own->origin_count = own->reason_count = 0;
+    text_clear(&own->calls);
+}
+
+void own_elector_free(struct own_elector *own)
+{
+    for (uint32_t id = 1; id <= own->node_count; id++)
+        view_close(&own->views[id]);
+    free(own->views);
+    free(own->origins);
+    free(own->reasons);
+    text_close(&own->calls);
+    free(own);
+}
+
+/* ---- blame ---- */
+
+static void blame(const struct world *world, bool was_broken, const struct exchange_source *source)
+{
+    if (!was_broken && world->state.stream->judge.broken)
+        world->state.stream->blamed = exchange_describe(&world->state, source);
+}
+
+void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition)
+{
+    const struct brokers *brokers = world->state.brokers;
+    const struct command_origin *origin = &brokers->own->origins[id - COMMAND_FIRST];
+    blame(world, was_broken,
+          &(struct exchange_source){
+              origin->at_ns, origin->node, brokers->own->calls.data + origin->call,
+              .command = &brokers->commands[id - COMMAND_FIRST], .partition = partition});
+}
+
+/* A rule about a deadline blames an earlier call itself. */
+static void show_to_rules(struct world *world, struct record record)
+{
+    const struct exchange_source *source = &world->state.brokers->own->source;
+    bool was_broken = world->state.stream->judge.broken;
+    record.node = source->node;
+    world_emit(world, record);
+    blame(world, was_broken || world->state.stream->blamed.node, source);
+}
+
+/* ---- reasons: the protocol has none, so that no elector can excuse itself by one ---- */
+
+static enum metadata_reason reason_of_broker(const struct controller_view *view,
+                                             const struct metadata_command *command)
+{
+    if (command->kind == METADATA_FENCE)
+        return view_session_of(view, command->broker).stops ? METADATA_SHUTDOWN : METADATA_FENCED;
+    return command->kind == METADATA_REGISTER  ? METADATA_REGISTERED
+           : command->kind == METADATA_UNFENCE ? METADATA_UNFENCED
+                                               : METADATA_ISR_KEPT;
+}
+
+/* The view has the command's broker, but not yet this change. */
+static enum metadata_reason reason_of_change(const struct controller_view *view,
+                                             const struct metadata_command *command,
+                                             const struct metadata_change *change)
+{
+    const struct metadata_layout *layout = view->applied->layout;
+    const struct metadata_partition *is = &view->intended.partitions[change->partition];
+    const struct view_partition *requests = &view->partitions[change->partition];
+    if (!is->assigned)
+        return METADATA_INITIAL;
+    if (change->leader && !(metadata_bit(layout, change->partition, change->leader) & is->isr)) {
+        if (metadata_topic(layout, change->partition)->unclean)
+            return METADATA_UNCLEAN;
+        if (view_permits(view, requests->unclean))
+            return METADATA_FORCED;
+    }
+    bool affects_broker =
+        command->kind != METADATA_CHANGE &&
+        metadata_bit(layout, change->partition, command->broker) & (is->isr | change->isr);
+    if (affects_broker)
+        return reason_of_broker(view, command);
+    if (change->leader == is->leader)
+        return change->isr & ~is->isr   ? METADATA_ISR_EXPAND
+               : change->isr == is->isr ? METADATA_ISR_KEPT
+                                        : METADATA_ISR_SHRINK;
+    if (!is->leader)
+        return METADATA_NO_LEADER;
+    if (!view_is_unfenced(view, is->leader) || view_may_fence(view, is->leader))
+        return view_session_of(view, is->leader).stops ? METADATA_SHUTDOWN : METADATA_FENCED;
+    if (view_permits(view, requests->preferred))
+        return METADATA_MANUAL;
+    return view->options->rebalance_ns ? METADATA_PREFERRED : METADATA_TIMEOUT;
+}
+
+enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
+                                        uint32_t position)
+{
+    return own->reasons[own->origins[id - COMMAND_FIRST].reasons + position];
+}
+
+/* ---- an answer ---- */
+
+/* A new leader epoch for the same leader is no election. */
+static void add_change(struct world *world, const struct metadata_command *command,
+                       const struct metadata_change *change)
+{
+    struct own_elector *own = world->state.brokers->own;
+    struct controller_view *view = &own->views[own->source.node];
+    enum metadata_reason reason = reason_of_change(view, command, change);
+    own->reasons = make_room(own->reasons, &own->reason_room, own->reason_count + 1, 1);
+    own->reasons[own->reason_count++] = (uint8_t)reason;
+    own->before = view->intended.partitions[change->partition];
+    own->source.partition = change->partition;
+    if (view->active && view_apply_change(view, change))
+        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_CHANGE,
+                                             .peer = change->leader,
+                                             .index = change->partition});
+    if (change->leader != own->before.leader || !own->before.assigned)
+        world_emit(world, (struct record){.kind = RECORD_PARTITION_DECIDED,
+                                          .node = own->source.node,
+                                          .peer = change->leader,
+                                          .index = change->partition,
+                                          .value = own->origin_count,
+                                          .detail = (uint8_t)reason});
+}
+
+static void add_command(struct world *world, struct metadata_command *command, size_t call)
+{
+    struct own_elector *own = world->state.brokers->own;
+    struct controller_view *view = &own->views[own->source.node];
+    size_t reasons = own->reason_count;
+    own->origins =
+        make_room(own->origins, &own->origin_room, own->origin_count + 1, sizeof *own->origins);
+    own->origins[own->origin_count++] =
+        (struct command_origin){own->source.at_ns, own->source.node, call, reasons};
+    own->source.command = command;
+    own->source.partition = ELECTOR_ALL;
+    command->reason = reason_of_broker(view, command);
+    if (view->leads)
+        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_COMMAND,
+                                             .peer = command->broker,
+                                             .value = own->origin_count});
+    if (view->active) {
+        view->in_flight = COMMAND_FIRST + own->origin_count - 1;
+        view_apply_broker(view, command);
+    }
+    for (uint32_t i = 0; i < command->change_count; i++)
+        add_change(world, command, &command->changes[i]);
+    if (command->kind == METADATA_CHANGE && command->change_count)
+        command->reason = own->reasons[reasons];
+}
+
+void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
+                          struct elector_output *output)
+{
+    struct brokers *brokers = world->state.brokers;
+    struct own_elector *own = brokers->own;
+    struct controller_view *view = &own->views[node->state.id];
+    size_t call = own->calls.count;
+    must(own->origin_count == brokers->command_count);
+    if (input->kind == ELECTOR_START)
+        view_open(view, &brokers->items[node->state.id].metadata, &brokers->options);
+    if (!output->answer) /* the program has failed */
+        return;
+    view_receive(view, input);
+    view->wake_ns = output->deadline_ns;
+    own->input = input;
+    own->source =
+        (struct exchange_source){world->state.now_ns, node->state.id, output->call,
+                                 .answer = output->answer, .answer_size = output->answer_size};
+    if (output->command_count)
+        text_bytes(&own->calls, output->call, strlen(output->call) + 1);
+    for (uint32_t i = 0; i < output->command_count; i++)
+        add_command(world, &output->commands[i], call);
+    own->source.command = NULL;
+    if (view->active)
+        show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_ANSWERED});
+}

@@ -1,0 +1,101 @@
+#include "sim/cluster/exchange.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/base/escape.h"
+#include "sim/base/text.h"
+
+static void add_change(const struct metadata_layout *layout, const struct metadata_change *change,
+                       struct text *text)
+{
+    text_add(text, "{\"partition\":%u,\"partition_epoch\":%u,\"leader\":%u,\"isr\":[",
+             change->partition, change->expected_epoch, change->leader);
+    for (uint32_t i = 0, count = 0; i < layout->stride; i++)
+        if (change->isr & metadata_at(i))
+            text_add(text, "%s%u", count++ ? "," : "",
+                     metadata_replica(layout, change->partition, i));
+    text_add(text, "],\"new_leader_epoch\":%s}", change->sets_leader ? "true" : "false");
+}
+
+static void add_changes(const struct metadata_layout *layout, const struct exchange_source *source,
+                        struct text *text)
+{
+    enum { CHANGES_SHOWN = 2 };
+    const struct metadata_command *command = source->command;
+    uint32_t shown = 0;
+    text_add(text, ",\"changes\":[");
+    for (uint32_t i = 0; i < command->change_count && shown < CHANGES_SHOWN; i++) {
+        if (source->partition != ELECTOR_ALL && source->partition != command->changes[i].partition)
+            continue;
+        text_add(text, "%s", shown++ ? "," : "");
+        add_change(layout, &command->changes[i], text);
+    }
+    if (shown < command->change_count)
+        text_add(text, "%s%u %s", shown ? ", and " : "", command->change_count - shown,
+                 source->partition == ELECTOR_ALL ? "more" : "to other partitions");
+    text_add(text, "]");
+}
+
+static void add_command(const struct metadata_layout *layout, const struct exchange_source *source,
+                        struct text *text)
+{
+    static const char *const names[] = {[METADATA_CHANGE] = "change",
+                                        [METADATA_REGISTER] = "register",
+                                        [METADATA_FENCE] = "fence",
+                                        [METADATA_UNFENCE] = "unfence"};
+    const struct metadata_command *command = source->command;
+    must(command->kind < countof(names));
+    text_add(text, "{\"do\":\"%s\"", names[command->kind]);
+    if (command->kind != METADATA_CHANGE)
+        text_add(text, ",\"broker\":%u", command->broker);
+    if (command->kind == METADATA_REGISTER)
+        text_add(text, ",\"incarnation\":%" PRIu64, command->incarnation);
+    else
+        add_changes(layout, source, text);
+    text_add(text, "}");
+}
+
+/* A space after each comma between keys lets a page wrap the line. */
+static void copy_json(char *to, size_t size, const char *json)
+{
+    static const char cut[] = " ...";
+    struct text spaced = {0};
+    const char *at = json;
+    for (; *at && *at != '\n' && spaced.count + sizeof cut + 2 <= size; at++) {
+        text_bytes(&spaced, at, 1);
+        text_bytes(&spaced, " ", *at == ',' && (at[1] == '"' || at[1] == '{' || at[1] == '['));
+    }
+    text_add(&spaced, "%s", *at && *at != '\n' ? cut : "");
+    escape_into(to, size, text_of(&spaced));
+    to[escape_none(to)] = '\0'; /* the cut may have split a character */
+    text_close(&spaced);
+}
+
+/* The page gives the node's name and the run's time instead of "node" and "now". */
+static void add_call(const char *call, struct text *text)
+{
+    const char *node = strstr(call, ",\"node\":");
+    const char *now = strstr(call, ",\"now\":");
+    must(node && now > node);
+    text_bytes(text, call, (size_t)(node - call));
+    text_add(text, "%s", now + 1 + strcspn(now + 1, ",}"));
+}
+
+struct exchange_text exchange_describe(const struct cluster_state *cluster,
+                                       const struct exchange_source *source)
+{
+    struct exchange_text exchange = {.at_ns = source->at_ns, .node = source->node};
+    struct text call = {0};
+    struct text answer = {0};
+    if (source->command)
+        add_command(&cluster->scenario->layout, source, &answer);
+    else
+        text_bytes(&answer, source->answer, min_u64(source->answer_size, sizeof exchange.answer));
+    add_call(source->call, &call);
+    copy_json(exchange.call, sizeof exchange.call, text_of(&call));
+    copy_json(exchange.answer, sizeof exchange.answer, text_of(&answer));
+    text_close(&call);
+    text_close(&answer);
+    return exchange;
+}

@@ -1,0 +1,29 @@
+/* A call to a user's elector and its answer, as a failure shows them. */
+#ifndef SIM_CLUSTER_EXCHANGE_H
+#define SIM_CLUSTER_EXCHANGE_H
+
+#include "raft/electors/elector.h"
+#include "sim/cluster/state.h"
+
+/* The texts are escaped, and cut to size. */
+struct exchange_text {
+    uint64_t at_ns;
+    uint32_t node; /* 0: there is no exchange */
+    char call[200], answer[320];
+};
+
+/* The pointers are loans. */
+struct exchange_source {
+    uint64_t at_ns;
+    uint32_t node;
+    const char *call, *answer;
+    size_t answer_size;
+    /* If it is not NULL, only this command of the answer is shown. */
+    const struct metadata_command *command;
+    uint32_t partition; /* only its changes are shown; ELECTOR_ALL: the first ones */
+};
+
+struct exchange_text exchange_describe(const struct cluster_state *cluster,
+                                       const struct exchange_source *source);
+
+#endif

@@ -1,0 +1,43 @@
+#include "sim/observe/judge/contract.h"
+
+/* Returns NULL if the leader may come from outside the ISR. */
+static const char *objection(const struct proposed_change *change)
+{
+    const struct controller_view *view = change->view;
+    if (change->before->isr & view_healthy_replicas(view, change->partition))
+        return "the ISR had an unfenced member";
+    if (metadata_topic(view->applied->layout, change->partition)->unclean ||
+        view_permits(view, view->partitions[change->partition].unclean))
+        return NULL;
+    return "neither the topic nor a recent request of an operator allows an unclean election";
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct proposed_change change = proposed_change_of(cluster, record);
+    bool is_unclean = change.before->assigned && !(change.leader & change.before->isr);
+    bool stays = change.after->leader == change.before->leader &&
+                 change.leader & view_healthy_replicas(change.view, change.partition);
+    if (!change.leader || stays) /* isr-as-requested judges the ISR of a leader that stays */
+        return;
+    if (!(change.leader & change.after->isr))
+        cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
+                      "%s leads %s, but is missing from the new ISR",
+                      contract_broker(cluster, record->peer).text,
+                      contract_partition(cluster, change.partition).text);
+    else if (is_unclean && objection(&change))
+        cluster_break(cluster, invariant_elect_from_isr.name, record->node, record->peer,
+                      "%s was elected for %s from outside the ISR, although %s",
+                      contract_broker(cluster, record->peer).text,
+                      contract_partition(cluster, change.partition).text, objection(&change));
+}
+
+const struct invariant invariant_elect_from_isr = {
+    .name = "elect-from-isr",
+    .help = "a new leader comes from the ISR, unless no member is unfenced and the topic or an "
+            "operator allows an unclean election",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_CHANGE),
+    .observe = observe,
+};

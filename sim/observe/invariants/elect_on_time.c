@@ -1,0 +1,46 @@
+#include "sim/observe/judge/contract.h"
+
+/* Returns the replicas of which one must be elected, or 0 if the partition has a leader. */
+static uint16_t candidates_of(const struct controller_view *view, uint32_t partition)
+{
+    const struct metadata_partition *is = &view->intended.partitions[partition];
+    if (is->leader)
+        return 0;
+    uint16_t healthy = view_healthy_replicas(view, partition);
+    if (!is->assigned || healthy & is->isr)
+        return is->assigned ? healthy & is->isr : healthy;
+    bool waits_for_isr = is->isr & view_unfenced_replicas(view, partition);
+    return metadata_topic(view->applied->layout, partition)->unclean && !waits_for_isr ? healthy
+                                                                                       : 0;
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct controller_view *view = view_of(cluster, record);
+    for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
+        const struct metadata_partition *is = &view->intended.partitions[i];
+        uint16_t candidates = candidates_of(view, i);
+        const struct duty *duty = duty_overdue(state, cluster, record,
+                                               (struct demand){i, candidates != 0, .starts = true});
+        if (duty)
+            duty_break(cluster, &invariant_elect_on_time, duty,
+                       "%s %s, although its replica %s is unfenced%s",
+                       contract_partition(cluster, i).text,
+                       is->assigned ? "got no leader" : "was not created",
+                       contract_replica(cluster, i, candidates).text,
+                       !is->assigned          ? ""
+                       : candidates & is->isr ? " and in the ISR"
+                                              : " and the topic allows unclean elections");
+    }
+}
+
+const struct invariant invariant_elect_on_time = {
+    .name = "elect-on-time",
+    .help = "a partition is created, and gets a leader, as soon as an unfenced replica may lead it",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
+    .observe = observe,
+    .state_size = sizeof(struct duties),
+    .open = duties_open,
+    .close = duties_close,
+};

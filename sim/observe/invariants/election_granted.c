@@ -1,0 +1,45 @@
+#include "sim/observe/judge/contract.h"
+
+/* A partition with a leader can have only a preferred election, and one without only an unclean
+ * one. */
+static bool is_possible(const struct controller_view *view, uint32_t partition)
+{
+    const struct metadata_partition *is = &view->intended.partitions[partition];
+    if (!is->leader)
+        return is->assigned && view_healthy_replicas(view, partition);
+    return is->leader != metadata_replica(view->applied->layout, partition, 0) &&
+           is->isr & metadata_at(0) && view_healthy_replicas(view, partition) & metadata_at(0);
+}
+
+/* A request lapses if the partition changes, or is about to. */
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct controller_view *view = view_of(cluster, record);
+    const struct elector_input *input = own_elector_of(cluster)->input;
+    for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
+        const struct metadata_partition *is = &view->intended.partitions[i];
+        bool asks = input->kind == ELECTOR_ELECT && input->partition == i &&
+                    (is->leader ? input->prefers : input->unclean) &&
+                    is->partition_epoch == view->applied->partitions[i].partition_epoch;
+        const struct duty *duty =
+            duty_overdue(state, cluster, record,
+                         (struct demand){i, is_possible(view, i), asks, is->partition_epoch});
+        if (duty)
+            duty_break(cluster, &invariant_election_granted, duty,
+                       "an operator requested %s election for %s, but %s was not elected",
+                       is->leader ? "a preferred" : "an unclean",
+                       contract_partition(cluster, i).text,
+                       contract_replica(cluster, i, view_healthy_replicas(view, i)).text);
+    }
+}
+
+const struct invariant invariant_election_granted = {
+    .name = "election-granted",
+    .help = "an operator's request for an election is granted if that is possible",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
+    .observe = observe,
+    .state_size = sizeof(struct duties),
+    .open = duties_open,
+    .close = duties_close,
+};

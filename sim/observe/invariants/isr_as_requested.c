@@ -1,0 +1,72 @@
+#include "sim/observe/judge/contract.h"
+
+/* Does a request of the leader in the previous partition epoch account for these replicas? */
+static bool is_requested(const struct proposed_change *change, uint16_t added, uint16_t removed)
+{
+    const struct view_isr_request *requests = change->view->partitions[change->partition].requests;
+    for (const struct view_isr_request *one = requests; one < requests + VIEW_ISR_REQUESTS; one++)
+        if (one->isr && one->broker == change->before->leader &&
+            one->partition_epoch == change->before->partition_epoch && !(added & ~one->isr) &&
+            !(removed & one->isr))
+            return true;
+    return false;
+}
+
+static void check_new_partition(const struct cluster_state *cluster, const struct record *record,
+                                const struct proposed_change *change)
+{
+    uint16_t fenced =
+        change->after->isr & (uint16_t)~view_unfenced_replicas(change->view, change->partition);
+    uint16_t missing =
+        view_healthy_replicas(change->view, change->partition) & (uint16_t)~change->after->isr;
+    if (fenced || missing)
+        cluster_break(cluster, invariant_isr_as_requested.name, record->node, 0,
+                      "%s was created %s %s in its ISR, although that replica is %s",
+                      contract_partition(cluster, change->partition).text,
+                      fenced ? "with" : "without",
+                      contract_replica(cluster, change->partition, fenced ? fenced : missing).text,
+                      fenced ? "fenced or not registered" : "unfenced");
+}
+
+static void check_members(const struct cluster_state *cluster, const struct record *record,
+                          const struct proposed_change *change)
+{
+    uint16_t before = change->before->isr;
+    uint16_t after = change->after->isr;
+    uint16_t added =
+        after & (uint16_t) ~(before | change->leader); /* elect-from-isr judges the leader */
+    uint16_t removed =
+        before & (uint16_t)~after & view_healthy_replicas(change->view, change->partition);
+    if ((added || removed) && !is_requested(change, added, removed))
+        cluster_break(cluster, invariant_isr_as_requested.name, record->node, 0,
+                      "%s %s the ISR of %s, although its leader had not requested that in the "
+                      "current partition epoch, %u",
+                      contract_replica(cluster, change->partition, added ? added : removed).text,
+                      added ? "joined" : "was removed from",
+                      contract_partition(cluster, change->partition).text,
+                      change->before->partition_epoch);
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct proposed_change change = proposed_change_of(cluster, record);
+    if (!change.after->isr)
+        cluster_break(
+            cluster, invariant_isr_as_requested.name, record->node, 0,
+            "the ISR of %s was emptied, although its last member must stay even when it is fenced",
+            contract_partition(cluster, change.partition).text);
+    else if (change.before->assigned)
+        check_members(cluster, record, &change);
+    else
+        check_new_partition(cluster, record, &change);
+}
+
+const struct invariant invariant_isr_as_requested = {
+    .name = "isr-as-requested",
+    .help = "an ISR starts with the unfenced replicas, is never empty, and changes only by "
+            "fencing, an unclean election or its leader's current request",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_CHANGE),
+    .observe = observe,
+};

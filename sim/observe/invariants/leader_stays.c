@@ -1,0 +1,30 @@
+#include "sim/observe/judge/contract.h"
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct proposed_change change = proposed_change_of(cluster, record);
+    const struct controller_view *view = change.view;
+    uint32_t old = change.before->leader;
+    bool is_requested = view_permits(view, view->partitions[change.partition].preferred);
+    if (!old || old == change.after->leader || !view_is_unfenced(view, old) ||
+        view_may_fence(view, old) || (change.leader && view->options->rebalance_ns) ||
+        (is_requested && change.leader == metadata_at(0)))
+        return;
+    cluster_break(cluster, invariant_leader_stays.name, record->node, old,
+                  "%s lost the leadership of %s although it was healthy, and %s",
+                  contract_broker(cluster, old).text,
+                  contract_partition(cluster, change.partition).text,
+                  !change.leader ? "no other broker got it"
+                  : is_requested ? "the new leader is not the preferred replica"
+                                 : "neither \"rebalance\" nor an operator asked for that");
+}
+
+const struct invariant invariant_leader_stays = {
+    .name = "leader-stays",
+    .help = "a healthy leader is replaced only to rebalance, or by the preferred replica at an "
+            "operator's request",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_CHANGE),
+    .observe = observe,
+};

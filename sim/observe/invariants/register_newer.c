@@ -1,0 +1,30 @@
+#include <inttypes.h>
+
+#include "sim/observe/judge/contract.h"
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    (void)state;
+    const struct controller_view *view = view_of(cluster, record);
+    const struct metadata_command *command = own_elector_of(cluster)->source.command;
+    if (command->kind != METADATA_REGISTER)
+        return;
+    uint64_t registered = view->intended.brokers[command->broker].incarnation;
+    uint64_t newest = view->brokers[command->broker].newest;
+    bool is_older = command->incarnation < registered;
+    if (is_older || !command->incarnation || command->incarnation > max_u64(newest, registered))
+        cluster_break(cluster, invariant_register_newer.name, record->node, command->broker,
+                      "%s was registered with incarnation %" PRIu64 ", but %s incarnation %" PRIu64,
+                      contract_broker(cluster, command->broker).text, command->incarnation,
+                      is_older ? "it was already registered with" : "its newest heartbeat has",
+                      is_older ? registered : newest);
+}
+
+const struct invariant invariant_register_newer = {
+    .name = "register-newer",
+    .help = "a registration is for an incarnation that sent a heartbeat, and never for an older "
+            "one than before",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_COMMAND),
+    .observe = observe,
+};

@@ -1,0 +1,39 @@
+#include <inttypes.h>
+
+#include "sim/observe/judge/contract.h"
+
+/* Like Kafka, an elector may refuse a new incarnation until the old one's session has expired. */
+static bool is_due(const struct controller_view *view, uint32_t broker)
+{
+    const struct metadata_broker *known = &view->intended.brokers[broker];
+    uint64_t heard_ns = max_u64(view_session_of(view, broker).heard_ns, view->sessions_ns);
+    return contract_wants_to_join(view, broker) &&
+           view->brokers[broker].newest > known->incarnation &&
+           (!known->epoch ||
+            (known->fenced && view->now_ns > heard_ns + view->options->timeout_ns));
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct controller_view *view = view_of(cluster, record);
+    for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
+        bool hears = contract_hears(cluster, id);
+        const struct duty *duty = duty_overdue(
+            state, cluster, record, (struct demand){id, is_due(view, id), .starts = hears});
+        if (duty && hears)
+            duty_break(cluster, &invariant_register_on_time, duty,
+                       "%s sends heartbeats with incarnation %" PRIu64 ", but was not registered",
+                       contract_broker(cluster, id).text, view->brokers[id].newest);
+    }
+}
+
+const struct invariant invariant_register_on_time = {
+    .name = "register-on-time",
+    .help = "a new incarnation is registered once the session of the old one has ended",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
+    .observe = observe,
+    .state_size = sizeof(struct duties),
+    .open = duties_open,
+    .close = duties_close,
+};

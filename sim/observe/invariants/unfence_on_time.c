@@ -1,0 +1,38 @@
+#include <inttypes.h>
+
+#include "sim/observe/judge/contract.h"
+
+static bool is_due(const struct controller_view *view, uint32_t broker)
+{
+    const struct metadata_broker *registered = &view->applied->brokers[broker];
+    const struct elector_input *heartbeat = &view->brokers[broker].heartbeat;
+    return registered->fenced && view->intended.brokers[broker].fenced &&
+           contract_wants_to_join(view, broker) &&
+           heartbeat->incarnation == registered->incarnation &&
+           heartbeat->applied >= registered->epoch;
+}
+
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    const struct controller_view *view = view_of(cluster, record);
+    for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
+        bool hears = contract_hears(cluster, id);
+        const struct duty *duty = duty_overdue(
+            state, cluster, record, (struct demand){id, is_due(view, id), .starts = hears});
+        if (duty && hears)
+            duty_break(cluster, &invariant_unfence_on_time, duty,
+                       "%s is alive and has applied its epoch %" PRIu64 ", but was not unfenced",
+                       contract_broker(cluster, id).text, view->applied->brokers[id].epoch);
+    }
+}
+
+const struct invariant invariant_unfence_on_time = {
+    .name = "unfence-on-time",
+    .help = "a registered broker is unfenced once it has applied its own registration",
+    CONTRACT_RULE,
+    .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
+    .observe = observe,
+    .state_size = sizeof(struct duties),
+    .open = duties_open,
+    .close = duties_close,
+};
