@@ -13,12 +13,19 @@ pub mod raft_rs;
 mod sys;
 mod testing;
 mod ticker;
+#[cfg(all(feature = "tokio", tokio_unstable))]
+pub mod tokio;
 mod types;
+
+#[cfg(all(feature = "tokio", not(tokio_unstable)))]
+compile_error!(
+    "the feature `tokio` needs `--cfg tokio_unstable`: add it to RUSTFLAGS, or to `rustflags` in .cargo/config.toml"
+);
 
 pub use host::Host;
 #[doc(hidden)]
 pub use sys::Library;
-pub use testing::test;
+pub use testing::{test, test_elector};
 pub use ticker::Ticker;
 pub use types::*;
 

@@ -1,5 +1,6 @@
 //! Turns a panic into a sentence with its file and line.
 
+use std::any::Any;
 use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe, Location};
 use std::path::{Path, PathBuf};
@@ -7,9 +8,12 @@ use std::sync::Once;
 
 thread_local! {
     static CATCHING: Cell<bool> = const { Cell::new(false) };
-    /// Only the panic hook learns where a panic happened.
-    static PLACE: Cell<Option<String>> = const { Cell::new(None) };
+    /// The latest panic. Only the panic hook has its file and line.
+    static LATEST: Cell<Option<String>> = const { Cell::new(None) };
 }
+
+/// The payload of an unwind that [`catch`] reports as it is, without a file and line.
+pub struct Failure(pub String);
 
 /// Runs `call`. A panic in it prints nothing: a sweep may meet the same one thousands of times.
 pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
@@ -17,23 +21,34 @@ pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     HOOK.call_once(|| {
         let print = panic::take_hook();
         panic::set_hook(Box::new(move |info| match CATCHING.get() {
-            true => PLACE.set(info.location().map(place)),
+            true => LATEST.set(Some(describe(info.location(), info.payload()))),
             false => print(info),
         }));
     });
     CATCHING.set(true);
     let result = panic::catch_unwind(AssertUnwindSafe(call));
     CATCHING.set(false);
-    result.map_err(|payload| {
-        let message = (payload.downcast_ref::<String>().map(String::as_str))
-            .or_else(|| payload.downcast_ref::<&str>().copied())
-            .unwrap_or("no message");
-        let place = PLACE.take().unwrap_or_else(|| "an unknown place".into());
-        format!("panic at {place}: {message}")
+    let latest = take_latest();
+    result.map_err(|payload| match payload.downcast::<Failure>() {
+        Ok(failure) => failure.0,
+        Err(payload) => latest.unwrap_or_else(|| describe(None, &*payload)),
     })
 }
 
-fn place(location: &Location) -> String {
+/// The latest panic inside [`catch`], even if other code has caught it, as tokio does for a task.
+pub fn take_latest() -> Option<String> {
+    LATEST.take()
+}
+
+fn describe(location: Option<&Location>, payload: &(dyn Any + Send)) -> String {
+    let message = (payload.downcast_ref::<String>().map(String::as_str))
+        .or_else(|| payload.downcast_ref::<&str>().copied())
+        .unwrap_or("no message");
+    let place = location.map_or_else(|| "an unknown place".into(), place);
+    format!("panic at {place}: {message}")
+}
+
+pub fn place(location: &Location) -> String {
     format!(
         "{}:{}",
         from_crate(location.file()).display(),

@@ -1,9 +1,14 @@
-//! For servers that are built on raft-rs. A synchronous loop implements [`Loop`]; any other
-//! implements [`Node`](crate::Node) with the functions of [`convert`].
+//! For servers that are built on raft-rs. A synchronous loop implements [`Loop`], and a server of
+//! tokio tasks implements `Service`. Any other implements [`Node`](crate::Node) with the functions
+//! of [`convert`].
 
+#[cfg(all(feature = "tokio", tokio_unstable))]
+mod asynchronous;
 pub mod convert;
 mod synchronous;
 mod timeout;
 
+#[cfg(all(feature = "tokio", tokio_unstable))]
+pub use asynchronous::{AsyncIo, Asynchronous, Service};
 pub use synchronous::{Disk, Io, Loop, Synchronous};
 pub use timeout::ElectionTimeout;

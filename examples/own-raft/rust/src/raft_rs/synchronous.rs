@@ -38,6 +38,16 @@ pub struct Disk {
     pub entries: Vec<Entry>,
 }
 
+impl Disk {
+    pub(super) fn of(start: &Start) -> Self {
+        Self {
+            hard_state: convert::hard_state(start),
+            members: convert::members(start),
+            entries: convert::entries(start),
+        }
+    }
+}
+
 /// The server's disk, network and log. A write returns at once, but all that the server sends
 /// after it waits until it is durable, as if it had blocked.
 pub struct Io<'a> {
@@ -140,14 +150,9 @@ impl<L: Loop> Node for Synchronous<L> {
     fn open(host: &Host, start: Start) -> Self {
         let ticker = Ticker::start(host, &start);
         let config = convert::config(&start, &ticker);
-        let disk = Disk {
-            hard_state: convert::hard_state(&start),
-            members: convert::members(&start),
-            entries: convert::entries(&start),
-        };
         let mut node = Self {
             timeout: ElectionTimeout::new(&config),
-            server: L::start(config, disk),
+            server: L::start(config, Disk::of(&start)),
             ticker,
             done: Done {
                 term_and_vote: (start.term, start.vote.into()),

@@ -26,10 +26,12 @@ impl ElectionTimeout {
 
     /// Call this after each step.
     pub fn update<S: Storage>(&mut self, host: &Host, raft: &Raft<S>) {
-        let now = Some((raft.term, raft.state));
-        if std::mem::replace(&mut self.drawn_for, now) != now
-            && raft.state != StateRole::PreCandidate
-        {
+        self.update_for(host, raft.term, raft.state);
+    }
+
+    pub(super) fn update_for(&mut self, host: &Host, term: u64, role: StateRole) {
+        let now = Some((term, role));
+        if std::mem::replace(&mut self.drawn_for, now) != now && role != StateRole::PreCandidate {
             self.ticks = host.random(self.range.clone()) as usize;
         }
     }

@@ -1,0 +1,245 @@
+//! Runs a raft-rs server that consists of tokio tasks.
+
+use std::collections::VecDeque;
+use std::ffi::CStr;
+use std::future::Future;
+use std::mem;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
+
+use raft::prelude::{ConfChangeV2, Config, Entry, HardState, Message};
+use raft::{Raft, StateRole, Storage};
+use tokio::sync::oneshot;
+
+use super::{convert, Disk, ElectionTimeout};
+use crate::tokio::Tasks;
+use crate::{Ability, Host, Input, Node, Refused, Start, State, Ticker};
+
+/// The handle of a server of tokio tasks, without snapshots, reads or joint changes. Export it as
+/// `Asynchronous<YourHandle>`.
+///
+/// The methods pass an input to a task without waiting, and return false if the server refuses it.
+pub trait Service {
+    /// The server's name in reports and results files.
+    const NAME: &'static CStr;
+    /// How late a timer may fire; see [`Tasks::new`]. `None` means one tick of raft-rs.
+    const TIMER_RESOLUTION: Option<Duration> = None;
+
+    /// Spawns the tasks, at first and after each crash. `config` counts time in units of `tick`.
+    fn start(config: Config, tick: Duration, disk: Disk, io: AsyncIo) -> Self;
+    fn receive(&self, message: Message) -> bool;
+    /// The command must become the data of an entry unchanged.
+    fn propose(&self, command: Vec<u8>) -> bool;
+    fn change_members(&self, change: ConfChangeV2) -> bool;
+    fn transfer_leader(&self, to: u64) -> bool;
+}
+
+/// The server's disk, network and log. Each task may have its own clone.
+#[derive(Clone, Default)]
+pub struct AsyncIo(Arc<Mutex<Shared>>);
+
+#[derive(Default)]
+struct Shared {
+    /// What the tasks have done in this step, in order.
+    effects: Vec<Effect>,
+    /// Dropping a sender completes a write of this step.
+    writes: Vec<oneshot::Sender<()>>,
+    term_and_vote: (u64, u64),
+    election_ticks: usize,
+    role: StateRole,
+    state: State,
+}
+
+enum Effect {
+    Send(Message),
+    Append(Vec<Entry>),
+    Save(u64, u64),
+    SaveCommit(u64),
+    Apply(u64, Option<u64>),
+    Log(String),
+}
+
+impl AsyncIo {
+    fn shared(&self) -> MutexGuard<'_, Shared> {
+        self.0.lock().expect("a panic ends the run")
+    }
+
+    /// Sends at once, even if entries are still being written.
+    pub fn send(&self, message: Message) {
+        self.shared().effects.push(Effect::Send(message));
+    }
+
+    /// Starts a write, which continues even if the future is dropped. The future completes when the
+    /// write is durable. The entries replace the log from the first of them on. A change of only the
+    /// commit index is not synced: it is durable with the next write.
+    pub fn write(
+        &self,
+        entries: &[Entry],
+        state: Option<&HardState>,
+    ) -> impl Future<Output = ()> + Send + 'static {
+        let mut shared = self.shared();
+        let mut must_sync = !entries.is_empty();
+        if must_sync {
+            shared.effects.push(Effect::Append(entries.into()));
+        }
+        if let Some(state) = state {
+            if shared.term_and_vote != (state.term, state.vote) {
+                shared.term_and_vote = (state.term, state.vote);
+                shared.effects.push(Effect::Save(state.term, state.vote));
+                must_sync = true;
+            }
+            shared.effects.push(Effect::SaveCommit(state.commit));
+        }
+        let (sender, durable) = oneshot::channel();
+        if must_sync {
+            shared.writes.push(sender);
+        }
+        async { durable.await.unwrap_or_default() }
+    }
+
+    /// Call this for every entry that the state machine applies, also an empty one or a membership
+    /// change.
+    pub fn applied(&self, entry: &Entry) {
+        let effect = Effect::Apply(entry.index, convert::command(entry));
+        self.shared().effects.push(effect);
+    }
+
+    /// Reports the node's state to the safety rules. Call this before each write, and after
+    /// `advance_append` and `advance_apply_to`.
+    pub fn report<S: Storage>(&self, raft: &Raft<S>) {
+        let voters = raft.prs().conf().to_conf_state().voters;
+        let mut shared = self.shared();
+        shared.role = raft.state;
+        shared.state = State {
+            applied: raft.raft_log.applied,
+            members_index: raft.raft_log.applied,
+            voters: Some(voters.into_iter().map(|id| id as u32).collect()),
+            // raft-rs 0.7.0 breaks `next-above-match`, which no server can prevent.
+            progress: Vec::new(),
+            ..convert::state(raft)
+        };
+    }
+
+    /// Pass this to `set_randomized_election_timeout` before each tick. raft-rs's own timeout does
+    /// not follow the seed.
+    pub fn election_ticks(&self) -> usize {
+        self.shared().election_ticks
+    }
+
+    /// Logs a line, which is shown beside a failure and in the picture.
+    pub fn log(&self, line: &str) {
+        self.shared().effects.push(Effect::Log(line.into()));
+    }
+}
+
+/// Makes a [`Node`] of a [`Service`].
+pub struct Asynchronous<S> {
+    server: S,
+    tasks: Tasks,
+    io: AsyncIo,
+    tick_ns: u64,
+    timeout: ElectionTimeout,
+    /// The writes that are not durable yet, grouped by step. Each such step gets one `Stored`.
+    writes: VecDeque<Vec<oneshot::Sender<()>>>,
+}
+
+impl<S> Asynchronous<S> {
+    fn run(&mut self, host: &Host, now_ns: u64) {
+        self.tasks.run(host, now_ns);
+        let mut shared = self.io.shared();
+        for effect in shared.effects.drain(..) {
+            match effect {
+                Effect::Send(message) => convert::send(host, &message, false),
+                Effect::Append(entries) => {
+                    let converted: Vec<_> = entries.iter().map(convert::to_sim).collect();
+                    host.append(entries[0].index, &converted);
+                }
+                Effect::Save(term, vote) => host.save(term, vote as u32),
+                Effect::SaveCommit(index) => host.save_commit(index),
+                Effect::Apply(index, command) => host.apply(index, command),
+                Effect::Log(line) => host.log(&line),
+            }
+        }
+        if !shared.writes.is_empty() {
+            self.writes.push_back(mem::take(&mut shared.writes));
+        }
+        self.timeout
+            .update_for(host, shared.state.term, shared.role);
+        shared.election_ticks = self.timeout.ticks();
+    }
+}
+
+impl<S: Service> Node for Asynchronous<S> {
+    const NAME: &'static CStr = S::NAME;
+    const TAKES: &'static [Ability] = &[
+        Ability::Transfer,
+        Ability::Change,
+        Ability::PreVote,
+        Ability::CheckQuorum,
+        Ability::AppendLimits,
+        Ability::Apply,
+    ];
+
+    fn open(host: &Host, start: Start) -> Self {
+        let ticker = Ticker::start(host, &start);
+        let (config, tick_ns) = (convert::config(&start, &ticker), ticker.duration_ns(1));
+        let tick = Duration::from_nanos(tick_ns);
+        let mut timeout = ElectionTimeout::new(&config);
+        timeout.update_for(host, start.term, StateRole::Follower);
+        let io = AsyncIo(Arc::new(Mutex::new(Shared {
+            term_and_vote: (start.term, start.vote.into()),
+            election_ticks: timeout.ticks(),
+            state: State {
+                term: start.term,
+                vote: start.vote,
+                ..State::default()
+            },
+            ..Shared::default()
+        })));
+        let tasks = Tasks::new(host, start.now_ns, S::TIMER_RESOLUTION.unwrap_or(tick));
+        let mut node = Self {
+            server: tasks.enter(|| S::start(config, tick, Disk::of(&start), io.clone())),
+            tasks,
+            io,
+            tick_ns,
+            timeout,
+            writes: VecDeque::new(),
+        };
+        node.run(host, start.now_ns);
+        node
+    }
+
+    fn step(&mut self, host: &Host, now_ns: u64, input: Input) -> Result<(), Refused> {
+        // raft-rs drops a request while there is no leader, but a task would notice that too late
+        // for this step to report it.
+        let has_leader = self.io.shared().state.leader != 0;
+        let server = &self.server;
+        let is_accepted = self.tasks.enter(|| match input {
+            Input::Time => true,
+            Input::Receive(message) => {
+                // A refused message is lost, like any other that the network drops.
+                server.receive(convert::received(message));
+                true
+            }
+            Input::Stored(_) => {
+                self.writes.pop_front();
+                true
+            }
+            Input::Propose(value) => has_leader && server.propose(value.to_le_bytes().into()),
+            Input::Change(changes) => {
+                has_leader && server.change_members(convert::conf_change(&changes))
+            }
+            Input::Transfer(to) => server.transfer_leader(to.into()),
+            Input::Campaign | Input::Read(_) => false,
+        });
+        self.run(host, now_ns);
+        is_accepted.then_some(()).ok_or(Refused)
+    }
+
+    fn state(&self) -> State {
+        State {
+            timeout_ns: self.timeout.ticks() as u64 * self.tick_ns,
+            ..self.io.shared().state.clone()
+        }
+    }
+}
