@@ -17,6 +17,8 @@ use watchdog::Watchdog;
 
 /// Simulated time stops while a task is runnable, so more polls than this count as an endless loop.
 const MAX_POLLS_PER_RUN: u32 = 100_000;
+/// A node fails once the watchdog has found its tasks asleep this often, so short sleeps add up.
+const SAMPLES_TO_BLOCK: u32 = 2;
 
 /// The tasks of one node, on a single-threaded runtime whose clock only raftsim advances. Dropping
 /// it cancels the tasks, as a crash does.
@@ -39,6 +41,7 @@ struct Monitor {
     finished: Notify,
     /// The polls in the current run.
     polls: AtomicU32,
+    samples_asleep: AtomicU32,
     failure: OnceLock<String>,
     watchdog: Arc<Watchdog>,
 }
@@ -55,6 +58,7 @@ impl Tasks {
         let monitor = Arc::new(Monitor {
             finished: Notify::new(),
             polls: AtomicU32::new(0),
+            samples_asleep: AtomicU32::new(0),
             failure: OnceLock::new(),
             watchdog: Watchdog::of_this_thread(),
         });
@@ -122,10 +126,10 @@ impl Tasks {
 
 impl Monitor {
     fn end_poll(&self, spawned_at: &Location) {
-        let has_blocked = self.watchdog.end_poll();
+        let asleep = self.watchdog.end_poll();
         if let Some(panic) = panics::take_latest() {
             self.fail(panic);
-        } else if has_blocked {
+        } else if self.samples_asleep.fetch_add(asleep, Relaxed) + asleep >= SAMPLES_TO_BLOCK {
             self.fail(describe(spawned_at, watchdog::BLOCKS));
         } else if self.polls.fetch_add(1, Relaxed) >= MAX_POLLS_PER_RUN {
             let problem = "spins (it yields in a loop, and never waits for a timer or input)";
@@ -219,8 +223,13 @@ mod tests {
 
     #[test]
     #[cfg(target_os = "linux")]
-    fn sleeping_on_the_thread_fails() {
-        let task = async { std::thread::sleep(Duration::from_millis(300)) };
+    fn short_sleeps_on_the_thread_fail() {
+        let task = async {
+            for _ in 0..1000 {
+                std::thread::sleep(Duration::from_millis(1));
+                tokio::task::yield_now().await;
+            }
+        };
         assert_fails(task, "blocks its thread");
     }
 

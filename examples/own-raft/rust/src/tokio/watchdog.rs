@@ -16,8 +16,6 @@ const BLOCKS_OR_SPINS: &str = "blocks or spins (5 s without waiting at an await)
 
 // The limits count samples and CPU time, so a busy machine or a debugger does not trigger them.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
-/// A poll that was asleep in this many samples fails when it returns.
-const SAMPLES_TO_BLOCK: u32 = 2;
 /// A poll that was asleep in this many samples is not expected to return.
 const SAMPLES_TO_DEADLOCK: u32 = 100;
 /// Linux counts CPU time in ticks of 10 ms.
@@ -73,28 +71,25 @@ impl Watchdog {
         });
     }
 
-    /// Returns whether the task blocked during the poll.
-    pub fn end_poll(&self) -> bool {
+    /// Returns the number of samples in which the thread was asleep during the poll.
+    pub fn end_poll(&self) -> u32 {
         let poll = self.0.lock().unwrap().take();
-        poll.is_some_and(|poll| poll.samples_asleep >= SAMPLES_TO_BLOCK)
+        poll.map_or(0, |poll| poll.samples_asleep)
     }
 }
 
 fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
     while let Some(watchdog) = watchdog.upgrade() {
         thread::sleep(SAMPLE_INTERVAL);
-        // Most polls take microseconds, so read `/proc` only for one that was seen before. The
-        // lock is released meanwhile: a thread that waited for it would appear to be blocked.
-        let is_long = watchdog.0.lock().unwrap().as_mut().is_some_and(|poll| {
-            poll.samples += 1;
-            poll.samples > 1
-        });
-        if !is_long {
-            continue;
+        match watchdog.0.lock().unwrap().as_mut() {
+            Some(poll) => poll.samples += 1,
+            None => continue,
         }
+        // Read without the lock: a thread that waited for it would appear to be blocked. The sample
+        // is discarded if another poll has begun meanwhile.
         let sample = stat.as_deref().and_then(read_sample);
         let mut current = watchdog.0.lock().unwrap();
-        let Some(poll) = current.as_mut().filter(|poll| poll.samples > 1) else {
+        let Some(poll) = current.as_mut().filter(|poll| poll.samples > 0) else {
             continue;
         };
         if let Some(problem) = poll.check(sample) {
