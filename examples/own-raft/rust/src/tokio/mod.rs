@@ -1,10 +1,11 @@
 //! Runs the tokio tasks of a node on simulated time. The crate's README lists the limits.
 
+mod sleeps;
 mod watchdog;
 
 use std::panic::{self, Location};
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
 use tokio::runtime::{Builder, RngSeed, Runtime};
@@ -13,12 +14,11 @@ use tokio::time::{self, Instant};
 
 use crate::panics::{self, Failure};
 use crate::Host;
+use sleeps::Sleeps;
 use watchdog::Watchdog;
 
 /// Simulated time stops while a task is runnable, so more polls than this count as an endless loop.
 const MAX_POLLS_PER_RUN: u32 = 100_000;
-/// A node fails once the watchdog has found its tasks asleep this often, so short sleeps add up.
-const SAMPLES_TO_BLOCK: u32 = 2;
 
 /// The tasks of one node, on a single-threaded runtime whose clock only raftsim advances. Dropping
 /// it cancels the tasks, as a crash does.
@@ -41,7 +41,7 @@ struct Monitor {
     finished: Notify,
     /// The polls in the current run.
     polls: AtomicU32,
-    samples_asleep: AtomicU32,
+    sleeps: Mutex<Sleeps>,
     failure: OnceLock<String>,
     watchdog: Arc<Watchdog>,
 }
@@ -58,7 +58,7 @@ impl Tasks {
         let monitor = Arc::new(Monitor {
             finished: Notify::new(),
             polls: AtomicU32::new(0),
-            samples_asleep: AtomicU32::new(0),
+            sleeps: Mutex::default(),
             failure: OnceLock::new(),
             watchdog: Watchdog::of_this_thread(),
         });
@@ -68,7 +68,7 @@ impl Tasks {
             .start_paused(true)
             .rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()))
             .on_thread_park(move || idle.finished.notify_waiters())
-            .on_before_task_poll(move |task| before.watchdog.begin_poll(task.spawned_at()))
+            .on_before_task_poll(move |task| before.begin_poll(task.spawned_at()))
             .on_after_task_poll(move |task| after.end_poll(task.spawned_at()))
             // tokio asks for a name just before it starts a thread.
             .thread_name_fn(|| {
@@ -106,6 +106,7 @@ impl Tasks {
         let monitor = &self.monitor;
         let now = self.start + Duration::from_nanos(self.elapsed_ns(now_ns));
         monitor.polls.store(0, Relaxed);
+        monitor.sleeps.lock().unwrap().begin_run();
         self.runtime.block_on(async {
             let now = now.max(Instant::now());
             time::advance(now - Instant::now()).await;
@@ -125,11 +126,17 @@ impl Tasks {
 }
 
 impl Monitor {
+    fn begin_poll(&self, spawned_at: &'static Location<'static>) {
+        self.watchdog.begin_poll(spawned_at);
+        self.sleeps.lock().unwrap().begin_poll();
+    }
+
     fn end_poll(&self, spawned_at: &Location) {
-        let asleep = self.watchdog.end_poll();
+        let slept_often = self.sleeps.lock().unwrap().end_poll();
+        let slept_long = self.watchdog.end_poll();
         if let Some(panic) = panics::take_latest() {
             self.fail(panic);
-        } else if self.samples_asleep.fetch_add(asleep, Relaxed) + asleep >= SAMPLES_TO_BLOCK {
+        } else if slept_often || slept_long {
             self.fail(describe(spawned_at, watchdog::BLOCKS));
         } else if self.polls.fetch_add(1, Relaxed) >= MAX_POLLS_PER_RUN {
             let problem = "spins (it yields in a loop, and never waits for a timer or input)";
@@ -225,11 +232,18 @@ mod tests {
     #[cfg(target_os = "linux")]
     fn short_sleeps_on_the_thread_fail() {
         let task = async {
-            for _ in 0..1000 {
+            for _ in 0..3 {
                 std::thread::sleep(Duration::from_millis(1));
                 tokio::task::yield_now().await;
             }
         };
+        assert_fails(task, "blocks its thread");
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn one_long_sleep_on_the_thread_fails() {
+        let task = async { std::thread::sleep(Duration::from_millis(500)) };
         assert_fails(task, "blocks its thread");
     }
 

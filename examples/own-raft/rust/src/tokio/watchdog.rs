@@ -16,6 +16,8 @@ const BLOCKS_OR_SPINS: &str = "blocks or spins (5 s without waiting at an await)
 
 // The limits count samples and CPU time, so a busy machine or a debugger does not trigger them.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
+/// A poll that was asleep in this many samples fails when it returns.
+const SAMPLES_TO_BLOCK: u32 = 7;
 /// A poll that was asleep in this many samples is not expected to return.
 const SAMPLES_TO_DEADLOCK: u32 = 100;
 /// Linux counts CPU time in ticks of 10 ms.
@@ -71,10 +73,10 @@ impl Watchdog {
         });
     }
 
-    /// Returns the number of samples in which the thread was asleep during the poll.
-    pub fn end_poll(&self) -> u32 {
+    /// Returns whether the task blocked for a long time during the poll.
+    pub fn end_poll(&self) -> bool {
         let poll = self.0.lock().unwrap().take();
-        poll.map_or(0, |poll| poll.samples_asleep)
+        poll.is_some_and(|poll| poll.samples_asleep >= SAMPLES_TO_BLOCK)
     }
 }
 
