@@ -7,33 +7,93 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/backends/guard.h"
+#include "sim/base/base.h"
 #include "sim/base/system.h"
 
-enum { GRACE_MS = 1000, LOOK_MS = 10 };
+enum { GRACE_MS = 1000, LOOK_MS = 2, TAIL_SIZE = 8192, PIPE_SIZE = 65536 };
 
-/* The keeper's whole life. `life` ends when the owner closes it or is gone. A byte comes first if
- * the program is to have no time. */
-_Noreturn static void keep(int life, pid_t program)
+/* The bytes that the keeper accepts on `life`. It answers the last two with its `tail`. */
+enum request { KILL, SEND_TAIL, SEND_TAIL_AFTER_EXIT };
+
+/* The keeper forwards the program's standard error to raftsim's, and stores its end. */
+struct keeper {
+    pid_t program; /* 0: it has exited */
+    int errors;    /* -1: closed */
+    size_t size;
+    char tail[TAIL_SIZE]; /* a string */
+};
+
+static void keep_tail(struct keeper *keeper, const char *bytes, size_t size)
 {
-    char byte;
-    ssize_t size;
-    while ((size = read(life, &byte, 1)) < 0 && errno == EINTR)
-        ;
-    for (int waited = 0; size == 0 && waited < GRACE_MS && waitpid(program, NULL, WNOHANG) == 0;
-         waited += LOOK_MS)
-        poll(NULL, 0, LOOK_MS);
-    system_end_session();
+    size_t added = min_u64(size, TAIL_SIZE - 1);
+    size_t kept = min_u64(keeper->size, TAIL_SIZE - 1 - added);
+    memmove(keeper->tail, keeper->tail + keeper->size - kept, kept);
+    keeper->size = kept;
+    for (const char *at = bytes + size - added; at < bytes + size; at++)
+        if (*at)
+            keeper->tail[keeper->size++] = *at;
+    keeper->tail[keeper->size] = '\0';
 }
 
-_Noreturn static void run(const char *file, const int ends[2])
+/* Does not wait. One read empties the pipe. */
+static void forward_errors(struct keeper *keeper)
+{
+    char bytes[PIPE_SIZE];
+    if (poll(&(struct pollfd){keeper->errors, POLLIN, 0}, 1, 0) <= 0)
+        return;
+    ssize_t size = read(keeper->errors, bytes, sizeof bytes);
+    if (size <= 0) {
+        keeper->errors = -1;
+        return;
+    }
+    keep_tail(keeper, bytes, (size_t)size);
+    for (ssize_t done = 0, sent = 1; done < size && sent > 0; done += sent)
+        sent = write(STDERR_FILENO, bytes + done, (size_t)(size - done));
+}
+
+static void await_exit(struct keeper *keeper)
+{
+    for (int waited = 0; keeper->program && waited < GRACE_MS; waited += LOOK_MS) {
+        forward_errors(keeper);
+        if (waitpid(keeper->program, NULL, WNOHANG) != 0)
+            keeper->program = 0;
+        else
+            poll(NULL, 0, LOOK_MS);
+    }
+}
+
+/* The keeper's main loop. `life` ends when the owner closes it or is gone. */
+_Noreturn static void keep(int life, struct keeper *keeper)
+{
+    for (;;) {
+        struct pollfd ready[] = {{life, POLLIN, 0}, {keeper->errors, POLLIN, 0}};
+        char request;
+        poll(ready, countof(ready), -1);
+        if (!ready[0].revents) {
+            forward_errors(keeper);
+            continue;
+        }
+        bool closed = read(life, &request, 1) != 1;
+        if (closed || request == SEND_TAIL_AFTER_EXIT)
+            await_exit(keeper);
+        forward_errors(keeper);
+        if (closed || request == KILL || write(life, keeper->tail, TAIL_SIZE) != TAIL_SIZE)
+            system_end_session();
+    }
+}
+
+_Noreturn static void run(const char *file, const int ends[3])
 {
     char *const arguments[] = {(char *)(uintptr_t)file, NULL};
     dup2(ends[0], STDIN_FILENO);
     dup2(ends[1], STDOUT_FILENO);
+    dup2(ends[2], STDERR_FILENO);
     system_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
     setenv("PYTHONHASHSEED", "0", 1); /* or the order of Python's sets differs from run to run */
@@ -45,19 +105,24 @@ _Noreturn static void run(const char *file, const int ends[2])
 /* Out of the owner's session, so that Ctrl-C reaches the owner alone. */
 _Noreturn static void start_keeper(const char *file, int life, const int ends[2])
 {
+    int errors[2];
     system_lead_session();
+    if (pipe(errors) != 0)
+        _exit(1);
     pid_t program = fork();
     if (program == 0)
-        run(file, ends);
+        run(file, (const int[]){ends[0], ends[1], errors[1]});
     dup2(life, STDIN_FILENO);
-    system_close_from(STDIN_FILENO + 1);
-    keep(STDIN_FILENO, program);
+    dup2(errors[0], STDOUT_FILENO);
+    system_close_from(STDERR_FILENO + 1);
+    signal(SIGPIPE, SIG_IGN);
+    keep(STDIN_FILENO, &(struct keeper){.program = program, .errors = STDOUT_FILENO});
 }
 
 bool child_start(struct child *child, const char *file)
 {
     int in[2] = {-1, -1}, out[2] = {-1, -1}, life[2] = {-1, -1};
-    bool ok = pipe(in) == 0 && pipe(out) == 0 && pipe(life) == 0;
+    bool ok = pipe(in) == 0 && pipe(out) == 0 && socketpair(AF_UNIX, SOCK_STREAM, 0, life) == 0;
     pid_t keeper = ok ? guard_fork() : -1;
     if (keeper == 0) {
         close(life[1]);
@@ -80,9 +145,21 @@ bool child_start(struct child *child, const char *file)
     return false;
 }
 
+void child_last_output(const struct child *child, bool exits, struct last_output *output)
+{
+    char tail[TAIL_SIZE];
+    bool sent = write(child->life, &(char){exits ? SEND_TAIL_AFTER_EXIT : SEND_TAIL}, 1) == 1;
+    for (size_t done = 0; sent && done < sizeof tail;) {
+        ssize_t size = read(child->life, tail + done, sizeof tail - done);
+        sent = size > 0 || (size < 0 && errno == EINTR);
+        done += size > 0 ? (size_t)size : 0;
+    }
+    last_output_set(output, sent ? tail : "");
+}
+
 void child_kill(struct child *child)
 {
-    ssize_t sent = child->owner == getpid() ? write(child->life, "", 1) : 0;
+    ssize_t sent = child->owner == getpid() ? write(child->life, &(char){KILL}, 1) : 0;
     (void)sent; /* a keeper that is gone has ended the program */
     child_end(child);
 }

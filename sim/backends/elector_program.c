@@ -21,6 +21,7 @@ struct program {
     struct text question, log;
     struct answer_line line;
     struct error error, failure;
+    struct last_output last_output; /* of a failure that no run has taken yet */
     bool answered;
     bool hung, skips_after_hang;
 };
@@ -188,13 +189,21 @@ static bool ask(struct program *program)
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
+/* Passes on whether the answer could be read. */
+static bool check_answer(struct program *program, bool read)
+{
+    if (!read)
+        link_name_stray_line(&program->line, &program->error);
+    return read;
+}
+
 static bool start_process(struct program *program, struct elector_greeting *greeting)
 {
     text_clear(&program->question);
     question_add_number(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
     question_add(&program->question, "}");
     return link_start(&program->link, program->file, &program->error) && ask(program) &&
-           elector_greeting_read(greeting, &program->line, &program->error);
+           check_answer(program, elector_greeting_read(greeting, &program->line, &program->error));
 }
 
 /* ---- a node's elector ---- */
@@ -234,7 +243,7 @@ static bool call(struct node *node, const struct elector_input *input,
     const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
                                           &program->log};
     return keeps_time_moving(node, input) && ask(program) &&
-           elector_answer_read(&answer, &program->line, &program->error);
+           check_answer(program, elector_answer_read(&answer, &program->line, &program->error));
 }
 
 static void step(void *self, const struct elector_input *input, struct elector_output *output)
@@ -254,6 +263,7 @@ static void step(void *self, const struct elector_input *input, struct elector_o
         return;
     }
     link_spoil(&program->link);
+    link_keep_output(&program->link, &program->last_output);
     refuse(&program->failure, "%.300s (in the call \"%s\")", program->error.text, call_of(input));
     output->failure = program->failure.text;
 }
@@ -300,6 +310,11 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
 void elector_program_skip_after_hang(const struct elector_rules *rules)
 {
     ((struct program *)(uintptr_t)rules)->skips_after_hang = true;
+}
+
+struct last_output *elector_program_last_output(const struct elector_rules *rules)
+{
+    return &((struct program *)(uintptr_t)rules)->last_output;
 }
 
 void elector_program_close(const struct elector_rules *rules)

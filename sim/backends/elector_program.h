@@ -5,6 +5,7 @@
 
 #include "raft/electors/elector.h"
 #include "sim/base/base.h"
+#include "sim/base/last_output.h"
 
 /* Starts the program and reads its greeting. NULL: `error` says what is wrong with it. One process
  * runs the electors of all nodes. */
@@ -13,6 +14,8 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
 /* After one hang, later runs of this process fail without waiting. For a suite, which would take
  * hours otherwise; not for a search, which would take each of them for the same hang. */
 void elector_program_skip_after_hang(const struct elector_rules *rules);
+/* Filled at a failure, if it is empty. */
+struct last_output *elector_program_last_output(const struct elector_rules *rules);
 void elector_program_close(const struct elector_rules *rules);
 
 #endif

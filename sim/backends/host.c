@@ -85,6 +85,8 @@ struct hosted {
     struct instant instant;
     struct prompt prompt;
     bool failed;
+    void (*on_failure)(void *node); /* or NULL */
+    void *failure_node;
     const struct raft_input *input;
     struct raft_output *output;
 };
@@ -264,6 +266,13 @@ static void host_fail(void *sim, const char *why)
 void host_failed(void *sim, const char *what)
 {
     fail(sim, "%s", what);
+}
+
+void host_on_failure(void *sim, void (*failed)(void *node), void *node)
+{
+    struct hosted *hosted = sim;
+    hosted->on_failure = failed;
+    hosted->failure_node = node;
 }
 
 const struct raftsim_library *host_library(const void *sim)
@@ -921,6 +930,8 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
         }
         check_state(hosted);
         check_time(hosted);
+        if (hosted->failed && hosted->on_failure)
+            hosted->on_failure(hosted->failure_node);
     }
     output->deadline_ns = hosted->deadline_ns;
     if (hosted->failed) {

@@ -14,5 +14,7 @@ struct raft_backend host_backend(const struct raftsim_library *library);
 const struct raftsim_library *host_library(const void *sim);
 /* The node cannot go on, because of what it did: "answered with two lines". */
 void host_failed(void *sim, const char *what);
+/* Calls `failed(node)` when the node fails for any reason, including a hang. */
+void host_on_failure(void *sim, void (*failed)(void *node), void *node);
 
 #endif

@@ -174,3 +174,17 @@ const struct elector_rules *library_find_elector(const char *file)
     }
     return NULL;
 }
+
+void library_take_last_output(struct last_output *output)
+{
+    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
+        const struct loaded *loaded = (const struct loaded *)(const void *)kept;
+        struct last_output *own = loaded->elector   ? elector_program_last_output(loaded->elector)
+                                  : loaded->program ? program_last_output(loaded->program)
+                                                    : NULL;
+        if (own && own->text[0]) {
+            *output = *own;
+            own->text[0] = '\0';
+        }
+    }
+}

@@ -6,6 +6,7 @@
 #include "raft/electors/elector.h"
 #include "raft/raft.h"
 #include "sim/base/base.h"
+#include "sim/base/last_output.h"
 
 /* Loads the file, which runs code of it: only for files that the command line names. It stays
  * loaded, and scenarios call it by that name. False: `error` says what is wrong with it. */
@@ -20,5 +21,9 @@ bool library_shares_process(const struct raft_backend *backend);
 /* The same for the program of a partition elector (--elector). */
 bool library_load_elector(const char *file, struct error *error);
 const struct elector_rules *library_find_elector(const char *file);
+
+/* Moves the standard error of the program that has just failed into `output`. Leaves `output`
+ * unchanged if no program has failed since the last call. */
+void library_take_last_output(struct last_output *output);
 
 #endif

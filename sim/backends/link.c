@@ -4,19 +4,24 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
-enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536 };
+#include "sim/base/paths.h"
+
+enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
 
 /* Who talks to a process of the program. A worker takes over the one of the process that forked it,
  * if no other has: a program may take long to start. */
 struct lease {
     atomic_int user;
     atomic_bool asked; /* and it has not answered as it must: it cannot be asked again */
+    atomic_bool ended; /* it has closed its output */
 };
 
-static bool say(const struct program_link *link, const struct text *question, struct error *error)
+/* False: the program has closed its input. */
+static bool say(const struct program_link *link, const struct text *question)
 {
     const char *at = text_of(question);
     size_t left = question->count;
@@ -25,11 +30,39 @@ static bool say(const struct program_link *link, const struct text *question, st
         if (size < 0 && errno == EINTR)
             continue;
         if (size < 0)
-            return refuse(error, "ended: it reads no more");
+            return false;
         at += size;
         left -= (size_t)size;
     }
     return true;
+}
+
+/* Not an answer: plain text, a Python or JavaScript object, or a copy of a call. */
+static bool is_stray(const char *line)
+{
+    line += strspn(line, " \t");
+    if (*line++ != '{')
+        return true;
+    line += strspn(line, " \t");
+    return (*line != '"' && *line != '}') || starts_with(line, "\"call\"");
+}
+
+void link_name_stray_line(const struct answer_line *answer, struct error *error)
+{
+    for (size_t at = 0; at <= answer->size;) {
+        char line[QUOTE_SIZE];
+        const char *begin = answer->bytes + at, *end = memchr(begin, '\n', answer->size - at);
+        size_t size = end ? (size_t)(end - begin) : answer->size - at;
+        snprintf(line, sizeof line, "%.*s", (int)min_u64(size, sizeof line), begin);
+        if (is_stray(line)) {
+            refuse(error,
+                   "printed the stray line \"%s%s\" on standard output (print other text to "
+                   "standard error)",
+                   line, size < sizeof line ? "" : "...");
+            return;
+        }
+        at += size + 1;
+    }
 }
 
 static bool hear(const struct program_link *link, struct answer_line *line, struct error *error)
@@ -41,12 +74,18 @@ static bool hear(const struct program_link *link, struct answer_line *line, stru
         ssize_t size = read(link->child.from, at, READ_SIZE);
         if (size < 0 && errno == EINTR)
             continue;
-        if (size <= 0)
+        if (size <= 0) {
+            link->lease->ended = true;
             return refuse(error, "ended without an answer");
+        }
         line->size += (size_t)size;
         const char *end = memchr(at, '\n', (size_t)size);
-        if (end && end + 1 < at + size)
-            return refuse(error, "answered with more than one line");
+        if (end && end + 1 < at + size) {
+            line->size -= at[size - 1] == '\n';
+            refuse(error, "answered with more than one line");
+            link_name_stray_line(line, error);
+            return false;
+        }
         if (end) {
             line->size--;
             return true;
@@ -59,10 +98,17 @@ static bool hear(const struct program_link *link, struct answer_line *line, stru
 bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error)
 {
+    if (link->lease->asked)
+        return refuse(error, "was not called, because it had failed in an earlier call");
     link->lease->asked = true;
     text_bytes(question, "\n", 1);
-    if (!say(link, question, error) || !hear(link, answer, error))
+    /* Read even if the write fails: an exiting program may close its input before or after it,
+     * and the message must not depend on that. */
+    bool sent = say(link, question);
+    if (!hear(link, answer, error))
         return false;
+    if (!sent)
+        return refuse(error, "closed its standard input");
     link->lease->asked = false;
     return true;
 }
@@ -71,6 +117,12 @@ void link_spoil(const struct program_link *link)
 {
     if (link->lease)
         link->lease->asked = true;
+}
+
+void link_keep_output(const struct program_link *link, struct last_output *output)
+{
+    if (!output->text[0] && link->lease && link->lease->user == getpid())
+        child_last_output(&link->child, link->lease->ended, output);
 }
 
 /* While workers run, the process that forked them only waits for them. */

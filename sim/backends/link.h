@@ -26,6 +26,10 @@ bool link_start(struct program_link *link, const char *file, struct error *error
 /* Ends the question's line, and sends it. False: `error` says what the program did instead. */
 bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error);
+/* For an answer that was rejected: if it is a stray print, replaces `error` with a quote of it. */
+void link_name_stray_line(const struct answer_line *answer, struct error *error);
+/* After a failure: fills `output` from its standard error, unless an earlier failure has. */
+void link_keep_output(const struct program_link *link, struct last_output *output);
 /* Its answer was wrong, so the next run gets a new process. */
 void link_spoil(const struct program_link *link);
 void link_end(struct program_link *link);

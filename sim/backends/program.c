@@ -24,6 +24,7 @@ struct program {
     struct answer_line line;
     struct program_answer answer;
     struct error error;
+    struct last_output last_output; /* of a failure that no run has taken yet */
 };
 
 struct node {
@@ -65,9 +66,12 @@ static bool greet(struct program *program, const struct program_link *link)
     begin_question(program, "hello");
     question_add_number(&program->question, ",\"version\":", PROTOCOL);
     question_add(&program->question, "}");
-    if (!ask(program, link) ||
-        !greeting_read(greeting, program->line.bytes, program->line.size, &program->error))
+    if (!ask(program, link))
         return false;
+    if (!greeting_read(greeting, program->line.bytes, program->line.size, &program->error)) {
+        link_name_stray_line(&program->line, &program->error);
+        return false;
+    }
     if (greeting->version != PROTOCOL)
         return refuse(&program->error, "answered \"hello\" with version %" PRIu64 " instead of %d",
                       greeting->version, PROTOCOL);
@@ -147,11 +151,13 @@ static void finish_question(struct node *node)
     question_add_number(&program->question,
                         ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
     question_add(&program->question, "}");
-    if (ask(program, link_of(node)) &&
-        answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
-                    &program->error)) {
-        do_answer(node);
-        return;
+    if (ask(program, link_of(node))) {
+        if (answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
+                        &program->error)) {
+            do_answer(node);
+            return;
+        }
+        link_name_stray_line(&program->line, &program->error);
     }
     link_spoil(link_of(node));
     host_failed(node->sim, program->error.text);
@@ -238,6 +244,12 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
         question_add_bool(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
+static void keep_output(void *self)
+{
+    struct node *node = self;
+    link_keep_output(link_of(node), &node->program->last_output);
+}
+
 static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
 {
     struct program *program = (struct program *)(uintptr_t)host_library(sim);
@@ -247,7 +259,9 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
                           .sim = sim,
                           .number = node_number_take(&program->numbers),
                           .state = {.term = start->term, .vote = start->vote}};
+    host_on_failure(sim, keep_output, node);
     if (!make_ready(program, link_of(node))) {
+        link_spoil(link_of(node));
         host_failed(sim, program->error.text);
         return node;
     }
@@ -335,6 +349,11 @@ const struct raftsim_library *program_open(const char *file, struct error *error
     refuse(error, "%.200s %.250s", file, ended ? ended : program->error.text);
     program_close(&program->library);
     return NULL;
+}
+
+struct last_output *program_last_output(const struct raftsim_library *library)
+{
+    return &((struct program *)(uintptr_t)library)->last_output;
 }
 
 void program_close(const struct raftsim_library *library)

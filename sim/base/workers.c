@@ -144,7 +144,6 @@ static void be_worker(struct crew *crew, int from, int to)
         _exit(1);
     signal(SIGINT, SIG_IGN); /* Ctrl-C and timeout(1) reach the whole group; the parent decides */
     signal(SIGTERM, SIG_IGN);
-    signal(SIGPIPE, SIG_DFL);
     signal(SIGNAL_OUT_OF_MEMORY, exit_out_of_memory);
     do_jobs(crew->plan, from, to);
 }
@@ -349,7 +348,8 @@ uint64_t workers_run(const struct workers *plan)
         crew.count = plan->jobs > 0 ? (uint32_t)plan->jobs : 1;
     crew.workers = allocate(crew.count, sizeof *crew.workers);
     crew.tick_ns = wall_ns();
-    sigaction(SIGPIPE, &ignored, &before);
+    sigaction(SIGPIPE, &ignored,
+              &before); /* in workers too: a user's program may close its input */
     while (goes_on(&crew) && !crew.out_of_memory) {
         for (uint32_t i = 0; i < crew.count && !crew.stopped; i++)
             give_more(&crew, &crew.workers[i]);

@@ -1,5 +1,8 @@
 #include "sim/show/notes.h"
 
+#include <string.h>
+
+#include "sim/base/html.h"
 #include "sim/scenario/preset.h"
 
 static void nodes_without_zone(const struct scenario *scenario, struct text *text)
@@ -193,4 +196,28 @@ void silent_node_add_json(cJSON *object, struct silent_node silence)
     if (*silence.text)
         add_note(list ? list : cJSON_AddArrayToObject(object, "notes"), "silent-node",
                  silence.text);
+}
+
+void last_output_print(const char *lines, struct doc *doc)
+{
+    if (!*lines)
+        return;
+    text_add(doc_paragraph(doc, "", 4), "Last lines of its standard error:");
+    struct text *text = doc_text(doc);
+    if (doc->format == DOC_HTML) {
+        text_add(text, "<pre>");
+        html_lines(text, lines);
+        text_add(text, "</pre>\n");
+        return;
+    }
+    for (const char *end; (end = strchr(lines, '\n')); lines = end + 1)
+        text_add(text, "        %.*s\n", (int)(end - lines), lines); /* in Markdown, a code block */
+    if (doc->format == DOC_MARKDOWN)
+        text_add(text, "\n");
+}
+
+void last_output_add_json(cJSON *object, const char *lines)
+{
+    if (*lines)
+        cJSON_AddStringToObject(object, "stderr", lines);
 }

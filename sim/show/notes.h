@@ -23,4 +23,9 @@ void silent_node_print(struct silent_node silence, struct doc *doc);
 /* Appends to the list "notes", which is added if it is missing. */
 void silent_node_add_json(cJSON *object, struct silent_node silence);
 
+/* The standard error of a program that failed (sim/base/last_output.h). Both add nothing if `lines`
+ * is empty. The JSON field is "stderr". */
+void last_output_print(const char *lines, struct doc *doc);
+void last_output_add_json(cJSON *object, const char *lines);
+
 #endif

@@ -192,7 +192,7 @@ program_fails() # what it does, what is printed, Python
     holds "  which says so" said "$2"
 }
 program_fails "ends" 'ended without an answer' 'sys.exit()'
-program_fails "answers no JSON" 'its answer:1:1' 'print("hello", flush=True)'
+program_fails "answers no JSON" 'stray line "hello"' 'print("hello", flush=True)'
 program_fails "misspells a key" 'did you mean "wake"' "print('{\"wakes\": 5}', flush=True)"
 program_fails "writes two lines" 'more than one line' "os.write(1, b'{}\\n{}\\n')"
 program_fails "writes without end" 'more than 64 MB' "

@@ -1,5 +1,6 @@
 #include "sim/analysis/batch/runs.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/service.h"
 #include "sim/observe/run/expectation.h"
+#include "sim/show/notes.h"
 
 bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
 {
@@ -457,6 +459,9 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     if (head.rule[0] && (!side->rule[0] || head.seed < side->broken_seed)) {
         side->broken_seed = head.seed;
         snprintf(side->rule, sizeof side->rule, "%s", head.rule);
+        size_t length = result_split_detail(&head, &side->last_output);
+        snprintf(side->failure, sizeof side->failure, "%.*s",
+                 judged.library_failed ? (int)length : 0, head.detail);
     }
     take_run_metrics(runs, side, job, head.values);
     for (uint32_t i = 0; i < head.episode_count; i++)
@@ -648,6 +653,14 @@ const struct scenario *runs_failed_library(const struct runs *runs)
         failed = broken ? side->plan : failed;
     }
     return failed;
+}
+
+void side_print_user_failure(const struct side *side, struct doc *doc)
+{
+    if (side->failure[0])
+        text_add(doc_paragraph(doc, "", 4), "Seed %" PRIu64 ": %s", side->broken_seed,
+                 side->failure);
+    last_output_print(side->last_output.text, doc);
 }
 
 const char *runs_unsafe_headline(const struct runs *runs)

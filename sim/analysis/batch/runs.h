@@ -8,6 +8,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/store/results.h"
 #include "sim/base/paths.h"
+#include "sim/show/document.h"
 
 enum { METRICS_MAX = 128 };
 
@@ -94,12 +95,14 @@ struct side {
     double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t *counted_in;    /* [columns.run_count]: the harms that add to each */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
-    uint64_t broken_seed;         /* the least with the verdict SAFETY, if `rule` is not empty */
-    char rule[64];                /* that it broke */
-    uint64_t library_failures;    /* runs that are `broken` only because the user's code failed */
-    struct packed_results tally;  /* while runs_execute runs */
-    struct results results;       /* after it, `with_results` */
-    struct result_curves *curves; /* the same */
+    uint64_t broken_seed; /* the least with the verdict SAFETY, if `rule` is not empty */
+    char rule[64];        /* that it broke */
+    char failure[240];    /* what the user's code did in that run; "" if it did not fail */
+    struct last_output last_output; /* of that failure */
+    uint64_t library_failures;      /* runs that are `broken` only because the user's code failed */
+    struct packed_results tally;    /* while runs_execute runs */
+    struct results results;         /* after it, `with_results` */
+    struct result_curves *curves;   /* the same */
     struct objective_tally objectives;
     struct run_listener listener; /* optional; needs `with_results` */
 };
@@ -186,6 +189,8 @@ double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint6
 
 /* A scenario in which the user's code failed; NULL if there is none, or a run violated a rule. */
 const struct scenario *runs_failed_library(const struct runs *runs);
+/* Prints how the user's code failed at `broken_seed`; nothing if it did not. */
+void side_print_user_failure(const struct side *side, struct doc *doc);
 /* For the unsafe runs: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
 const char *runs_unsafe_headline(const struct runs *runs);
 

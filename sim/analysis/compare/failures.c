@@ -59,6 +59,8 @@ void compare_failures(const struct compare_report *report, struct doc *doc)
         uint32_t side = add_sides(report, kinds[i].verdict, kinds[i].words, &words);
         if (side != UINT32_MAX) {
             text_add(doc_paragraph(doc, "", 0), "%s.%s", text_of(&words), kinds[i].meaning);
+            if (kinds[i].verdict == VERDICT_SAFETY)
+                side_print_user_failure(&runs->sides[side], doc);
             add_seed_command(report, side, side_failure(runs, side, kinds[i].verdict).seed,
                              doc_command(doc, "", 2));
             doc_print(doc, "\n");

@@ -180,6 +180,8 @@ static cJSON *tree_of_failures(const struct compare_report *report)
             tree_add_count(one, "runs", failure.runs);
             tree_add_count(one, "seed", failure.seed);
             tree_add_text(one, "rule", verdicts[i] == VERDICT_SAFETY && *rule ? rule : NULL);
+            if (verdicts[i] == VERDICT_SAFETY)
+                last_output_add_json(one, runs->sides[side].last_output.text);
             add_seed_command(report, side, failure.seed, &command);
             cJSON_AddStringToObject(one, "why", text_of(&command));
             cJSON_AddItemToArray(list, one);

@@ -157,6 +157,7 @@ static void show(struct discovery *one, const struct trial *trial, const char *t
     one->needs = trial->needs;
     memcpy(one->cause, trial->cause, sizeof one->cause);
     memcpy(one->detail, trial->detail, sizeof one->detail);
+    one->last_output = trial->last_output;
 }
 
 /* Those that need more than the trial are the same trouble: they go, and are counted with it. */

@@ -26,6 +26,7 @@ struct discovery {
     char
         cause[CAUSE_SIZE]; /* kinds of fault without which it does not happen: "crash, disk-lose" */
     char detail[240];
+    struct last_output last_output;
     char *name;         /* of the first such schedule */
     char *text;         /* its plan, without what it does not need, expecting what happens */
     uint64_t schedules; /* in which it happened */

@@ -83,6 +83,7 @@ static void print_discovery(const struct explore_report *report, size_t i, struc
     doc_print(doc, "%s\n", short_counted(one->schedules, "run").text);
     text_add(doc_paragraph(doc, "", INDENT), "triggered by: %s", one->cause);
     text_add(doc_paragraph(doc, "", INDENT), "%s", one->detail);
+    last_output_print(one->last_output.text, doc);
     add_replay(report, i, doc_command(doc, "", INDENT));
 }
 
@@ -249,6 +250,7 @@ static void add_example(const struct explore_report *report, size_t i, cJSON *it
     struct text replay = {0};
     cJSON_AddStringToObject(item, "cause", one->cause);
     cJSON_AddStringToObject(item, "detail", one->detail);
+    last_output_add_json(item, one->last_output.text);
     cJSON_AddStringToObject(item, "schedule", one->name);
     tree_add_count(item, "faults", one->faults);
     tree_add_text(item, "file", report->paths ? report->paths[i] : NULL);

@@ -219,6 +219,7 @@ static void judge(struct testbed *bed, struct trial *trial)
         trial->failure = failure_of_rule(&cluster->stream->judge);
         snprintf(trial->rule, sizeof trial->rule, "%s", cluster->stream->judge.rule);
         text_add(&detail, "%s", cluster->stream->judge.detail);
+        trial->last_output = run->last_output;
     } else if (run->liveness_absent) {
         trial->end = EXPLORE_LIVENESS;
         snprintf(trial->rule, sizeof trial->rule, "liveness");

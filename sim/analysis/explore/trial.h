@@ -49,6 +49,7 @@ struct trial {
     bool accepted;            /* an accepted rule broke */
     struct run_failure failure; /* tells apart two messages of a library */
     char rule[64], cause[CAUSE_SIZE], detail[240];
+    struct last_output last_output;
 };
 
 /* known: states that need not be told of; loans, as `file`. */

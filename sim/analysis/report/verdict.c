@@ -206,14 +206,16 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
                                         [VERDICT_UNDECIDED] = "Undecided",
                                         [VERDICT_DIED] = "raftsim crashed"};
     struct text words = {0};
-    text_add(&words, "%s in %s run%s", kinds[group->verdict], short_count(group->runs).text,
-             group->runs == 1 ? "" : "s");
+    bool own_code = group->rule && strcmp(group->rule, LIBRARY_FAILED) == 0;
+    text_add(&words, "%s in %s run%s", own_code ? "Your code failed" : kinds[group->verdict],
+             short_count(group->runs).text, group->runs == 1 ? "" : "s");
     sweep_group_text(group, &words);
     html_element(doc_text(doc), "h3", text_of(&words));
     if (group->verdict == VERDICT_EXPECTATION)
         add_missed(leaf->study, group->seed, doc);
     else
         html_element(doc_text(doc), "p", group->detail);
+    last_output_print(group->last_output.text, doc);
     doc_print(doc, "<p>The first such run: ");
     add_seed(leaf, group->seed, doc);
     doc_print(doc, "</p>\n");

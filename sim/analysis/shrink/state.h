@@ -26,7 +26,8 @@ struct shrink_trial {
     char wanted[SHRINK_WORD]; /* it was, */
     char turned[SHRINK_WORD]; /* and the bound that what came meets */
     char got[48];
-    char why[240];                        /* undecided; liveness absent */
+    char why[240]; /* undecided; liveness absent; the user's code failed */
+    struct last_output last_output;
     uint32_t harms, expected, outweighed; /* of its account */
     uint32_t late_harms; /* those that are harms only by what came after the duration */
     char harm_text[240]; /* the words for shrink_harm_of */

@@ -133,6 +133,10 @@ static void note(const struct run *run, struct shrink_trial *outcome)
         outcome->missed = run->scenario->items[cluster->missed_item - 1].key | 1;
     if (cluster->stream->judge.broken) {
         const struct judge *judge = aimed_break(run);
+        if (judge_library_failed(judge)) {
+            snprintf(outcome->why, sizeof outcome->why, "%s", judge->detail);
+            outcome->last_output = run->last_output;
+        }
         snprintf(outcome->rule, SHRINK_WORD, "%s", judge->rule);
         outcome->broken_ns = judge->at_ns;
     }

@@ -308,8 +308,14 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .detail = detail_of(run),
                             .episode_count = measures_episodes(run->measures, &episodes),
                             .partition_count = measures_partitions(run->measures, &partitions)};
+    struct text detail = {0};
+    if (run->last_output.text[0]) {
+        text_add(&detail, "%s\n%s", result.detail, run->last_output.text);
+        result.detail = text_of(&detail);
+    }
     take_run_values(columns, run);
     pack_head(columns, &result, out);
+    text_close(&detail);
     text_close(&later);
     pack_episodes(columns, run, out);
     pack_partitions(columns, run, out);
@@ -319,6 +325,13 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
 }
 
 /* ---- unpacking ---- */
+
+size_t result_split_detail(const struct result *result, struct last_output *output)
+{
+    size_t size = strcspn(result->detail, strcmp(result->rule, LIBRARY_FAILED) == 0 ? "\n" : "");
+    last_output_set(output, result->detail + size);
+    return size;
+}
 
 static const void *take(struct unpacking *unpacking, size_t size)
 {

@@ -66,6 +66,10 @@ struct result {
     uint32_t episode_count, partition_count, asked_count;
 };
 
+/* If a user's program failed, its standard error follows the first line of `detail`. Copies that to
+ * `output`, and returns the length of the sentence before it. */
+size_t result_split_detail(const struct result *result, struct last_output *output);
+
 /* Did the scenario's `until` end the run? */
 static inline bool result_met_until(const struct result *run, const struct scenario *scenario)
 {

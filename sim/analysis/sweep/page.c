@@ -312,6 +312,7 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
             text_add(text, ": %s", group->detail);
         else
             sweep_group_text(group, text);
+        last_output_print(group->last_output.text, doc);
         sweep_seed_command(report, "run", group->seed, doc_command(doc, "", 2));
         if (group->verdict == VERDICT_SAFETY || group->verdict == VERDICT_LIVENESS)
             sweep_seed_command(report, "explain", group->seed, doc_command(doc, "", 2));

@@ -53,6 +53,7 @@ struct failure_group {
     uint64_t seed, runs;
     char *rule; /* safety; else NULL */
     char *detail;
+    struct last_output last_output;
     enum harm_id harm; /* the gravest unexpected one, if only "strict" failed; else HARM_COUNT */
 };
 

@@ -83,6 +83,7 @@ static void add_failure(struct sweep *sweep, const struct result *run)
         return;
     free(group->detail);
     group->detail = copy_text(run->detail);
+    group->detail[result_split_detail(run, &group->last_output)] = '\0';
     group->seed = run->seed;
 }
 

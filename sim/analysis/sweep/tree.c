@@ -50,6 +50,7 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
     tree_add_text(item, "rule", group->rule);
     tree_add_count(item, "runs", group->runs);
     cJSON_AddStringToObject(item, "detail", group->detail);
+    last_output_add_json(item, group->last_output.text);
     if (group->harm < HARM_COUNT)
         cJSON_AddStringToObject(item, "harm", harm_at(group->harm)->name);
     sweep_command(report, "run", &replay);

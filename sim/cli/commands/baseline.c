@@ -126,6 +126,14 @@ static int refused(const struct job *job, int status)
     return status;
 }
 
+static void print_user_failures(const struct runs *runs)
+{
+    struct doc doc = doc_terminal();
+    for (uint32_t side = 0; side < runs->side_count; side++)
+        side_print_user_failure(&runs->sides[side], &doc);
+    doc_write(&doc, stderr);
+}
+
 /* ---- save ---- */
 
 static void print_saved(const struct job *job, const struct runs *runs, const char *path,
@@ -215,6 +223,7 @@ static int save(struct job *job, cJSON *saved)
                : interrupt_signal() ? "interrupted"
                                     : broken_words(runs, verdict));
         refused(job, status);
+        print_user_failures(runs);
     } else if (!baseline_write(&baseline, path, runs, &job->error)) {
         status = refused(job, STATUS_OUTPUT);
     } else {
@@ -298,6 +307,7 @@ static int report_check(struct job *job, cJSON *checks)
     if (is_broken(check->verdict)) {
         refuse(&job->error, "%s: %s", job->file, broken_words(check->runs, check->verdict));
         refused(job, status);
+        print_user_failures(check->runs);
     }
     return status;
 }

@@ -90,6 +90,11 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
         draw_staged(&(struct drawing_wanted){"plot", folder, name, &plotted, write_files});
     print_files(folder->path, name, drawn);
     struct doc doc = doc_terminal();
+    const struct judge *failure = stream_find_break(run->cluster->stream, LIBRARY_FAILED);
+    if (failure)
+        text_add(doc_paragraph(&doc, "", 0), "%s: %s",
+                 rule_headline(page->scenario, LIBRARY_FAILED), failure->detail);
+    last_output_print(run->last_output.text, &doc);
     struct objective_answers answers = run_objectives(run);
     objectives_write(&answers, NULL, &doc);
     notes_print(page->scenario, NULL, &doc);

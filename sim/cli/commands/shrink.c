@@ -115,6 +115,10 @@ static void add_failure(struct doc *doc, const struct shrink *shrink)
     case VERDICT_SAFETY:
         text_add(text, "%s   %s at %s\n", rule_headline(&shrink->given, first->rule), first->rule,
                  short_instant(first->broken_ns).text);
+        if (strcmp(first->rule, LIBRARY_FAILED) == 0)
+            text_add(doc_paragraph(doc, "", 4), "%s", first->why);
+        last_output_print(first->last_output.text, doc);
+        text = doc_text(doc);
         break;
     case VERDICT_LIVENESS:
         text_add(text, "LIVENESS ABSENT\n");

@@ -2,6 +2,7 @@
 #ifndef SIM_OBSERVE_RUN_STATE_H
 #define SIM_OBSERVE_RUN_STATE_H
 
+#include "sim/base/last_output.h"
 #include "sim/base/terminal.h"
 #include "sim/cluster/driver.h"
 #include "sim/observe/harms/harm.h"
@@ -111,11 +112,12 @@ struct run {
     uint64_t seed;
     enum run_end end;
     enum verdict verdict;
-    char why[240];                 /* undecided: what limit, or which item hit nothing */
-    const char *linearizable;      /* "holds", "broken", "unknown"; the first if nobody asks */
-    bool liveness_absent;          /* owed and absent */
-    bool liveness_holds;           /* else it is absent, or not required */
-    struct liveness_words absence; /* only if it is absent */
+    char why[240];                  /* undecided: what limit, or which item hit nothing */
+    struct last_output last_output; /* of a user's program that failed */
+    const char *linearizable;       /* "holds", "broken", "unknown"; the first if nobody asks */
+    bool liveness_absent;           /* owed and absent */
+    bool liveness_holds;            /* else it is absent, or not required */
+    struct liveness_words absence;  /* only if it is absent */
     /* Undecided only because "liveness": "holds" could not be judged. A sweep passes such a run,
      * unless all its runs are so. */
     bool only_unjudged;

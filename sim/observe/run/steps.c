@@ -74,7 +74,7 @@ static void subscribe(struct run *run, struct cluster_state *cluster, uint64_t s
     run->cluster = cluster;
     run->scenario = cluster->scenario;
     run->seed = seed;
-    run->why[0] = '\0';
+    run->why[0] = run->last_output.text[0] = '\0';
     run->completed = false;
     run->sequel_options = options ? *options : (struct run_options){0};
     run->sequel_options.subscribe = NULL;
@@ -262,6 +262,8 @@ void run_finish(struct run *run)
     run->trace_hash = trace_hash_value(&cluster->stream->hash);
     run->events = cluster->events;
     run->simulated_ns = cluster->now_ns;
+    if (cluster->stream->judge.broken && stream_find_break(cluster->stream, LIBRARY_FAILED))
+        library_take_last_output(&run->last_output);
     if (library_shares_process(&run->scenario->nodes[1].backend))
         guard_review();
 }

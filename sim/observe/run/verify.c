@@ -41,17 +41,38 @@ static bool same(const struct record *a, const struct record *b)
            a->prevote == b->prevote;
 }
 
-static const char *describe(char *text, size_t size, const struct emitted *emitted, size_t at)
+static void add_field(struct text *text, const char *name, uint64_t own, uint64_t other)
+{
+    if (own != other)
+        text_add(text, ", %s %llu", name, (unsigned long long)own);
+}
+
+/* Adds the record at that position, with the fields in which the other run's record differs. */
+static void describe(struct text *text, const struct emitted *emitted, const struct emitted *others,
+                     size_t at)
 {
     if (at >= emitted->count) {
-        snprintf(text, size, "nothing");
-        return text;
+        text_add(text, "nothing");
+        return;
     }
     const struct record *record = &emitted->items[at];
-    snprintf(text, size, "%s of node %u in term %llu at %s",
+    const struct record *other = at < others->count ? &others->items[at] : record;
+    text_add(text, "%s of node %u in term %llu at %s",
              record_info((enum record_kind)record->kind)->name, record->node,
              (unsigned long long)record->term, short_instant(record->at_ns).text);
-    return text;
+    if (record->kind != other->kind)
+        return;
+    if (record->message != other->message && record->kind < MESSAGE_RECORDS)
+        text_add(text, ", %s", raft_message_name((enum raft_message_kind)record->message));
+    else
+        add_field(text, "message", record->message, other->message);
+    add_field(text, "ns", record->at_ns, other->at_ns);
+    add_field(text, "peer", record->peer, other->peer);
+    add_field(text, "index", record->index, other->index);
+    add_field(text, "value", record->value, other->value);
+    add_field(text, "detail", record->detail, other->detail);
+    add_field(text, "reject", record->reject, other->reject);
+    add_field(text, "prevote", record->prevote, other->prevote);
 }
 
 /* Compares what the last event emitted; false: `why` says where they part. */
@@ -65,10 +86,11 @@ static bool agree(struct emitted *a, struct emitted *b, uint64_t *passed, char *
         a->count = b->count = 0;
         return true;
     }
-    char first[96], second[96];
     struct text text = {0};
-    text_add(&text, "record %s differs: first %s, then %s", short_count(*passed + 1).text,
-             describe(first, sizeof first, a, at), describe(second, sizeof second, b, at));
+    text_add(&text, "record %s differs: first ", short_count(*passed + 1).text);
+    describe(&text, a, b, at);
+    text_add(&text, "; then ");
+    describe(&text, b, a, at);
     snprintf(why, size, "%s", text_of(&text));
     text_close(&text);
     return false;
@@ -83,6 +105,20 @@ static struct run_options watched(const struct run_options *options, struct emit
     return watching;
 }
 
+static const struct judge *user_failure(const struct run *run)
+{
+    return stream_find_break(run->cluster->stream, LIBRARY_FAILED);
+}
+
+/* Only the first run is reported, so it ends with the failure of the second. */
+static void fail_as_second(struct run *run, const struct judge *failure)
+{
+    cluster_break(run->cluster, LIBRARY_FAILED, raft_set_next(&failure->nodes, 0), 0,
+                  "%s, in the second of two runs side by side (--verify)", failure->detail);
+}
+
+/* Both runs share the process of a user's program. Once that fails, neither run may call it again,
+ * and the failure explains any difference. */
 void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options)
 {
@@ -97,7 +133,13 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     bool same_so_far = true, goes_on = true;
     while (goes_on && same_so_far) {
         goes_on = run_step(run);
+        if (user_failure(run))
+            break;
         bool both = run_step(again) == goes_on;
+        if (user_failure(again)) {
+            fail_as_second(run, user_failure(again));
+            break;
+        }
         same_so_far = agree(&first, &second, &passed, why, sizeof why);
         if (same_so_far && !both) {
             snprintf(why, sizeof why, "one run ended at %s, but the other continued",
@@ -108,7 +150,7 @@ void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
     while (goes_on)
         goes_on = run_step(run);
     run_judge(run);
-    if (!same_so_far) {
+    if (!same_so_far && !user_failure(run)) {
         run->verdict = VERDICT_NONDETERMINISTIC;
         memcpy(run->why, why, sizeof why);
     }

@@ -161,6 +161,7 @@ static void add_head(cJSON *object, const struct run *run)
     tree_add_harms(object, run);
     notes_add_json(object, run->scenario);
     silent_node_add_json(object, silent_node_find(run->silence, run->cluster));
+    last_output_add_json(object, run->last_output.text);
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);

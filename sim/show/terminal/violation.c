@@ -2,6 +2,7 @@
 
 #include "sim/cluster/user_log.h"
 #include "sim/observe/judge/evidence.h"
+#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
 static void evidence_rows(const struct page *page, const struct judge *judge)
@@ -41,6 +42,7 @@ void page_user_log(const struct page *page)
     const struct user_line *found[USER_LINES_SHOWN];
     bool failed = run->cluster->stream->judge.broken || run->verdict != VERDICT_PASS;
     size_t count = failed ? user_log_last(run->cluster, found) : 0;
+    last_output_print(run->last_output.text, page->doc);
     if (count)
         text_add(doc_paragraph(page->doc, "", 4), "Last log lines:");
     for (size_t i = 0; i < count; i++) {

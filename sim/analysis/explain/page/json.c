@@ -235,6 +235,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     text_close(&text);
     violation_lines(explain, &lines);
     add_lines(tree, "violation", &lines);
+    last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
     idle_lines(explain, &lines);
     add_lines(tree, "while_a_leader_served", &lines);

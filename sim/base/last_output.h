@@ -1,0 +1,13 @@
+/* The last lines that a user's program wrote to standard error before it failed. */
+#ifndef SIM_BASE_LAST_OUTPUT_H
+#define SIM_BASE_LAST_OUTPUT_H
+
+/* Escaped lines, each with its newline; empty if there are none. */
+struct last_output {
+    char text[2048];
+};
+
+/* Keeps the last lines of `raw` that are not blank. Long lines are cut. */
+void last_output_set(struct last_output *output, const char *raw);
+
+#endif

@@ -1,0 +1,93 @@
+# Every command reports a failure of the user's program as theirs, and quotes its standard error.
+. tests/cli/lib/claims.sh
+
+plan raft '{"duration": "1s", "cluster": {"nodes": 3}}'
+plan elector '{"duration": "2s", "cluster": {"nodes": 3}, "topics": [{"name": "orders", "partitions": 1, "replication_factor": 3}]}'
+
+# name, what it does at its fourth call after "hello"; it serves as a Raft and as an elector
+script()
+{
+    cat >"$folder/$1" <<SCRIPT
+#!/bin/sh
+read -r line
+case \$line in
+*elector*) echo '{"elector": 1, "name": "mine"}' ;;
+*) echo '{"version": 1, "name": "mine"}' ;;
+esac
+calls=0
+while read -r line; do
+    calls=\$((calls + 1))
+    if [ \$calls -eq 4 ]; then $2; fi
+    case \$line in
+    *'"start"'*) echo '{"wake": 900000000}' ;;
+    *) echo '{}' ;;
+    esac
+done
+SCRIPT
+    chmod +x "$folder/$1"
+}
+# It closes its input first, so that any later call would raise SIGPIPE.
+script throws 'exec <&-; printf "TypeError: <oops>\033[31m\n\n    at step\nNode.js v20\n" >&2; exit 1'
+script prints 'echo "got here"'
+
+quotes() # file: raftsim's own quote is indented and escaped, unlike what the program printed
+{
+    grep -qF '        TypeError: <oops>\u001b[31m' "$1" && grep -q '^        Node.js v20$' "$1"
+}
+blames_raftsim='FAULT OF RAFTSIM|raftsim crashed|TWO RUNS|SAFETY BROKEN'
+
+for kind in raft elector; do
+    file=$folder/$kind.json
+    flag=--backend
+    [ $kind = raft ] || flag=--elector
+    reports() # exit status, where the quote is, words of raftsim ...
+    {
+        expect "$3 reports the exception of a user's $kind" "$1" "$program" "${@:3}" $flag "$folder/throws"
+        holds "  with the last lines of its standard error" quotes "$folder/$2"
+    }
+    reports 3 out run "$file"
+    reports 3 out run "$file" --verify
+    reports 3 out test "$file" --runs 3 --junit "$folder/junit.xml"
+    holds "  and does not blame raftsim" lacks -E "$blames_raftsim"
+    holds "  also in JUnit" grep -qF 'TypeError: &lt;oops&gt;' "$folder/junit.xml"
+    reports 3 out sweep "$file" --runs 3 --store "$folder/$kind.db"
+    reports 3 out compare "$file" --runs 3 --set network.latency=2ms
+    reports 3 err baseline save "$file" --runs 12
+    reports 3 out explore "$file" --seeds 1..3 --out "$folder/found-$kind"
+    # These three succeed when they have described a failure.
+    reports 0 out explain "$file" --seeds 1
+    reports 0 out shrink "$file" --out "$folder/small-$kind.json"
+    reports 0 err plot "$file" --out "$folder/plot-$kind"
+    expect "report does so too" 3 "$program" report "$file" --runs 3 $flag "$folder/throws" --out "$folder/report-$kind"
+    holds "  on its page" grep -qF '<pre>TypeError: &lt;oops&gt;' "$folder/report-$kind/index.html"
+    "$program" run "$file" $flag "$folder/throws" --format json >"$folder/out" 2>"$folder/err"
+    holds "the JSON of a run has the lines" jq -e '.stderr | startswith("TypeError")' "$folder/out"
+
+    for command in "run --verify" test; do
+        expect "$command fails a $kind that prints on standard output" 3 "$program" $command "$file" $flag "$folder/prints"
+        tells "  and quotes the line" 'printed the stray line "got here" on standard output'
+    done
+done
+
+script dict "echo \"{'term': 1}\""
+expect "a printed Python dict is no answer" 3 "$program" run "$folder/raft.json" --backend "$folder/dict"
+tells "  but a stray line" "printed the stray line \"{'term': 1}\""
+
+script second ':; fi; if [ $calls -eq 2 ]; then echo KeyError >&2; exit 1'
+expect "a failure in only the second of two runs is the program's" 3 "$program" run "$folder/raft.json" --verify \
+    --backend "$folder/second"
+tells "  and says how to repeat it" 'in the second of two runs side by side (--verify)' 'KeyError'
+
+script chatty 'seq 100000 >&2; exit 1'
+expect "a program may print more than a pipe holds" 3 "$program" run "$folder/raft.json" --backend "$folder/chatty"
+holds "  of which the last 20 lines are quoted" test "$(grep -c '^        [0-9]*$' "$folder/out")" = 20
+holds "  and all are passed on" test "$(wc -l <"$folder/err")" = 100000
+
+script varies ':; fi; if [ $calls -le 2 ]; then echo "{\"send\": [{\"to\": $((calls + 1)), \"kind\": \"vote\"}]}"; continue'
+expect "a program that answers two runs differently is not deterministic" 5 "$program" run "$folder/raft.json" --verify \
+    --backend "$folder/varies"
+holds "  and the records show the field that differs" says_like 'first .*, peer 2; then .*, peer 3'
+
+for flag in --backend --elector; do
+    refused "$flag suggests a wrapper script for a command" "wrapper script" run "$folder/elector.json" $flag "node e.js"
+done
