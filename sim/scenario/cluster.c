@@ -409,5 +409,7 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks >> ABILITY_INPUT_WHILE_WRITING & 1)
             scenario->nodes[id].host.sync_blocks = SYNC_BLOCKS_NODE;
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        options_fit_backend(&scenario->nodes[id].host, &scenario->nodes[id].backend);
     return complete_members(reader, value);
 }

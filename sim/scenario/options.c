@@ -543,7 +543,16 @@ void options_apply(struct node_options *options, const struct option_changes *ch
             in_ticks = !in_ticks;
         }
         apply(option, options, &changes->items[i]);
+        if (!option->target.apply &&
+            option->target.offset == offsetof(struct node_options, host.skip_first_ticks))
+            options->host.skip_is_explicit = i >= changes->preset_count;
     }
+}
+
+void options_fit_backend(struct host_options *host, const struct raft_backend *backend)
+{
+    if (backend->context && !host->skip_is_explicit)
+        host->skip_first_ticks = false;
 }
 
 /* The way of the timers after the changes, which were applied to the options. */

@@ -55,6 +55,7 @@ struct host_options {
     enum sync_blocks sync_blocks;
     bool monotonic;         /* its timers follow a clock that nobody sets */
     bool skip_first_ticks;  /* etcd: most of the first election timeout after a start */
+    bool skip_is_explicit;  /* the scenario set skip_first_ticks, not its preset */
     bool hands_over;        /* a leader that gets SIGTERM hands its leadership over first */
     bool hands_to_oldest;   /* to the voter connected longest, not that with the longest log */
     bool closes_clients;    /* a node that gets SIGTERM refuses new commands and reads at once */
@@ -153,6 +154,10 @@ void ignored_options_text(const struct ignored_options *ignored, const char *bef
 /* Applies changes to a node's options. Giving timers in the other way (ticks, or ranges of time)
  * drops all timers that were given in the first. */
 void options_apply(struct node_options *options, const struct option_changes *changes);
+
+/* Turns off a preset's skip_first_ticks for a user's library or program, whose clock would jump.
+ * Call it after options_apply. */
+void options_fit_backend(struct host_options *host, const struct raft_backend *backend);
 
 /* Do the options make sense together, after `changes`? False: `error` says what was expected. */
 bool options_check(const struct node_options *options, const struct option_changes *changes,

@@ -194,8 +194,8 @@ void silent_node_add_json(cJSON *object, struct silent_node silence)
 {
     cJSON *list = cJSON_GetObjectItem(object, "notes");
     if (*silence.text)
-        add_note(list ? list : cJSON_AddArrayToObject(object, "notes"), "silent-node",
-                 silence.text);
+        add_note(list ? list : cJSON_AddArrayToObject(object, "notes"),
+                 silence.early ? "early-campaign" : "silent-node", silence.text);
 }
 
 void last_output_print(const char *lines, struct doc *doc)

@@ -18,7 +18,7 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
 
-/* The note "silent-node" is about one run. These add nothing if no node was silent. */
+/* The notes "silent-node" and "early-campaign" are about one run. These may add nothing. */
 void silent_node_print(struct silent_node silence, struct doc *doc);
 /* Appends to the list "notes", which is added if it is missing. */
 void silent_node_add_json(cJSON *object, struct silent_node silence);

@@ -304,7 +304,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         text_add(text, " %s", text_of(&split));
     text_close(&split);
     connections_gist(explain, at, text);
-    if (!*silent_node_find(explain->run->silence, explain->cluster).text)
+    if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)))
         failures_text(explain, at, text);
     host_text(explain, at ? episode->lost : 1, text);
 }

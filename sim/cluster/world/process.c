@@ -337,6 +337,7 @@ void node_change(struct world *world, uint32_t id, const struct option_changes *
     if (!changes)
         return;
     options_apply(&options, changes);
+    options_fit_backend(&options.host, &node->state.backend);
     node->state.options = options.raft;
     node->burst = options.burst;
     node->state.host = options.host;

@@ -51,6 +51,7 @@ struct watched {
     uint64_t timeout_ns;      /* its longest election timeout */
     uint64_t issued, durable; /* the numbers of its latest writes */
     uint64_t idle_ns, at_ns;  /* its idle time up to that instant */
+    uint64_t started_ns;      /* its latest start */
     uint64_t sent;            /* kinds of message, a bit each */
     struct occasions {
         uint64_t count;
@@ -63,6 +64,10 @@ struct silence_watch {
     uint32_t count; /* 0: this run has no library */
     struct watched *nodes;
     size_t room;
+    struct early_campaign {
+        uint32_t node; /* 0: there was none */
+        uint64_t after_ns, election_min_ns;
+    } early; /* the first of the run */
 };
 
 static void pass_time(struct watched *node, uint64_t now_ns)
@@ -116,6 +121,19 @@ static bool has_peers(const struct node_state *state)
     return raft_set_count(&state->view->members->voters) > 1;
 }
 
+/* Measured from the node's start, because a library need not reset its timer at any other time. */
+static void check_early(struct silence_watch *watch, const struct node_state *state,
+                        const struct record *record)
+{
+    enum { FAST_PPM = 50000 }; /* within the 10 % that are tolerated below */
+    uint64_t least_ns = state->options.election_min * timer_unit_ns(&state->options);
+    uint64_t after_ns = record->at_ns - watch->nodes[state->id].started_ns;
+    if (!watch->early.node && state->backend.context && has_peers(state) &&
+        record->detail == RAFT_NOTE_CAMPAIGN_TIMEOUT && !state->host.skip_first_ticks &&
+        state->clock.ppm < FAST_PPM && after_ns + state->options.tick_ns < least_ns / 10 * 9)
+        watch->early = (struct early_campaign){state->id, after_ns, least_ns};
+}
+
 static void observe(void *context, const struct cluster_state *cluster, const struct record *record)
 {
     struct silence_watch *watch = context;
@@ -135,6 +153,7 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         break;
     case RECORD_CAMPAIGN:
         node->campaigned = true;
+        check_early(watch, state, record);
         if (has_peers(state))
             begin_wait(node, record->prevote ? PREVOTE : VOTE);
         break;
@@ -164,6 +183,7 @@ static void observe(void *context, const struct cluster_state *cluster, const st
         for (enum duty duty = 0; duty < DUTIES; duty++)
             end_wait(node, duty);
         node->runs = record->kind == RECORD_STARTED;
+        node->started_ns = record->at_ns;
         node->paused = state->held;
         node->issued = node->durable = 0;
         node->timeout_ns = max_u64(node->timeout_ns, raft_longest_wait(&state->options) *
@@ -182,7 +202,7 @@ void silent_node_open(struct silence_watch **kept, const struct cluster_state *c
     while (id && !cluster->scenario->nodes[id].backend.context)
         id--;
     if (*kept)
-        (*kept)->count = 0;
+        (*kept)->count = (*kept)->early.node = 0;
     if (!id || !cluster_knows(cluster, KNOWS_MESSAGES))
         return;
     struct silence_watch *watch = *kept = *kept ? *kept : allocate(1, sizeof *watch);
@@ -252,7 +272,7 @@ static void describe(const struct watched *node, const struct cluster_state *clu
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster)
 {
-    struct silent_node silence = {""};
+    struct silent_node silence = {.text = ""};
     for (enum duty duty = 0; watch && duty < DUTIES && !*silence.text; duty++) {
         uint32_t worst = 0, count = 0;
         for (uint32_t id = 1; id <= watch->count; id++) {
@@ -272,5 +292,14 @@ struct silent_node silent_node_find(const struct silence_watch *watch,
                  duty == TIMER ? "runs its timers" : "sends these messages");
         text_close(&text);
     }
+    if (*silence.text || !watch || !watch->early.node ||
+        timers_were_changed(cluster, watch->early.node))
+        return silence;
+    silence.early = true;
+    snprintf(silence.text, sizeof silence.text,
+             "Note: %.40s campaigned %.20s after it started, but election_min is %.20s. If your "
+             "code has its own timeouts, set the same ones in cluster.raft.",
+             node_name(cluster, watch->early.node), short_span(watch->early.after_ns).text,
+             short_duration(watch->early.election_min_ns).text);
     return silence;
 }

@@ -1,5 +1,6 @@
 /* Finds a node of a user's library that never does something that Raft requires: it never sends its
- * requests, never answers, or never campaigns. The built-in cores are not watched. */
+ * requests, never answers, or never campaigns. Otherwise, finds one that campaigns before
+ * its election timeout. The built-in cores are not watched. */
 #ifndef SIM_OBSERVE_MEASURE_SILENT_NODE_H
 #define SIM_OBSERVE_MEASURE_SILENT_NODE_H
 
@@ -7,14 +8,19 @@
 
 struct silence_watch;
 
-/* "n3 campaigned 9 times and sent no message. ..."; empty if no node was silent. */
+/* "n3 campaigned 9 times and sent no message. ..."; empty if there is nothing to report. */
 struct silent_node {
     char text[240];
+    bool early; /* the text is about an early campaign, and no node was silent */
 };
 
 /* `*watch` is NULL, or that of the last run. It stays NULL until a run has a library. */
 void silent_node_open(struct silence_watch **watch, const struct cluster_state *cluster);
 void silent_node_free(struct silence_watch *watch);
+static inline bool node_was_silent(struct silent_node found)
+{
+    return found.text[0] && !found.early;
+}
 /* Of the run so far. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster);

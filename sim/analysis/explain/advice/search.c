@@ -447,10 +447,11 @@ void advice_find(const struct explain *explain, struct advice *advice)
     struct cures singles;
     const struct run *run = explain->run;
     bool stuck = run_stuck_partition(run) && run->scenario->elector->build;
-    *advice = (struct advice){.buggy = *silent_node_find(run->silence, explain->cluster).text
-                                           ? "the silent node"
-                                       : stuck ? "the elector"
-                                               : NULL};
+    *advice =
+        (struct advice){.buggy = node_was_silent(silent_node_find(run->silence, explain->cluster))
+                                     ? "the silent node"
+                                 : stuck ? "the elector"
+                                         : NULL};
     if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;

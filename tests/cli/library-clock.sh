@@ -1,0 +1,32 @@
+# A preset does not move the clock of a user's library, and an early campaign is noted.
+. tests/cli/lib/libraries.sh
+
+plan etcd '{"duration": "6s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
+trace() { "$program" run "$folder/etcd.json" "$@" | grep -o 'trace [0-9a-f]*'; }
+library minimal ''
+minimal=(--backend "$folder/libminimal.so")
+off=(--set cluster.raft.skip_first_ticks=false)
+
+holds "the etcd preset skips ticks for the built-in core" test "$(trace)" != "$(trace "${off[@]}")"
+holds "  but not for a library" test "$(trace "${minimal[@]}")" = "$(trace "${minimal[@]}" "${off[@]}")"
+holds "  unless the scenario asks for it" test "$(trace "${minimal[@]}")" != \
+    "$(trace "${minimal[@]}" --set cluster.raft.skip_first_ticks=true)"
+restart() { trace "${minimal[@]}" --set "timeline=[{\"at\": \"3s\", \"do\": \"restart\", \"node\": \"all\", \"set\": {$1}}]"; }
+holds "nor does a preset that a restart sets" test "$(restart '"preset": "etcd-3.5"')" = \
+    "$(restart '"preset": "etcd-3.5", "skip_first_ticks": false')"
+
+library hasty 's/node->now_ns \+ wait_ns/node->now_ns + wait_ns \/ 5/'
+expect "a library with shorter timeouts of its own passes" 0 "$program" run "$folder/etcd.json" --backend "$folder/libhasty.so"
+holds "  with a note" says_like 'Note: n[123] campaigned [0-9.]+ ms after it started, but election_min is 1 s'
+"$program" run "$folder/etcd.json" --backend "$folder/libhasty.so" --format json >"$folder/out"
+holds "  also in JSON" jq -e '.notes | any(.name == "early-campaign")' "$folder/out"
+
+unnoted() # claim, flags ...
+{
+    "$program" run "$folder/etcd.json" "${minimal[@]}" "${@:2}" >"$folder/out"
+    holds "$1" lacks election_min
+}
+unnoted "a library that follows the settings gets no note"
+unnoted "nor does one whose ticks are skipped on request" --set cluster.raft.skip_first_ticks=true
+unnoted "nor one that is told to campaign" --set 'timeline=[{"at": "400ms", "do": "campaign", "node": "n1"}]'
+unnoted "nor one whose clock is fast" --set 'timeline=[{"at": "0s", "do": "clock-drift", "node": "all", "ppm": 900000, "for": "5s"}]'
