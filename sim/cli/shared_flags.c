@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/sweep/page.h"
@@ -272,6 +273,12 @@ static bool add_own_code(struct settings_flag *flag, const char *prefix, const c
     char *item = flag->backends[flag->backend_count++];
     if (snprintf(item, BACKEND_SIZE, "%s%s", prefix, argument) >= BACKEND_SIZE)
         return refuse(error, "the path is too long: '%.60s...'", argument);
+    if (strchr(file, ' ') && access(file, F_OK) != 0)
+        return refuse(
+            error,
+            "no such file '%.100s'; to run a command with arguments, pass a wrapper script "
+            "with the lines '#!/bin/sh' and 'exec %.100s'",
+            file, file);
     if (!backend_is_file(file))
         return refuse(error, "expected a path, got '%.60s'; did you mean ./%.60s?", file, file);
     return add_setting(flag, item, error);

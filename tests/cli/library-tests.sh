@@ -17,12 +17,15 @@ library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
 plain=$folder/libplain.so
 expect "so does a library without reads and snapshots" 0 "$program" test library --quick --backend "$plain" \
     --junit "$folder/junit.xml"
-holds "  what it cannot run is named" said '^skipped .* reads-in-a-storm'
-holds "  with the reason" said 'does not support reads'
-holds "  and counted" said '^15 passed, 0 failed, 13 skipped$'
+tells "  and the summary says so" 'Your library passed every scenario that it supports.' 'passed 15 0'
+holds "  without a list of skipped scenarios or a row of failures" lacks -E 'reads-in-a-storm|fails as expected'
+holds "  what it cannot run is counted" said '^15 passed, 0 failed, 13 skipped$'
 holds "  also for JUnit" grep -q 'skipped="13"' "$folder/junit.xml"
 tells "  and so is an option that it ignores" 'These options were not tested, because the library ignores them: step_down_on_removal, max_entries.'
 holds "  within 80 columns" fits
+"$program" test library --quick -v --backend "$plain" >"$folder/out"
+holds "-v names what it cannot run" said '^skipped .* reads-in-a-storm'
+holds "  with the reason" said 'does not support reads'
 expect "a scenario that is named is never skipped" 2 "$program" test reads-in-a-storm --backend "$plain"
 mkdir "$folder/some"
 cp scenarios/library/reads-in-a-storm.json "$folder/some"

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/words.h"
+#include "sim/scenario/settings.h"
 #include "sim/show/document.h"
 
 enum { KIND_COLUMN = 37, SEEDS_COLUMN = 58, NARROWER = 15 };
@@ -87,6 +88,19 @@ static void print_kind(const struct suite *suite, enum suite_kind kind, int stat
         doc_cell(doc, doc_is_narrow(doc) ? "<- most serious" : "<- the most serious");
     else if (kind == SUITE_AS_EXPECTED)
         doc_cell(doc, "counts as passed");
+    else if (kind == SUITE_SKIPPED && settings_have_backend(suite->settings))
+        doc_cell(doc, "-v says why");
+}
+
+/* The harms of a library's scenarios are caused by their faults, so they get no row. */
+static void print_library_passed(const struct suite *suite, struct doc *doc)
+{
+    uint32_t expected = suite_count(suite, SUITE_AS_EXPECTED);
+    doc_row(doc, suite_kind_name(SUITE_PASSED));
+    text_add(doc_cell(doc, ""), "%u", suite_count(suite, SUITE_PASSED) + expected);
+    doc_cell(doc, "0");
+    if (expected)
+        text_add(doc_cell(doc, ""), "%u with expected harm", expected);
 }
 
 static void print_kinds(const struct suite *suite, const struct suite_end *end, FILE *out)
@@ -99,8 +113,12 @@ static void print_kinds(const struct suite *suite, const struct suite_end *end, 
                                                 {0}};
     doc_print(&doc, "\n");
     doc_table(&doc, columns);
-    print_kind(suite, SUITE_PASSED, 0, &doc);
-    for (enum suite_kind kind = SUITE_PASSED; kind-- > 0;)
+    bool of_library = settings_have_backend(suite->settings);
+    if (of_library)
+        print_library_passed(suite, &doc);
+    else
+        print_kind(suite, SUITE_PASSED, 0, &doc);
+    for (enum suite_kind kind = of_library ? SUITE_AS_EXPECTED : SUITE_PASSED; kind-- > 0;)
         print_kind(suite, kind, suite_kind_status(kind), &doc);
     print_kind(suite, SUITE_SKIPPED, 0, &doc);
     print_kind(suite, SUITE_NOT_RUN, end->signal ? 128 + end->signal : 74, &doc);
@@ -166,6 +184,14 @@ static void print_harms(const struct suite *suite, FILE *out)
     doc_write(&doc, out);
 }
 
+static void print_library_verdict(const struct suite *suite, FILE *out)
+{
+    if (settings_have_backend(suite->settings) && !suite_failed(suite) && !suite->accepted_count &&
+        !suite_count(suite, SUITE_NOT_RUN))
+        fprintf(out, "Your library passed every scenario%s.\n",
+                suite_count(suite, SUITE_SKIPPED) ? " that it supports" : "");
+}
+
 static const struct suite_case *slowest(const struct suite *suite)
 {
     const struct suite_case *found = NULL;
@@ -209,6 +235,8 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
                 end->signal ? "interrupted" : "stopped", not_run, suite->count);
     else if (end->signal)
         fputs("interrupted: further runs may show other failures\n", out);
+    else
+        print_library_verdict(suite, out);
     fprintf(out, "%u passed, %u failed", suite_passed(suite), suite_failed(suite));
     if (suite_count(suite, SUITE_SKIPPED))
         fprintf(out, ", %u skipped", suite_count(suite, SUITE_SKIPPED));

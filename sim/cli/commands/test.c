@@ -145,7 +145,8 @@ static bool waits(const struct session *session, const struct suite_case *one)
 
 static bool is_listed(const struct session *session, const struct suite_case *one)
 {
-    bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED;
+    bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED ||
+                         (one->kind == SUITE_SKIPPED && session->of_library);
     return session->given->format == FORMAT_TEXT && one->kind != SUITE_NOT_RUN &&
            (session->given->verbose || !needs_no_look || suite_noted(one) || one->objectives.count);
 }
