@@ -78,7 +78,7 @@ finds "a snapshot removes entries that follow it" cut-only-at-conflict 's/\(inde
 
 library bug 's/agree > voters/agree >= voters/'
 expect "a run continues after a rule that the scenario names" 3 "$program" run scenarios/random-faults-etcd.json \
-    --backend "$folder/libbug.so" --set continue_after=committed-on-quorum
+    --backend "$folder/libbug.so" --set continue_after=committed-on-quorum --set cluster.raft.skip_first_ticks=true
 holds "  and shows the first break" said 'rule committed-on-quorum'
 holds "  and the next, which ends it" said 'then rule elected-by-quorum'
 expect "so does one of the built-in core" 0 "$program" explain scenarios/read-local.json --set continue_after=read-never-stale
