@@ -78,7 +78,7 @@ finds "a snapshot removes entries that follow it" cut-only-at-conflict 's/\(inde
 
 library bug 's/agree > voters/agree >= voters/'
 expect "a run continues after a rule that the scenario names" 3 "$program" run scenarios/random-faults-etcd.json \
-    --backend "$folder/libbug.so" --set continue_after=committed-on-quorum
+    --backend "$folder/libbug.so" --set continue_after=committed-on-quorum --set cluster.raft.skip_first_ticks=true
 holds "  and shows the first break" said 'rule committed-on-quorum'
 holds "  and the next, which ends it" said 'then rule elected-by-quorum'
 expect "so does one of the built-in core" 0 "$program" explain scenarios/read-local.json --set continue_after=read-never-stale
@@ -192,7 +192,7 @@ program_fails() # what it does, what is printed, Python
     holds "  which says so" said "$2"
 }
 program_fails "ends" 'ended without an answer' 'sys.exit()'
-program_fails "answers no JSON" 'its answer:1:1' 'print("hello", flush=True)'
+program_fails "answers no JSON" 'stray line "hello"' 'print("hello", flush=True)'
 program_fails "misspells a key" 'did you mean "wake"' "print('{\"wakes\": 5}', flush=True)"
 program_fails "writes two lines" 'more than one line' "os.write(1, b'{}\\n{}\\n')"
 program_fails "writes without end" 'more than 64 MB' "
