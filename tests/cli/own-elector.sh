@@ -55,7 +55,7 @@ fails() # claim, what it does on the call "role", words
     tells "  as the elector's failure" "ELECTOR FAILED" "$3"
 }
 fails "an exit is reported" "exit 1" 'ended without an answer (in the call "role")'
-fails "a line that is not JSON is reported" "echo starting" "is not JSON"
+fails "a line that is not JSON is reported" "echo starting" 'printed the stray line "starting"'
 fails "a misspelled key is reported" "echo '{\"propse\": []}'" 'did you mean "propose"'
 fails "a leader that is no replica is reported" \
     "echo '{\"propose\": [{\"do\": \"change\", \"changes\": [{\"partition\": 0, \"partition_epoch\": 0, \"leader\": 5, \"isr\": []}]}]}'" \

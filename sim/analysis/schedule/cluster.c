@@ -123,6 +123,9 @@ static void put_options(struct draft *draft)
             draft->dice.key = chance_draw(~before.key, i);
         if (once_in(draft, rarity))
             draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
+        if (strcmp(name, "skip_first_ticks") == 0 && draft->cluster.nodes[1].backend.build)
+            cJSON_DeleteItemFromObjectCaseSensitive(raft_of(draft),
+                                                    name); /* its clock would jump */
         /* Users keep schedule numbers. An option newer than those must not shift later draws. */
         if (own_dice || strcmp(name, "batch_interval") == 0)
             draft->dice = before;

@@ -82,6 +82,8 @@ static const char *name_of(const struct suite_failure *failure)
 
 const char *suite_what(const struct suite_case *one)
 {
+    if (one->kind == SUITE_LIBRARY && only_elector_is_own(&one->scenario))
+        return "elector failed";
     return one->kind == SUITE_HARM ? suite_key(one) : suite_kind_name(one->kind);
 }
 
