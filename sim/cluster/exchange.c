@@ -72,27 +72,29 @@ static void copy_json(char *to, size_t size, const char *json)
     text_close(&spaced);
 }
 
-/* The page gives the node's name and the run's time instead of "node" and "now". */
-static void add_call(const char *call, struct text *text)
+/* The page gives the node's name and the run's time instead of "node" and "now", which only a
+ * "wake" in the answer needs. */
+static void add_call(const char *call, const char *answer, struct text *text)
 {
     const char *node = strstr(call, ",\"node\":");
     const char *now = strstr(call, ",\"now\":");
     must(node && now > node);
     text_bytes(text, call, (size_t)(node - call));
-    text_add(text, "%s", now + 1 + strcspn(now + 1, ",}"));
+    text_add(text, "%s", strstr(answer, "\"wake\"") ? now : now + 1 + strcspn(now + 1, ",}"));
 }
 
 struct exchange_text exchange_describe(const struct cluster_state *cluster,
                                        const struct exchange_source *source)
 {
-    struct exchange_text exchange = {.at_ns = source->at_ns, .node = source->node};
+    struct exchange_text exchange = {
+        .at_ns = source->at_ns, .node = source->node, .void_change = source->void_change};
     struct text call = {0};
     struct text answer = {0};
     if (source->command)
         add_command(&cluster->scenario->layout, source, &answer);
     else
         text_bytes(&answer, source->answer, min_u64(source->answer_size, sizeof exchange.answer));
-    add_call(source->call, &call);
+    add_call(source->call, text_of(&answer), &call);
     copy_json(exchange.call, sizeof exchange.call, text_of(&call));
     copy_json(exchange.answer, sizeof exchange.answer, text_of(&answer));
     text_close(&call);

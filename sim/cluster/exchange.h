@@ -5,11 +5,18 @@
 #include "raft/electors/elector.h"
 #include "sim/cluster/state.h"
 
+/* The first change of an answer or command that had no effect, because its epoch was stale. */
+struct void_change {
+    bool exists;
+    uint32_t partition, epoch; /* the epoch that the partition had */
+};
+
 /* The texts are escaped, and cut to size. */
 struct exchange_text {
     uint64_t at_ns;
     uint32_t node; /* 0: there is no exchange */
     char call[200], answer[320];
+    struct void_change void_change;
 };
 
 /* The pointers are loans. */
@@ -21,6 +28,7 @@ struct exchange_source {
     /* If it is not NULL, only this command of the answer is shown. */
     const struct metadata_command *command;
     uint32_t partition; /* only its changes are shown; ELECTOR_ALL: the first ones */
+    struct void_change void_change;
 };
 
 struct exchange_text exchange_describe(const struct cluster_state *cluster,

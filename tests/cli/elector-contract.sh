@@ -21,6 +21,7 @@ finds "long-session" fence-on-time broker-stays-down "sent no heartbeat for"
 finds "no-sessions" fence-on-time controller-and-broker-down "was not fenced"
 finds "ignores-stops" fence-on-time broker-stops '"stops" set'
 finds "keeps-fenced" fenced-not-in-sync broker-stays-down '"do":"fence"'
+finds "stale-epoch" fenced-not-in-sync broker-stops "was ignored: its partition_epoch had to be"
 finds "fenced-joins" fenced-not-in-sync fenced-broker-asked-into-isr '"call":"alter_isr"'
 finds "stale-isr" isr-as-requested late-isr-request "had not requested that"
 finds "empty-isr" isr-as-requested last-replica-returns "was emptied"
@@ -49,12 +50,20 @@ policy() { sed "$2" $example >"$folder/$1.py" && ! cmp -s $example "$folder/$1.p
 expect "a new leader epoch with every change is no election" 0 "$program" test scenarios/elector/elector-{calm,follower-cannot-fetch}.json \
     --runs 2 --elector "$(policy bump 's/not old or leader != old\["leader"\]/True/')"
 expect "any member of the ISR may be elected" 0 "$program" test swarm --runs 8 --elector "$(policy last 's/next(iter(isr), 0)/max(isr, default=0)/')"
+retry='s/^        elif kind == "dropped":/&\n            self.commands = [{"do": "change"}] * 5/'
+expect "several commands may be proposed again as soon as they are dropped" 0 "$program" run \
+    scenarios/elector/elector-broker-stays-down.json --elector "$(policy retry "$retry")" --set 'timeline=[
+    {"at": "10s", "do": "crash", "node": "b1"}, {"at": "11s", "do": "drop", "kinds": ["timeout_now"]}]' \
+    --set 'chaos=[{"every": "300ms", "from": "11s", "until": "16s", "do": "transfer", "to": "follower"}]'
 expect "an operator's unclean request counts as unclean only if the ISR is passed over" 0 "$program" run \
     scenarios/elector/elector-operator-prefers-lagging-replica.json --elector $example --set 'expect={"partition.unclean": "== 0"}'
 
 # ---- random schedules ----
 
 at_full_speed || exit 0
+for mistake in keeps-dropped text-incarnation; do
+    expect "random schedules find the mistake $mistake" 3 "$program" test swarm --runs 40 --elector "$(with_mistake $mistake)"
+done
 printf '#!/bin/sh\ntee -a "%s" | %s\n' "$folder/calls" "$(policy ends 's/"takes": \["elect"/&, "log_ends"/')" >"$folder/spy"
 chmod +x "$folder/spy"
 expect "the example passes random schedules" 0 "$program" test swarm --runs 30 --jobs 1 --elector "$folder/spy"

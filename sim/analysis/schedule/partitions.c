@@ -74,12 +74,6 @@ static void vary_cluster(struct draft *draft)
         cJSON_AddItemToArray(json_member(draft->plan, "clients"), writer);
 }
 
-#define ELECT(keys) EVERY(120, "'do': 'elect', 'topic': 't'" keys)
-
-static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
-                                     ELECT(", 'type': 'unclean'"), ELECT(""),
-                                     ELECT(", 'partition': 0")}};
-
 /* ---- faults: the unit of time is a broker's session ---- */
 
 #define OWNER "'partition-leader:t/0'"
@@ -107,6 +101,25 @@ static const struct row faults[] = {
       REPEAT("'alter_partition', 'broker_heartbeat'"), DELAY("'broker_heartbeat'"),
       DROP("'alter_partition_reply'")}},
 };
+
+/* A test of an elector adds these. */
+static const struct row elector_faults[] = {
+    /* Proposals stay pending for long, or are dropped by a leader whose transfer then fails. */
+    {{"", FAULT(100, ON("disk-slow", "'leader'") ", 'fsync': @8", 400),
+      FAULT(100, LATE("delay", 1, 12) ", 'kinds': ['append']", 400),
+      FAULT(30, "'do': 'drop', 'kinds': ['timeout_now']",
+            400) "," EVERY(50, "'do': 'transfer', 'to': 'follower'")}},
+    /* Sessions end together, or a broker restarts many times. */
+    {{"", "", FAULT(300, ON("heartbeat-stop", "'all'"), 250),
+      FAULT(300, ON("crash", "[" OWNER ", 'random']"), 250), FAULT(25, ON("crash", OWNER), 15),
+      FAULT(20, ON("crash", "'random'"), 10)}},
+};
+
+#define ELECT(keys) EVERY(120, "'do': 'elect', 'topic': 't'" keys)
+
+static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
+                                     ELECT(", 'type': 'unclean'"), ELECT(""),
+                                     ELECT(", 'partition': 0")}};
 
 /* After the heal one node may stay down: at once, while replicas still lag, or once all are in sync
  * again. A controller that is also a broker leaves a session that its successor never saw. */
@@ -173,6 +186,9 @@ cJSON *partitions_storm(struct draft *draft, const struct swarm *swarm, uint64_t
     for (const struct row *row = faults; row < faults + countof(faults); row++)
         storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
     if (swarm->elector) {
+        for (const struct row *row = elector_faults; row < elector_faults + countof(elector_faults);
+             row++)
+            storm_add(draft, plan, "chaos", (struct phrase){phrase_choose(draft, row), heal_ns, 0});
         const char *request = phrase_choose(draft, &requests);
         if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
             storm_add(draft, plan, "chaos", (struct phrase){request, heal_ns + 3 * session_ns, 0});

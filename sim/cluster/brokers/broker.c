@@ -312,8 +312,8 @@ static void beat_due(struct world *world, struct node *node, uint64_t number)
 static void propose_next(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
-    if (broker->decided_count == 0)
-        return;
+    if (broker->decided_count == 0 || world->state.now_ns < broker->proposes_ns)
+        return; /* the timer was for a command that has been dropped */
     uint64_t id = broker->decided[0];
     broker->decided_count--;
     memmove(broker->decided, broker->decided + 1, broker->decided_count * sizeof id);

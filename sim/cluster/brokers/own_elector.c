@@ -42,10 +42,13 @@ void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, 
 {
     const struct brokers *brokers = world->state.brokers;
     const struct command_origin *origin = &brokers->own->origins[id - COMMAND_FIRST];
+    if (partition == ELECTOR_ALL && origin->void_change.exists)
+        partition = origin->void_change.partition;
     blame(world, was_broken,
-          &(struct exchange_source){
-              origin->at_ns, origin->node, brokers->own->calls.data + origin->call,
-              .command = &brokers->commands[id - COMMAND_FIRST], .partition = partition});
+          &(struct exchange_source){origin->at_ns, origin->node,
+                                    brokers->own->calls.data + origin->call,
+                                    .command = &brokers->commands[id - COMMAND_FIRST],
+                                    .partition = partition, .void_change = origin->void_change});
 }
 
 /* A rule about a deadline blames an earlier call itself. */
@@ -123,6 +126,9 @@ static void add_change(struct world *world, const struct metadata_command *comma
     own->reasons[own->reason_count++] = (uint8_t)reason;
     own->before = view->intended.partitions[change->partition];
     own->source.partition = change->partition;
+    struct void_change *first_void = &own->origins[own->origin_count - 1].void_change;
+    if (change->expected_epoch != own->before.partition_epoch && !first_void->exists)
+        *first_void = (struct void_change){true, change->partition, own->before.partition_epoch};
     if (view->active && view_apply_change(view, change))
         show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_CHANGE,
                                              .peer = change->leader,
@@ -144,7 +150,7 @@ static void add_command(struct world *world, struct metadata_command *command, s
     own->origins =
         make_room(own->origins, &own->origin_room, own->origin_count + 1, sizeof *own->origins);
     own->origins[own->origin_count++] =
-        (struct command_origin){own->source.at_ns, own->source.node, call, reasons};
+        (struct command_origin){own->source.at_ns, own->source.node, call, .reasons = reasons};
     own->source.command = command;
     own->source.partition = ELECTOR_ALL;
     command->reason = reason_of_broker(view, command);
@@ -185,6 +191,9 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
     for (uint32_t i = 0; i < output->command_count; i++)
         add_command(world, &output->commands[i], call);
     own->source.command = NULL;
+    for (size_t i = brokers->command_count;
+         i < own->origin_count && !own->source.void_change.exists; i++)
+        own->source.void_change = own->origins[i].void_change;
     if (view->active)
         show_to_rules(world, (struct record){.kind = RECORD_ELECTOR_ANSWERED});
 }

@@ -12,6 +12,7 @@ struct command_origin {
     uint32_t node;
     size_t call;    /* offset in `calls` */
     size_t reasons; /* offset in `reasons` of its first change */
+    struct void_change void_change;
 };
 
 struct own_elector {

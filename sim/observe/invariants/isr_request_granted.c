@@ -20,13 +20,15 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
             state, cluster, record, (struct demand){i, is_due(view, i), asks, is->partition_epoch});
         if (duty && asks)
             duty_break(cluster, &invariant_isr_request_granted, duty,
-                       "the leader of %s requests to %s its ISR, but no change in partition epoch "
+                       "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
+                       "change in partition epoch "
                        "%u was proposed",
                        contract_partition(cluster, i).text,
                        input->isr == is->isr   ? "confirm"
                        : input->isr & ~is->isr ? "expand"
                                                : "shrink",
-                       is->partition_epoch);
+                       metadata_count(is->isr),
+                       metadata_topic(view->applied->layout, i)->min_insync, is->partition_epoch);
     }
 }
 

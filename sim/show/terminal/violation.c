@@ -36,6 +36,11 @@ bool page_blamed_answer(const struct page *page)
     text_add(doc_paragraph(page->doc, "    call", 12), "at %s on %s: %s",
              short_instant(blamed->at_ns).text, node_name(cluster, blamed->node), blamed->call);
     text_add(doc_paragraph(page->doc, "    answer", 12), "%s", blamed->answer);
+    if (blamed->void_change.exists)
+        text_add(doc_paragraph(page->doc, "", 12),
+                 "The change to partition %u was ignored: its partition_epoch had to be %u, "
+                 "counting pending proposals.",
+                 blamed->void_change.partition, blamed->void_change.epoch);
     return true;
 }
 

@@ -23,6 +23,9 @@ with_mistake()
     stale-isr) edit='s/if is_current and /if /' ;;
     never-shrinks) edit='s/if is_current and /if is_current and len(call["isr"]) >= len(old["isr"]) and /' ;;
     ignores-operators) edit='s/self.repair(call\["partition"\], call\["unclean"\])/[]/' ;;
+    stale-epoch) edit='s/^        epoch = old\["partition_epoch"\] if old else 0/        epoch = 0/' ;;
+    keeps-dropped) edit='s/kind == "dropped"/False/' ;;
+    text-incarnation) edit='s/if incarnation < known:/if str(incarnation) < str(known):/' ;;
     always-rebalances) edit='s/if self.rebalance and call/if call/' ;;
     esac
     sed "$edit" examples/own-elector/elector.py >"${folder:?}/$1.py"
