@@ -33,7 +33,7 @@ static const struct row clusters = {
 
 static const struct row other_clusters = {
     {"", "", "", COMBINED(5, "kraft-4.3"),
-     PLAN("'nodes': ['c1', 'b1', 'b2', 'b3', 'b4', 'b5'], 'controllers': ['c1'],"
+     PLAN("'nodes': ['c1', 'c2', 'c3', 'b1', 'b2', 'b3', 'b4'], 'controllers': ['c1', 'c2', 'c3'],"
           "'raft': {'preset': 'etcd-3.5'}")}};
 
 static const struct row topics = {
