@@ -88,6 +88,8 @@ struct exchange_text exchange_describe(const struct cluster_state *cluster,
 {
     struct exchange_text exchange = {
         .at_ns = source->at_ns, .node = source->node, .void_change = source->void_change};
+    exchange.void_change.exists &= !source->command || source->partition == ELECTOR_ALL ||
+                                   source->partition == source->void_change.partition;
     struct text call = {0};
     struct text answer = {0};
     if (source->command)

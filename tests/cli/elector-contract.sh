@@ -26,6 +26,8 @@ finds "fenced-joins" fenced-not-in-sync fenced-broker-asked-into-isr '"call":"al
 finds "stale-isr" isr-as-requested late-isr-request "had not requested that"
 finds "empty-isr" isr-as-requested last-replica-returns "was emptied"
 finds "never-shrinks" isr-request-granted follower-cannot-fetch "requests to shrink"
+finds "keeps-isr" isr-request-granted follower-cannot-fetch "keeps the old one"
+finds "keeps-leader" election-granted operator-prefers-lagging-replica "a preferred election"
 finds "any-replica" elect-from-isr only-a-lagging-replica-is-left "from outside the ISR"
 finds "no-unclean" elect-on-time unclean-topic "allows unclean elections"
 finds "no-return" elect-on-time last-replica-returns '"do": "unfence"'

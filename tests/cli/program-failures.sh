@@ -64,6 +64,7 @@ for kind in raft elector; do
     holds "the JSON of a run has the lines" jq -e '.stderr | startswith("TypeError")' "$folder/out"
 
     for command in "run --verify" test; do
+        # shellcheck disable=SC2086 # the command has flags
         expect "$command fails a $kind that prints on standard output" 3 "$program" $command "$file" $flag "$folder/prints"
         tells "  and quotes the line" 'printed the stray line "got here" on standard output'
     done

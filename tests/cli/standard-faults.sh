@@ -32,7 +32,8 @@ holds "  and the first lines say why" begins_with "The offsets topic has 1 repli
 
 expect "the JSON has the same verdict" 1 etcd --settings two.yaml --format json
 holds "  and a command for each failed row" json 'all(.rows[] | select(.verdict == "failed"); .replay | contains("explain"))'
-eval "$(jq -r '.rows[0].replay' out)" >out 2>err
+why=$(jq -r '.rows[0].replay' out)
+eval "$why" >out 2>err
 tells "  which explains the harm" "without a leader"
 
 # ---- what the file leaves open ----

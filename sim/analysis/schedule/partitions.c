@@ -109,6 +109,14 @@ static const struct row elector_faults[] = {
       FAULT(100, LATE("delay", 1, 12) ", 'kinds': ['append']", 400),
       FAULT(30, "'do': 'drop', 'kinds': ['timeout_now']",
             400) "," EVERY(50, "'do': 'transfer', 'to': 'follower'")}},
+    /* Brokers flap, and a request for one takes a session, so it arrives during the next fence. */
+    {{"", "", "",
+      FAULT(30, "'do': 'drop', 'kinds': ['broker_heartbeat'], 'probability': 0.5, 'from': 'random'",
+            400) ","
+                 "{'every': @100, 'until': +0, 'for': @100, 'do': 'delay', 'kinds': "
+                 "['alter_partition'], 'add': {'uniform': [@80, @120]}},"
+                 "{'every': @100, 'until': +0, 'for': @100, " ON("disk-slow",
+                                                                 "'leader'") ", 'fsync': @12}"}},
     /* Sessions end together, or a broker restarts many times. */
     {{"", "", FAULT(300, ON("heartbeat-stop", "'all'"), 250),
       FAULT(300, ON("crash", "[" OWNER ", 'random']"), 250), FAULT(25, ON("crash", OWNER), 15),

@@ -189,6 +189,7 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     if (input->kind == ELECTOR_ROLE || input->kind == ELECTOR_DROPPED) {
         view->in_flight = 0;
         view->round++;
+        view->was_dropped = input->kind == ELECTOR_DROPPED;
     }
     if (input->kind == ELECTOR_ROLE) {
         view->leads = input->leads;

@@ -58,6 +58,7 @@ struct controller_view {
     uint64_t in_flight;               /* the last command that is not applied yet, or 0 */
     uint32_t round;                   /* rises whenever the elector must discard its proposals */
     bool has_landed;                  /* the host sets it when that command is applied */
+    bool was_dropped;                 /* a command, since the last change of role */
     bool leads, active;
 };
 

@@ -95,7 +95,7 @@ void shape_leave_out(struct cluster_shape *shape, const char *key, const char *v
         shape->unsimulated[shape->unsimulated_count++] = first;
     struct unsimulated_setting *setting =
         &shape->unsimulated[find(shape, first.key) - shape->unsimulated];
-    uint64_t copies = is_copies ? strtoull(value, NULL, 10) : 0;
+    uint64_t copies = is_copies && value ? strtoull(value, NULL, 10) : 0;
     setting->count++;
     setting->hash += hash;
     setting->counts_copies &= is_copies;

@@ -11,7 +11,7 @@ static bool is_possible(const struct controller_view *view, uint32_t partition)
            is->isr & metadata_at(0) && view_healthy_replicas(view, partition) & metadata_at(0);
 }
 
-/* A request lapses if the partition changes, or is about to. */
+/* A request lapses if the partition's leader or ISR changes, or is about to. */
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
@@ -21,9 +21,9 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         bool asks = input->kind == ELECTOR_ELECT && input->partition == i &&
                     (is->leader ? input->prefers : input->unclean) &&
                     is->partition_epoch == view->applied->partitions[i].partition_epoch;
-        const struct duty *duty =
-            duty_overdue(state, cluster, record,
-                         (struct demand){i, is_possible(view, i), asks, is->partition_epoch});
+        const struct duty *duty = duty_overdue(
+            state, cluster, record,
+            (struct demand){i, is_possible(view, i), asks, (uint32_t)is->leader << 16U | is->isr});
         if (duty)
             duty_break(cluster, &invariant_election_granted, duty,
                        "an operator requested %s election for %s, but %s was not elected",

@@ -23,9 +23,10 @@ static void judge(const struct cluster_state *cluster, uint32_t node, uint32_t p
         if (!metadata->brokers[broker].fenced || (metadata_count(is->isr) == 1 && !is->leader))
             continue;
         cluster_break(cluster, invariant_fenced_not_in_sync.name, broker, 0,
-                      "%s is fenced and still in the ISR of %s in partition epoch %u",
-                      node_name(cluster, broker), partition_name(cluster->scenario, partition).text,
-                      is->partition_epoch);
+                      "%s is fenced and %s %s in partition epoch %u", node_name(cluster, broker),
+                      is->leader == broker && metadata_count(is->isr) == 1 ? "is the leader of"
+                                                                           : "still in the ISR of",
+                      partition_name(cluster->scenario, partition).text, is->partition_epoch);
         return;
     }
 }

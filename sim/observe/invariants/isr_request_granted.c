@@ -9,7 +9,29 @@ static bool is_due(const struct controller_view *view, uint32_t partition)
            !(latest->isr & ~view_healthy_replicas(view, partition));
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* A change that keeps the ISR makes the request stale, so no deadline would ever pass. */
+static void check_change(const struct cluster_state *cluster, const struct record *record)
+{
+    const struct proposed_change change = proposed_change_of(cluster, record);
+    const struct own_elector *own = own_elector_of(cluster);
+    const struct elector_input *input = own->input;
+    const struct view_isr_request *requests = change.view->partitions[change.partition].requests;
+    if (input->kind != ELECTOR_ALTER_ISR || input->partition != change.partition ||
+        input->broker != change.before->leader ||
+        input->partition_epoch != change.before->partition_epoch ||
+        input->isr & ~view_healthy_replicas(change.view, change.partition) ||
+        change.after->leader != change.before->leader || change.after->isr != change.before->isr)
+        return;
+    for (const struct view_isr_request *one = requests; one < requests + VIEW_ISR_REQUESTS; one++)
+        if (one->partition_epoch == input->partition_epoch && one->isr == change.after->isr)
+            return;
+    cluster_break(cluster, invariant_isr_request_granted.name, record->node, 0,
+                  "the leader of %s requested another ISR, but the change keeps the old one",
+                  contract_partition(cluster, change.partition).text);
+}
+
+static void check_deadlines(void *state, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     const struct controller_view *view = view_of(cluster, record);
     const struct elector_input *input = own_elector_of(cluster)->input;
@@ -32,11 +54,19 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     }
 }
 
+static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+{
+    if (record->kind == RECORD_ELECTOR_CHANGE)
+        check_change(cluster, record);
+    else
+        check_deadlines(state, cluster, record);
+}
+
 const struct invariant invariant_isr_request_granted = {
     .name = "isr-request-granted",
     .help = "a leader's current request for an ISR of unfenced brokers is granted",
     CONTRACT_RULE,
-    .kinds = KINDS(RECORD_ELECTOR_ANSWERED),
+    .kinds = KINDS(RECORD_ELECTOR_ANSWERED, RECORD_ELECTOR_CHANGE),
     .observe = observe,
     .state_size = sizeof(struct duties),
     .open = duties_open,

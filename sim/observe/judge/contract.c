@@ -95,6 +95,8 @@ void duty_break(const struct cluster_state *cluster, const struct invariant *rul
     text_add_list(&words, what, arguments);
     va_end(arguments);
     bool was_broken = cluster->stream->judge.broken;
+    if (own_elector_of(cluster)->views[duty->first->node].was_dropped)
+        text_add(&words, " (this controller has had a \"dropped\" call)");
     cluster_break(cluster, rule->name, duty->first->node, 0,
                   "%s; that was due %s ago, at this call", text_of(&words),
                   short_span(cluster->now_ns - duty->first->at_ns).text);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/brokers/own_elector.h"
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/harms/harm.h"
@@ -116,6 +117,23 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
         text_add(text, "%s was not elected", name);
 }
 
+/* Delayed heartbeats keep the session of a dead broker alive, and the contract forbids a user's
+ * elector to fence it meanwhile. */
+static bool hears_dead_replica(const struct cluster_state *cluster, uint32_t partition)
+{
+    const struct brokers *brokers = cluster->brokers;
+    if (!brokers->own)
+        return false;
+    const struct controller_view *view = &brokers->own->views[health_of(cluster)->serving];
+    for (uint32_t i = 0; i < metadata_topic(brokers->layout, partition)->replication_factor; i++) {
+        uint32_t id = metadata_replica(brokers->layout, partition, i);
+        if (!broker_runs(cluster, id) &&
+            view->now_ns - view->brokers[id].heartbeat.now_ns < 2 * brokers->options.timeout_ns)
+            return true;
+    }
+    return false;
+}
+
 /* A leader that the controller still hears need not be replaced, whatever else is wrong with it. */
 static bool is_stuck(struct partition_liveness *state, const struct cluster_state *cluster,
                      uint32_t partition)
@@ -124,7 +142,7 @@ static bool is_stuck(struct partition_liveness *state, const struct cluster_stat
     if (leader && is_heard(cluster, leader, health_of(cluster)->serving))
         return false;
     uint32_t replica = healthy_replica(state, cluster, partition);
-    if (!replica)
+    if (!replica || hears_dead_replica(cluster, partition))
         return false;
     struct text text = {0};
     text_add(&text,

@@ -26,6 +26,8 @@ with_mistake()
     stale-epoch) edit='s/^        epoch = old\["partition_epoch"\] if old else 0/        epoch = 0/' ;;
     keeps-dropped) edit='s/kind == "dropped"/False/' ;;
     text-incarnation) edit='s/if incarnation < known:/if str(incarnation) < str(known):/' ;;
+    keeps-isr) edit='s/old\["leader"\], call\["isr"\]/old["leader"], old["isr"]/' ;;
+    keeps-leader) edit='s/self.change(partition, first, old/self.change(partition, old["leader"], old/' ;;
     always-rebalances) edit='s/if self.rebalance and call/if call/' ;;
     esac
     sed "$edit" examples/own-elector/elector.py >"${folder:?}/$1.py"

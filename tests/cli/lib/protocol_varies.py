@@ -9,7 +9,8 @@ guide, calls = sys.argv[1:]
 table = open(guide).read().split("| `call` | fields | when |")[1].split("\n\n")[0]
 rows = re.findall(r"^\| `(\w+)` \|(.*?)\| ", table, re.M)
 values = collections.defaultdict(set)
-partition_counts, replica_counts = set(), set()
+partition_counts: set[int] = set()
+replica_counts: set[int] = set()
 for line in open(calls):
     call = json.loads(line)
     values[call["call"], "now"].add(call.get("now"))

@@ -453,7 +453,10 @@ void advice_find(const struct explain *explain, struct advice *advice)
                                      ? "the silent node"
                                  : stuck ? "the elector"
                                          : NULL};
-    if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
+    /* Each trial would have to start the user's program again. */
+    if (judge_library_failed(&run->cluster->stream->judge) && only_elector_is_own(run->scenario))
+        advice->buggy = "the elector";
+    else if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;
         advice->at_floor =
