@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "sim/backends/elector_answer.h"
 #include "sim/backends/guard.h"
@@ -10,6 +11,7 @@
 /* An elector that causes so many calls itself within so short a time would stop the run's clock. */
 enum { OWN_CALLS_MAX = 1000 };
 #define OWN_CALLS_NS (10 * NS_PER_MS)
+enum { RESTARTS_MAX = 30 };
 /* For guard_call: no call of an elector is rehearsed, so all may have one id. */
 #define CALL_ID UINT64_C(0xe1ec)
 
@@ -24,6 +26,8 @@ struct program {
     struct last_output last_output; /* of a failure that no run has taken yet */
     bool answered;
     bool hung, skips_after_hang;
+    uint32_t restarts; /* each failed run costs one */
+    pid_t suite;       /* the process that runs the suite, and shrinks its failure */
 };
 
 struct node {
@@ -230,9 +234,13 @@ static bool call(struct node *node, const struct elector_input *input,
     struct text *question = &program->question;
     if (program->hung && program->skips_after_hang)
         return refuse(&program->error, "was not run, because it did not answer in an earlier run");
-    if (input->kind == ELECTOR_START && !link_is_ready(&program->link) &&
-        !start_process(program, &(struct elector_greeting){0}))
-        return false;
+    if (program->restarts > RESTARTS_MAX && program->skips_after_hang && getpid() != program->suite)
+        return refuse(&program->error, "was not run, because it failed in many earlier runs");
+    if (input->kind == ELECTOR_START && !link_is_ready(&program->link)) {
+        program->restarts++;
+        if (!start_process(program, &(struct elector_greeting){0}))
+            return false;
+    }
     text_clear(question);
     question_add(question, "{\"call\":\"");
     question_add(question, call_of(input));
@@ -312,7 +320,9 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
 
 void elector_program_skip_after_hang(const struct elector_rules *rules)
 {
-    ((struct program *)(uintptr_t)rules)->skips_after_hang = true;
+    struct program *program = (struct program *)(uintptr_t)rules;
+    program->skips_after_hang = true;
+    program->suite = getpid();
 }
 
 struct last_output *elector_program_last_output(const struct elector_rules *rules)

@@ -11,8 +11,9 @@
  * runs the electors of all nodes. */
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error);
-/* After one hang, later runs of this process fail without waiting. For a suite, which would take
- * hours otherwise; not for a search, which would take each of them for the same hang. */
+/* After one hang, or many failures in a worker, later runs of that process fail without waiting.
+ * For a suite, which would take hours otherwise; not for a search, which would take each of them
+ * for the same hang. */
 void elector_program_skip_after_hang(const struct elector_rules *rules);
 /* Filled at a failure, if it is empty. */
 struct last_output *elector_program_last_output(const struct elector_rules *rules);

@@ -153,6 +153,18 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
+/* An elector whose commands are dropped cannot get to the requests that it has queued. */
+static void renew_requests(struct controller_view *view)
+{
+    for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
+        struct view_partition *partition = &view->partitions[i];
+        if (view_permits(view, partition->preferred))
+            partition->preferred = new_permit(view);
+        if (view_permits(view, partition->unclean))
+            partition->unclean = new_permit(view);
+    }
+}
+
 /* ---- calls and commands ---- */
 
 /* A gap of more than a heartbeat interval between two calls may be a pause. */
@@ -201,6 +213,7 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     } else if (input->kind ==
                ELECTOR_DROPPED) { /* the elector may start over, as after an election */
         view->sessions_ns = view->now_ns + view_grace_ns(view);
+        renew_requests(view);
     }
     follow_metadata(view);
     renew_permits(view);

@@ -117,8 +117,8 @@ static void add_reason(const struct cluster_state *cluster, uint32_t partition, 
         text_add(text, "%s was not elected", name);
 }
 
-/* Delayed heartbeats keep the session of a dead broker alive, and the contract forbids a user's
- * elector to fence it meanwhile. */
+/* Delayed heartbeats keep the session of a dead process alive, and a user's elector may wait
+ * for that session to end. */
 static bool hears_dead_replica(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;
@@ -127,8 +127,10 @@ static bool hears_dead_replica(const struct cluster_state *cluster, uint32_t par
     const struct controller_view *view = &brokers->own->views[health_of(cluster)->serving];
     for (uint32_t i = 0; i < metadata_topic(brokers->layout, partition)->replication_factor; i++) {
         uint32_t id = metadata_replica(brokers->layout, partition, i);
-        if (!broker_runs(cluster, id) &&
-            view->now_ns - view->brokers[id].heartbeat.now_ns < 2 * brokers->options.timeout_ns)
+        struct view_session session = view_session_of(view, id);
+        bool is_dead =
+            !broker_runs(cluster, id) || cluster->nodes[id]->incarnation != session.incarnation;
+        if (is_dead && view->now_ns - session.heard_ns < 2 * brokers->options.timeout_ns)
             return true;
     }
     return false;
