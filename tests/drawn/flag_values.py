@@ -60,6 +60,7 @@ class Case:
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
             "--accept RULE": self.rules, "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
             "--backend FILE": [OWN_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
+            "--replicas N": [2, 3],
             "--budget TIME": ["1ms", "30ms"], "--color WHEN": ["always", "never", "auto"],
             "--elector FILE": [OWN_CODE["--elector"]], "--events N": [1, 1000],
             "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart", "power", "pause",
@@ -150,9 +151,9 @@ class Case:
             self.draw_stores("b.db") if command == "report" else self.draw_scenario("b.json")
         if command == "bench" and pair & {"--scenario", "--max-events"}:
             return ["--scenario", self.draw_scenario("a.json")]
-        if "--follow" in pair and not pair & {"--settings", "--brokers"}:
+        if "--follow" in pair and not pair & {"--settings", "--brokers", "--replicas"}:
             return ["--settings", "../shared/etcd.yaml"]
-        if command in ("new", "test") and "--brokers" in pair:
+        if command in ("new", "test") and pair & {"--brokers", "--replicas"}:
             return ["--preset", "kraft"]
         if command == "test" and pair & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:
             return ["--preset", "etcd"]

@@ -422,6 +422,9 @@ class Draw:
             times = {"at": None, "when": self.a_condition()}
         else:
             times = {"at": self.spread(self.duration_ms / 8, self.duration_ms * 0.6), "when": None, "after": None}
+        times["every"] = None
+        if action in ("crash", "stop", "pause") and self.maybe(0.3):
+            times |= {"node": "each:node", "every": f"{max(1, self.duration_ms // (30 * len(self.nodes)))}ms"}
         return self.item("item", action, times | {"optional": self.maybe(0.9)})
 
     def a_timeline(self):

@@ -442,6 +442,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
     must(lookup->wanted_count <= WANTED_MAX);
     lookup->outline.file = lookup->file;
     escape_into(lookup->shape.file, sizeof lookup->shape.file, lookup->file);
+    lookup->shape.digest = name_hash(text);
     struct parse parse = {.outline = &lookup->outline,
                           .source = excerpt_of_file(&lookup->outline, text),
                           .error = error};

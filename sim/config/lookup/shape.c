@@ -208,6 +208,8 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
                                enum shape_comparison comparison, struct text *text)
 {
     struct shape_pair pair = {a, b, comparison, text, 0};
+    if (a->digest == b->digest) /* a flag may still override a value on one side */
+        return 0;
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         compare_facts(&pair, part);
     for (uint32_t i = 0; i < a->unsimulated_count; i++)

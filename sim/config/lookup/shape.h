@@ -52,6 +52,7 @@ struct unsimulated_setting {
 
 struct cluster_shape {
     char file[256];
+    uint64_t digest; /* of its text */
     struct shape_fact facts[SHAPE_PARTS];
     /* Settings that seem to affect elections or replication, but are not simulated. */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];

@@ -18,9 +18,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     const struct elector_input *input = own_elector_of(cluster)->input;
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         const struct metadata_partition *is = &view->intended.partitions[i];
+        const struct metadata_partition *applied = &view->applied->partitions[i];
         bool asks = input->kind == ELECTOR_ELECT && input->partition == i &&
                     (is->leader ? input->prefers : input->unclean) &&
-                    is->partition_epoch == view->applied->partitions[i].partition_epoch;
+                    is->leader == applied->leader && is->isr == applied->isr;
         const struct duty *duty = duty_overdue(
             state, cluster, record,
             (struct demand){i, is_possible(view, i), asks, (uint32_t)is->leader << 16U | is->isr});
