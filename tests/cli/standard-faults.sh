@@ -2,7 +2,8 @@
 . tests/cli/lib/deployments.sh
 etcd_file three 3
 etcd_file two 2
-etcd() { "$program" test --preset kubeadm --runs 3 "$@"; }
+PATH=${program%/*}:$PATH # a long path would wrap the printed commands
+etcd() { raftsim test --preset kubeadm --runs 3 "$@"; }
 kafka() { "$program" test --preset kraft --runs 1 "$@"; }
 begins_with() { head -n 10 out | tr -s ' \n' ' ' | grep -F -- "$1"; } # the first ten lines have the words
 json() { jq -e "$1" "${2:-out}"; }
