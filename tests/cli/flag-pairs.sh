@@ -1,7 +1,5 @@
 # Flags that work alone also work in pairs. tests/README.md has the command that tries all pairs.
 . tests/cli/lib/claims.sh
 
-cases=15
-if at_full_speed; then cases=60; fi
 holds "every flag has test values, and no pair of flags crashes or fails to write its output" \
-    python3 -B tests/drawn/flag_pairs.py "$program" "$folder/pairs" 1 $cases
+    python3 -B tests/drawn/flag_pairs.py "$program" "$folder/pairs" 1 60
