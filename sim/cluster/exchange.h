@@ -19,7 +19,7 @@ struct exchange_text {
     struct void_change void_change;
 };
 
-/* The pointers are loans. */
+/* The caller owns what the pointers refer to. */
 struct exchange_source {
     uint64_t at_ns;
     uint32_t node;

@@ -111,8 +111,8 @@ void broker_propose(struct world *world, struct node *node, uint64_t id)
     node_step(world, node, &(struct raft_input){.kind = RAFT_PROPOSE, .value = id});
 }
 
-/* A user's elector starts over from its applied metadata, so it is told only when its earlier
- * commands have been applied. It may retry at once, which must not stop the clock. */
+/* On `dropped`, a user's elector discards its pending proposals, so that call waits until all
+ * earlier commands are applied. Retries are delayed, or they could loop at one instant. */
 static void tell_dropped_when_due(struct world *world, struct node *node)
 {
     const uint64_t retry_ns = 10 * NS_PER_MS;

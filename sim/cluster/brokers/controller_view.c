@@ -134,7 +134,7 @@ uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t part
     return set;
 }
 
-/* Repeats take no room, and the request with the oldest epoch is forgotten first. */
+/* A duplicate replaces its original. If the list is full, the oldest epoch is evicted. */
 static void receive_isr_request(struct controller_view *view, const struct elector_input *input)
 {
     struct view_isr_request *requests = view->partitions[input->partition].requests;
@@ -234,7 +234,7 @@ static uint32_t apply(struct controller_view *view, const struct metadata_comman
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* A command uses up the reasons that the elector had for the opposite one. */
+/* A fence cancels the permit to unfence, and the reverse. A registration cancels both. */
 void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
 {
     if (command->kind == METADATA_CHANGE)

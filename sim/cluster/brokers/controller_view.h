@@ -2,7 +2,7 @@
  * this view, because a correct elector knows nothing else.
  *
  * Deadlines count *idle* time on the node's clock: time in which it is the active controller and
- * waits neither for Raft nor for an overdue timer. A slow log or a pause is so never its fault. */
+ * waits neither for Raft nor for an overdue timer. Slow commits and pauses do not count. */
 #ifndef SIM_CLUSTER_BROKERS_CONTROLLER_VIEW_H
 #define SIM_CLUSTER_BROKERS_CONTROLLER_VIEW_H
 
@@ -62,7 +62,7 @@ struct controller_view {
     bool leads, active;
 };
 
-/* Call it at each start of the node. {0} or a used view is taken. */
+/* Call it at each start of the node. The view may be {0} or from an earlier start. */
 void view_open(struct controller_view *view, const struct metadata *applied,
                const struct elector_options *options);
 void view_close(struct controller_view *view);
@@ -103,7 +103,7 @@ uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t br
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker);
 bool view_may_fence(const struct controller_view *view, uint32_t broker);
 bool view_may_unfence(const struct controller_view *view, uint32_t broker);
-/* Return the partition's replicas that are unfenced, and those of them that may not be fenced. */
+/* A replica is healthy if it is unfenced and the elector has no reason to fence it. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition);
 
