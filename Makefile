@@ -9,7 +9,7 @@ SERVERS  ?= build/servers
 
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install uninstall profiled deb dist release portable clean help %/raftsim
+plain    := all sim plot report regress install uninstall profiled deb dist release portable playground clean help %/raftsim
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
@@ -61,7 +61,7 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages asan asan-units asan-cli $(stages),$(goals)),1)
+export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages playground-test asan asan-units asan-cli $(stages),$(goals)),1)
 include scripts/build.mk
 .PHONY: $(variants) build/asan build/quick build/full
 
@@ -157,8 +157,12 @@ bless: $(BUILD)/raftsim ## accept goldens, docs and instruction count as they ar
 	@scripts/examples $< accept
 	@scripts/gate $< accept $(call quoted,$(built_by))
 
+playground: $(BUILD)/raftsim ## build/playground.html: raftsim in a web page that works offline
+	@scripts/playground $< build/playground.html
 pages: $(BUILD)/raftsim ## test the pages in Chromium, where there is one; not in check
 	@tests/pages/run $<
+playground-test: $(BUILD)/raftsim ## build the playground, test its goldens and the page; not in check
+	@tests/pages/run $< playground
 launchers: $(BUILD)/raftsim ## try parallel, ssh, MPI and Slurm for real; not in check
 	@tests/launchers/run $<
 packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debian; not in check

@@ -27,7 +27,7 @@ libs     := $(searched) $(or $(STATIC_LIBS),-lcjson -lsqlite3 -lyaml -lz $(if $(
 # ---- objects ----
 
 objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_io)),$(wildcard $(1))))
-sources  := $(sort $(shell find raft sim -name '*.c'))
+sources  := $(filter-out sim/wasi/%,$(sort $(shell find raft sim -name '*.c')))
 below     = $(call objects,$(filter $(addsuffix /%,$(1)),$(sources)))
 folders   = $(call below,$(addprefix sim/,$(1)))
 # What no run depends on. A variant with REST=FOLDER takes these objects, and the tests, from that build.

@@ -29,7 +29,7 @@ LAYERS = """
     sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
     sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
     sim/analysis/standard sim/analysis/report sim/analysis/report/charts
-    sim/analysis/live sim/cli sim/cli/commands
+    sim/analysis/live sim/cli sim/cli/commands sim/wasi
     tests/*
 """.split()
 # Folders whose files share one struct and may include each other.

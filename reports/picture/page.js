@@ -206,7 +206,7 @@ function goTo(scene, place, glides) {
 
 /* Goes there, and lets the address say so: it can be copied. */
 function jump(scene, place) {
-  if (goTo(scene, place)) history.replaceState(null, '', `#${place}`);
+  if (goTo(scene, place)) namePlace(place);
 }
 
 /* A time, or the next record whose sentence has all words. */
@@ -269,6 +269,9 @@ function writeTexts({facts}) {
   $('judged').textContent = facts.judged;
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;
+  tell($('objectives'), facts.objectives ?? []);
+  for (const word of $('objectives').querySelectorAll('b')) word.className = word.textContent;
+  tell($('results'), facts.results ?? []);
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
@@ -334,6 +337,7 @@ async function main() {
   const run = await unpack($('data').textContent), {records, kinds, facts} = run;
   $('data').remove();
   origin = facts.origin ?? null;
+  document.documentElement.classList.toggle('hosted', hosted);
   if (facts.kraft) {
     TERM = 'epoch';
     for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;
@@ -359,6 +363,7 @@ async function main() {
   writeTables(scene);
   makeCluster(scene, (from, to) => pick(scene, from, to));
   listenToWhatIf(scene);
+  listenToSave(scene);
   listenToKeys(scene, listenToTools(scene), listenToPlayer(scene));
   listenToWheel(scene, canvas);
   listenToPointer(scene, canvas, {
@@ -371,6 +376,7 @@ async function main() {
   if (!goTo(scene, location.hash.slice(1), false) && facts.broken) showBroken(scene);
   addEventListener('hashchange', () => goTo(scene, location.hash.slice(1)));
   draw(scene);
+  joinHost(scene);
   document.documentElement.dataset.ready = Math.round(performance.now());
 }
 main();

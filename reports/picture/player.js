@@ -11,6 +11,7 @@ function placeCursor(scene) {
   const x = xOf(scene, scene.cursor), {style} = $('cursor');
   style.display = x < scene.size.left || x > scene.size.width ? 'none' : '';
   style.transform = `translateX(${x}px)`;
+  reportView(scene);
 }
 
 function tellEvent({run, events, cursor}) {
@@ -42,7 +43,7 @@ function follow(scene) {
 }
 
 function nameInstant(scene) {
-  history.replaceState(null, '', `#at=${exactTime(scene.cursor)}`);
+  namePlace(`at=${exactTime(scene.cursor)}`);
 }
 
 /* The time of the next event, or with -1 of the one before; there may be none. */

@@ -1,4 +1,5 @@
-/* What if? Offers faults for a node or link at the cursor, and copies the command that adds one. */
+/* What if? Offers faults for a node or link at the cursor, and copies the command that adds one.
+ * In the playground, it adds the fault to the scenario instead. */
 
 const shellWord = text => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -24,13 +25,18 @@ function offersFor(scene, {from, to}) {
   return facts.whatIf.offers.filter(offer => offer.aim === 'from' ? to : !to && suitsNode(offer));
 }
 
-async function copyCommand(scene, offer) {
+function addFault(scene, offer) {
   const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = readLength(length);
   const at = faultTime(run, scene.cursor);
   $('command').textContent = '';
   if (length && !lasts) return setText($('copied'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
   if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
   const fault = faultOf(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
+  if (hosted) return tellHost({fault, outlastsRun: !lasts || at + lasts > run.facts.end});
+  return copyCommand(whatIf, offer, fault);
+}
+
+async function copyCommand(whatIf, offer, fault) {
   const command = `${whatIf.command} --set ${shellWord(`timeline[${whatIf.position}]=${JSON.stringify(fault)}`)}`;
   const then = `plots this run with "${offer.name}" added (${offer.help}).`;
   $('command').textContent = command;
@@ -60,7 +66,7 @@ function pick(scene, from = 0, to = 0) {
   $('target').value = to;
   $('both').parentElement.hidden = !to;
   $('offers').replaceChildren(...offersFor(scene, scene.picked).map(offer =>
-    element('button', offer.heals ? `${offer.name} all` : offer.name, {title: offer.help, onclick: () => copyCommand(scene, offer)})));
+    element('button', offer.heals ? `${offer.name} all` : offer.name, {title: offer.help, onclick: () => addFault(scene, offer)})));
   if (!to && !clusterAt(scene.run, scene.cursor).nodes[from - 1].role)
     setText($('copied'), `${nodes[from - 1].name} is not running at this instant. Move the cursor to add a fault to this node.`);
   $('whatif').scrollIntoView({block: 'nearest'});

@@ -55,14 +55,6 @@ struct crew {
     uint32_t ticks_since_stop;
 };
 
-void bytes_add(struct bytes *bytes, const void *data, size_t size)
-{
-    bytes->data = make_room(bytes->data, &bytes->room, bytes->size + size, 1);
-    if (size > 0)
-        memcpy(bytes->data + bytes->size, data, size);
-    bytes->size += size;
-}
-
 /* ---- in a worker ---- */
 
 /* Without its parent a worker has nobody to work for. */

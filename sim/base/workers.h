@@ -5,15 +5,7 @@
 #define SIM_BASE_WORKERS_H
 
 #include "sim/base/base.h"
-
-/* A result that grows. */
-struct bytes {
-    unsigned char *data;
-    size_t size, room;
-};
-
-/* Appends; what `data` points to may move. */
-void bytes_add(struct bytes *bytes, const void *data, size_t size);
+#include "sim/base/bytes.h"
 
 /* Why the next job is not begun. */
 enum workers_stop { WORKERS_GO_ON, WORKERS_ENOUGH };

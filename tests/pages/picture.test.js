@@ -1,7 +1,7 @@
 /* The lanes of a run's picture, as a browser shows them. */
 import assert from 'node:assert/strict';
 import {execFileSync} from 'node:child_process';
-import {writeFileSync} from 'node:fs';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {pathToFileURL} from 'node:url';
@@ -179,5 +179,18 @@ test('names and descriptions are text, whatever they hold', async () => {
   const page = await open(draw(join(folder, 'hostile.json')));
   assert.equal(await text(page, 'h1'), bad);
   assert.equal(await page.locator('img, b:not(.told b, .key b, #asked)').count(), 0);
+  assert.deepEqual(page.wrong, []);
+});
+
+test('the visible picture is saved as an SVG with the same words, and as a PNG of twice its size', async () => {
+  const page = await open(draw('split-vote')), words = (await drawn(page)).map(item => item.words);
+  const {width, height} = await page.locator('#picture').boundingBox();
+  const save = async button => readFileSync(await (await Promise.all([page.waitForEvent('download'), page.click(button)]))[0].path());
+  const svg = await save('#svg'), png = await save('#png');
+  const saved = await page.evaluate(xml => [...new DOMParser().parseFromString(xml, 'image/svg+xml').querySelectorAll('text:not([stroke])')]
+    .map(item => item.textContent), String(svg));
+  assert.ok(words.some(one => one.includes('split vote')));
+  assert.deepEqual(saved, words);
+  assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [2 * width, 2 * height]);
   assert.deepEqual(page.wrong, []);
 });

@@ -9,7 +9,7 @@ import {pathToFileURL} from 'node:url';
 import {chromium} from 'playwright-core';
 
 export const {RAFTSIM, CHROMIUM} = process.env, top = new URL('../..', import.meta.url);
-let browser;
+export let browser;
 export let folder;
 
 before(async () => {

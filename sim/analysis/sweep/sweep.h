@@ -8,7 +8,7 @@
 #include "sim/analysis/store/store.h"
 #include "sim/base/sampling.h"
 #include "sim/show/light.h"
-#include "sim/show/results.h"
+#include "sim/show/tally.h"
 
 /* Which seeds: every `shards`-th of first..last, beginning with first + shard. */
 struct seed_range {
@@ -193,6 +193,8 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
 /* The sweep gets no summaries of partition[start], unless it has an expectation of them. In a large
  * cluster they are nearly all samples. Call it before runs are added. */
 void totals_leave_out_starts(struct totals *totals);
+/* totals_finish will fill these curves. Call it before runs are added. */
+void totals_keep_curves(struct totals *totals, struct result_curves *curves);
 /* Adds a run, as columns_pack packed it. */
 void totals_add(struct totals *totals, const struct bytes *packed);
 /* Adds all that the store has of the range. False: store_error. */

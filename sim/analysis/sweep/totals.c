@@ -47,6 +47,11 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     return totals;
 }
 
+void totals_keep_curves(struct totals *totals, struct result_curves *curves)
+{
+    results_keep_curves(totals->results.tally, curves);
+}
+
 void totals_leave_out_starts(struct totals *totals)
 {
     totals->without_starts = !columns_need_starts(totals->columns);

@@ -12,6 +12,7 @@
 #include "sim/base/stopwatch.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
 struct sweep_flags {
@@ -20,7 +21,7 @@ struct sweep_flags {
         uint64_t number, of; /* of 0: not given */
     } shard;
     struct settings_flag settings;
-    const char *store, *out;
+    const char *store, *out, *curves;
     enum sweep_format format;
     uint64_t jobs, budget_ns;
     bool verbose;
@@ -66,6 +67,9 @@ static const struct flag flags[] = {
     FLAG_RUNS_FORMAT(AT(format)),
     {"out", "FILE", "write the output to FILE instead of printing it", take_output,
      .offset = AT(out)},
+    {"curves", "FILE",
+     "also write percentiles 0 to 100 of the failover times, and the worst seeds, to FILE as JSON",
+     take_output, .offset = AT(curves)},
     FLAG_VERBOSE(AT(verbose)),
     FLAG_COLOR(AT(colour)),
     {0},
@@ -96,13 +100,26 @@ static struct seed_range shard_of(const struct scenario *scenario, const struct 
     return range;
 }
 
+static bool write_curves(const struct sweep *sweep, const struct result_curves *curves,
+                         struct file_out *file, struct error *error)
+{
+    cJSON *tree = sweep_curves_tree(sweep, curves);
+    tree_print(tree, file->stream);
+    cJSON_Delete(tree);
+    return file_out_keep(file, error);
+}
+
 static int run_and_print(const char *program, struct sweep_plan *plan,
                          const struct sweep_flags *given, struct error *error)
 {
-    struct file_out file = {0};
+    struct file_out file = {0}, curves_file = {0};
+    struct result_curves curves;
     interrupt_watch();
-    if (given->out && !file_out_open(&file, given->out, error))
+    if ((given->out && !file_out_open(&file, given->out, error)) ||
+        (given->curves && !file_out_open(&curves_file, given->curves, error))) {
+        file_out_drop(&file);
         return STATUS_OUTPUT;
+    }
     struct sweep sweep;
     struct sweep_report report = {.program = program,
                                   .file = plan->columns->scenario->file,
@@ -116,6 +133,8 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     objectives_note_runs(plan->columns->scenario, range_count(&plan->range));
     double since_s = wall_s();
     plan->totals = totals_new(plan->columns, &plan->range);
+    if (given->curves)
+        totals_keep_curves(plan->totals, &curves);
     bool ran = sweep_run(plan);
     report.elapsed_s = wall_s() - since_s;
     report.made = plan->made;
@@ -124,6 +143,9 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     if (ran && !interrupt_signal())
         needless_answer(&sweep.objectives, sweep.scenario, plan->jobs);
     int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
+    if (ran && given->curves && !interrupt_signal())
+        status = status_with_files(status, write_curves(&sweep, &curves, &curves_file, error));
+    file_out_drop(&curves_file);
     sweep_close(&sweep);
     if (ran && file.beside && interrupt_signal())
         refuse(error, "interrupted, so %.300s was not written", given->out);

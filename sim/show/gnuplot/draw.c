@@ -1,10 +1,7 @@
 #include "sim/show/gnuplot/draw.h"
 
-#include <errno.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/base/file.h"
@@ -12,6 +9,7 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/terminal.h"
 #include "sim/show/folder/recognise.h"
+#include "sim/show/gnuplot/process.h"
 
 /* ---- words ---- */
 
@@ -186,32 +184,6 @@ static bool check_pictures(const struct drawing *drawing, struct error *error)
 
 /* ---- gnuplot ---- */
 
-enum { NO_GNUPLOT = 125 }; /* not 127, with which a gnuplot exits that lacks a library */
-
-/* Runs it in the folder, without a person's own settings; its exit status, or NO_GNUPLOT. */
-static int run_gnuplot(const char *folder, const char *script)
-{
-    fflush(stdout);
-    pid_t child = fork();
-    if (child == 0) {
-        setenv("LC_ALL", "C.UTF-8",
-               1); /* in an ASCII locale, "set encoding utf8" prints a warning */
-        if (chdir(folder) == 0)
-            execlp("gnuplot", "gnuplot", "-d", script, (char *)NULL);
-        _exit(NO_GNUPLOT);
-    }
-    int status = 0;
-    if (child < 0)
-        return 1;
-    while (waitpid(child, &status, 0) < 0) {
-        if (errno != EINTR)
-            return 1;
-        if (interrupt_signal())
-            kill(child, SIGKILL);
-    }
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
-}
-
 /* gnuplot's titles are "Gnuplot", "gnuplot_plot_1" and so on. */
 static void add_titles(const struct drawing *drawing, const void *of, const char *svg,
                        struct text *named)
@@ -285,7 +257,7 @@ enum drawn gnuplot_draw(const struct drawing *drawing, struct error *error)
     bool shows = terminal_rewrites();
     if (shows)
         fputs("gnuplot draws the picture", stderr);
-    int status = run_gnuplot(drawing->folder, text_of(&script));
+    int status = gnuplot_run(drawing->folder, text_of(&script));
     if (shows)
         fputs("\r\033[K", stderr);
     text_close(&script);

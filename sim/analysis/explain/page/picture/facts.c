@@ -4,6 +4,8 @@
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/show/objectives.h"
+#include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
 static const struct scenario *scenario_of(const struct facts *facts)
@@ -271,10 +273,40 @@ static void add_run(const struct facts *facts, cJSON *tree)
     tree_add_count(tree, "seen", facts->film->seen);
 }
 
+static void add_results(const struct run *run, cJSON *tree)
+{
+    const struct results results = results_of_run(run);
+    cJSON *list = cJSON_AddArrayToObject(tree, "results");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct text text = {0};
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "what", result_name(kind));
+        results_text(&results, kind, &text);
+        add_text(item, "text", &text);
+        cJSON_AddItemToArray(list, item);
+    }
+}
+
+static void add_objectives(const struct run *run, cJSON *tree)
+{
+    const struct objective_answers answers = run_objectives(run);
+    cJSON *list = cJSON_AddArrayToObject(tree, "objectives");
+    for (uint32_t i = 0; i < answers.count; i++) {
+        struct text text = {0};
+        cJSON *item = cJSON_CreateObject();
+        cJSON_AddStringToObject(item, "what", objective_answer_word(&answers.items[i]));
+        objective_text(&answers.items[i], &text);
+        add_text(item, "text", &text);
+        cJSON_AddItemToArray(list, item);
+    }
+}
+
 cJSON *facts_tree(const struct facts *facts)
 {
     cJSON *tree = cJSON_CreateObject();
     add_run(facts, tree);
+    add_objectives(facts->report->run, tree);
+    add_results(facts->report->run, tree);
     add_broken(facts, tree);
     picture_add_names(tree);
     add_nodes(facts, tree);

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/file.h"
+#include "sim/observe/run/complete.h"
 
 struct picture_observers {
     struct strip *strip;
@@ -55,6 +56,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     watch_begin(watch, run, picture->scenario, picture->seed, &options);
     for (bool goes_on = true; goes_on; states_note(observers.states, run->cluster))
         goes_on = watch_step(watch);
+    run_complete(run);
     film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);

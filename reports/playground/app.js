@@ -1,0 +1,201 @@
+/* Connects the playground's parts. Each edit runs `raftsim plot`; the other tabs run their command on request. */
+import {CurveChart} from './curve.js';
+import {$, columnsOf, download, element, showOutput} from './dom.js';
+import {Editor} from './editor.js';
+import {addToTimeline, removeKey, setKey, valueAt} from './edits.js';
+import {Engine} from './engine.js';
+import {PictureFrame} from './frame.js';
+import {readFragment, unpack, writeFragment} from './link.js';
+import {fillPicker} from './picker.js';
+
+const TYPING_PAUSE_MS = 60, PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
+const TAB_COMMANDS = {
+  details: {words: ['run', '-v']},
+  explain: {words: ['explain']},
+  sweep: {words: ['sweep', '--curves', 'curves.json'], keep: 'curves.json'},
+};
+
+const say = message => { $('message').textContent = message; };
+
+class Playground {
+  #tab = 'election';
+  #sourceOf = {}; // by tab: the scenario whose result the tab shows
+  #restart = true; // the next picture belongs to another scenario or seed
+  #typing = 0;
+  #fragment = '';
+
+  constructor(module, catalogue) {
+    this.catalogue = catalogue;
+    this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
+    this.editor = new Editor($('editor'), catalogue.schema, typed => this.#changed(typed));
+    this.chart = new CurveChart();
+    this.frame = new PictureFrame($('election'), {
+      fault: message => this.#addFault(message),
+      undo: () => this.#undo(),
+      shown: () => {
+        this.#restart = false;
+        this.#setResult('election', this.editor.text);
+      },
+    });
+    this.resetPicker = fillPicker(catalogue, text => this.#load(text));
+    for (const tab of ['election', ...Object.keys(TAB_COMMANDS)]) $(`show-${tab}`).onclick = () => this.#openTab(tab);
+    $('again').onclick = () => this.#tab === 'election' ? this.#plot() : this.#openTab(this.#tab);
+    $('stop').onclick = () => Object.values(this.engines).forEach(engine => engine.stop('Stopped.'));
+    $('undo').onclick = () => this.#undo();
+    $('copy').onclick = () => this.#copyLink();
+    $('download').onclick = () => this.#download();
+    addEventListener('hashchange', () => this.openLink());
+  }
+
+  /* ---- changing the scenario ---- */
+
+  async openLink() {
+    const {hash} = location, {version, scenarios} = this.catalogue, link = hash && await readFragment(hash);
+    if (hash && hash === this.#fragment) return;
+    this.resetPicker(link ? '' : 'split-vote');
+    this.#load(link ? link.scenario : scenarios.find(({name}) => name === 'split-vote').text);
+    if (link === null) say('This link is damaged or too large, so the page shows the split vote instead.');
+    else if (link && link.version !== version) say(`This link is from raftsim ${link.version}. This page has ${version}, so its run may differ.`);
+  }
+
+  #load(text) {
+    this.#restart = true;
+    this.chart.forget();
+    this.editor.replace(text);
+    this.#openTab('election');
+  }
+
+  /* "until" would end the run, and with it the picture, before the fault is over. */
+  #addFault({fault, outlastsRun}) {
+    const {text} = this.editor;
+    if (this.#sourceOf.election !== text) return;
+    const until = outlastsRun ? removeKey(text, 'until') : [];
+    this.editor.change([...addToTimeline(text, fault), ...until]);
+    say(`Added "${fault.do}" at ${fault.at}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
+  }
+
+  #showSeed(seed) {
+    this.#restart = true;
+    this.editor.change(setKey(this.editor.text, 'seed', seed));
+    this.#setResult('sweep', this.editor.text); // a sweep does not use the scenario's own seed
+    this.#openTab('election');
+    $('show-election').focus();
+    say(`Set the scenario's seed to ${seed}.`);
+  }
+
+  #undo() {
+    if (!this.editor.canUndo) return;
+    this.editor.undo();
+    say('Undid the last change.');
+  }
+
+  #changed(typed) {
+    for (const engine of Object.values(this.engines)) engine.stop();
+    this.frame.cancel();
+    say('');
+    $('undo').ariaDisabled = !this.editor.canUndo;
+    this.#markStale();
+    clearTimeout(this.#typing);
+    this.#typing = setTimeout(() => this.#plot(), typed ? TYPING_PAUSE_MS : 0);
+  }
+
+  /* ---- running commands ---- */
+
+  /* Returns the command's result, or null after showing why there is none. */
+  async #execute(kind, command, limitSeconds) {
+    const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress}`; };
+    const running = this.engines[kind].run({...command, scenario: this.editor.text}, limitSeconds, show);
+    show('running');
+    this.#markStale();
+    const {result, failure} = await running;
+    const refused = result?.status === STATUS_REFUSED, empty = result && !(command.keep ? result.file : result.out);
+    if (failure || (empty && !refused)) say(failure ?? result.err.trim());
+    if (refused || (result && kind === 'plot')) this.#showErrors(refused ? result.err : '');
+    this.#markStale();
+    return empty || refused ? null : result ?? null;
+  }
+
+  async #plot() {
+    this.#updateLink();
+    const result = await this.#execute('plot', {words: ['plot', '--out', '.'], keep: '.html'}, PLOT_LIMIT_S);
+    if (result) this.frame.show(result.file, this.#restart);
+  }
+
+  async #openTab(tab) {
+    const {text} = this.editor, output = $(`${tab}-output`);
+    this.#tab = tab;
+    for (const button of $('tabs').querySelectorAll('[aria-controls]')) {
+      const open = button.id === `show-${tab}`;
+      button.ariaPressed = open;
+      $(button.getAttribute('aria-controls')).classList.toggle('closed', !open);
+    }
+    this.#markStale();
+    if (tab === 'election' || this.#sourceOf[tab] === text) return;
+    const result = await this.#execute('tab', {...TAB_COMMANDS[tab], columns: Math.min(100, columnsOf(output))}, TAB_LIMIT_S);
+    if (!result) return;
+    showOutput(output, result.err + result.out);
+    if (tab === 'sweep') this.#showSweep(JSON.parse(result.file));
+    this.#setResult(tab, text);
+  }
+
+  /* ---- showing results ---- */
+
+  #showSweep(sweep) {
+    $('chart').hidden = !sweep.curves.length;
+    this.chart.add(sweep);
+    $('worst').replaceChildren(...sweep.worst.map(({seed, why}) =>
+      element('li', {}, element('button', {className: 'link', onclick: () => this.#showSeed(seed)}, `Show seed ${seed}`), `: ${why}`)));
+  }
+
+  #showErrors(stderr) {
+    $('errors').replaceChildren(...this.editor.markErrors(stderr).map(error => element('li', {},
+      error.line ? element('button', {className: 'link', onclick: () => this.editor.select(error)}, `Line ${error.line}`) : '',
+      `${error.line ? ': ' : ''}${error.message}`)));
+  }
+
+  #setResult(tab, text) {
+    this.#sourceOf[tab] = text;
+    this.#markStale();
+  }
+
+  /* The result of an earlier edit is dimmed and labelled, so that its verdict is not taken for the current one. */
+  #markStale() {
+    const {text} = this.editor, busy = Object.values(this.engines).some(engine => engine.busy);
+    for (const panel of document.querySelectorAll('.panel')) panel.classList.toggle('stale', this.#sourceOf[panel.id] !== text);
+    $('running').hidden = !busy;
+    $('outdated').hidden = busy || this.#sourceOf[this.#tab] === text;
+  }
+
+  /* ---- sharing ---- */
+
+  async #updateLink() {
+    const {text} = this.editor, fragment = await writeFragment(this.catalogue.version, text);
+    if (text === this.editor.text && (location.hash || this.editor.canUndo)) history.replaceState(null, '', this.#fragment = fragment);
+    return new URL(fragment, location).href;
+  }
+
+  async #copyLink() {
+    const link = await this.#updateLink(), local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
+    try {
+      await navigator.clipboard.writeText(link);
+      say(`Copied the link.${local}`);
+    } catch {
+      history.replaceState(null, '', link);
+      say(`Copy the link from the address bar.${local}`);
+    }
+  }
+
+  #download() {
+    const {text} = this.editor, name = `${String(valueAt(text, 'name') ?? '').replace(/[^\w.-]+/g, '-').replace(/^[.-]+/, '').slice(0, 80) || 'scenario'}.json`;
+    download(name, text);
+    say(`Saved ${name}. To check it in CI, run: raftsim test ${name}`);
+  }
+}
+
+async function main() {
+  const [module, catalogue] = await Promise.all([
+    unpack($('wasm').textContent).then(async blob => WebAssembly.compile(await blob.arrayBuffer())),
+    unpack($('catalogue').textContent).then(async blob => JSON.parse(await blob.text()))]);
+  await new Playground(module, catalogue).openLink();
+}
+main().catch(error => say(`raftsim cannot start in this browser: ${error.message}`));

@@ -1,0 +1,42 @@
+/* Runs one raftsim command in a new instance of the WebAssembly module, with its files in memory. */
+import {ConsoleStdout, File, OpenFile, PreopenDirectory, WASI} from '@bjorn3/browser_wasi_shim';
+
+export const SCENARIO_FILE = 'scenario.json';
+
+/* The module imports SQLite and zlib's inflate, which no command of the page calls. */
+const missingLibraries = new Proxy({}, {
+  get: (_, name) => () => { throw new Error(`${name} is not available in a browser`); },
+});
+
+/* The shim reports no rights for a folder, so access() would call it read-only. */
+class WritableFolder extends PreopenDirectory {
+  fd_fdstat_get() {
+    const answer = super.fd_fdstat_get();
+    answer.fdstat.fs_rights_base = answer.fdstat.fs_rights_inherited = BigInt.asUintN(64, -1n);
+    return answer;
+  }
+}
+
+function terminal(onText) {
+  const decoder = new TextDecoder();
+  return new ConsoleStdout(bytes => onText(decoder.decode(bytes, {stream: true})));
+}
+
+/* Returns the exit status, stdout, stderr, and the text of the written file whose name ends in `keep`.
+ * Both streams are terminals, so raftsim colours its output and reports progress on stderr. */
+export function runCommand(module, {words, scenario, keep, columns = 80}, onProgress = () => {}) {
+  const folder = new WritableFolder('.', new Map([[SCENARIO_FILE, new File(new TextEncoder().encode(scenario))]]));
+  const result = {out: '', err: ''};
+  const onError = text => { // a line of progress is "\rWORDS\x1b[K", which overwrites the current line
+    const [, before, progress] = /^((?:.*\n)*).*\r(.*)\x1b\[K$/.exec(result.err += text) ?? [];
+    if (progress === undefined) return;
+    result.err = before;
+    if (progress) onProgress(progress.trim());
+  };
+  const streams = [new OpenFile(new File([])), terminal(text => { result.out += text; }), terminal(onError)];
+  const wasi = new WASI(['raftsim', words[0], SCENARIO_FILE, ...words.slice(1)], [`COLUMNS=${columns}`],
+    [...streams, folder], {debug: false});
+  result.status = wasi.start(new WebAssembly.Instance(module, {wasi_snapshot_preview1: wasi.wasiImport, env: missingLibraries}));
+  const kept = keep && [...folder.dir.contents].find(([name]) => name.endsWith(keep));
+  return kept ? {...result, file: new TextDecoder().decode(kept[1].data)} : result;
+}

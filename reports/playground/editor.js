@@ -1,0 +1,109 @@
+/* The scenario editor: CodeMirror, with completion from the JSON Schema and raftsim's own errors. */
+import {snippet} from '@codemirror/autocomplete';
+import {isolateHistory, undo, undoDepth} from '@codemirror/commands';
+import {json, jsonLanguage} from '@codemirror/lang-json';
+import {HighlightStyle, syntaxHighlighting} from '@codemirror/language';
+import {lintGutter, setDiagnostics} from '@codemirror/lint';
+import {Transaction} from '@codemirror/state';
+import {tags} from '@lezer/highlight';
+import {basicSetup, EditorView} from 'codemirror';
+import {getLanguageService} from 'vscode-json-languageservice';
+import {TextDocument} from 'vscode-languageserver-textdocument';
+import {SCENARIO_FILE} from './command.js';
+
+const theme = [
+  EditorView.theme({
+    '&': {height: '100%', fontSize: '12px', backgroundColor: 'var(--paper)', color: 'var(--ink)'},
+    '&.cm-focused': {outline: '2px solid var(--link)', outlineOffset: '-2px'},
+    '.cm-scroller': {fontFamily: 'var(--mono)'},
+    '.cm-line': {paddingLeft: '8ch', textIndent: '-7.5ch'}, // indents the rest of a wrapped line
+    '.cm-cursor': {borderColor: 'var(--ink)'},
+    '.cm-gutters, .cm-tooltip, .cm-panels': {backgroundColor: 'var(--box)', color: 'var(--faint)', borderColor: 'var(--line)'},
+    '.cm-tooltip': {color: 'var(--ink)', maxWidth: '90vw'},
+    '.cm-foldGutter': {display: 'none !important'},
+    '.cm-activeLine, .cm-activeLineGutter': {backgroundColor: 'var(--gap)'},
+    '.cm-selectionBackground': {backgroundColor: 'var(--cut) !important'},
+  }),
+  syntaxHighlighting(HighlightStyle.define([
+    {tag: tags.propertyName, color: 'var(--link)'},
+    {tag: tags.string, color: 'var(--good)'},
+    {tag: [tags.number, tags.bool, tags.null], color: 'var(--ask)'},
+  ])),
+];
+
+/* The language service writes snippets as VS Code does: "$1" for CodeMirror's "${1}". */
+const toTemplate = text => text.replace(/\$(\d+)/g, '${$1}').replace(/\\([$\\])/g, '$1');
+
+function completeFrom(schema) {
+  const service = getLanguageService({});
+  service.configure({schemas: [{uri: 'raftsim:scenario', fileMatch: [SCENARIO_FILE], schema}]});
+  return async context => {
+    if (!context.explicit && !context.matchBefore(/(?:^|[\s[{:,])"[\w.-]*/)) return null;
+    const document = TextDocument.create(SCENARIO_FILE, 'json', 0, context.state.doc.toString());
+    const {items} = await service.doComplete(document, document.positionAt(context.pos), service.parseJSONDocument(document));
+    const range = items[0]?.textEdit?.range;
+    if (!range) return null;
+    const from = document.offsetAt(range.start), end = document.offsetAt(range.end);
+    return {from, options: items.map(({label, filterText, textEdit, documentation}) => ({
+      label: filterText ?? label,
+      info: documentation?.value ?? documentation,
+      /* The range also covers the closing quote behind the cursor. */
+      apply: (view, option, start, to) => snippet(toTemplate(textEdit.newText))(view, option, start, Math.max(to, end)),
+    }))};
+  };
+}
+
+/* Reads "scenario.json:LINE:COLUMN: message" lines. A message without a place points to the start. */
+function readErrors(doc, stderr) {
+  return stderr.trim().split(/\n(?!\s)/).map(text => {
+    const [, number, column, message] = /^[^:]*:(\d+):(\d+): ([^]*)/.exec(text) ?? [];
+    if (!message) return {from: 0, to: 0, message: text, severity: 'error'};
+    const line = doc.line(Math.min(Number(number), doc.lines));
+    const from = line.from + [...line.text].slice(0, column - 1).join('').length;
+    const token = /^(?:"(?:[^"\\]|\\.)*"|[\w.+-]+|.?)/.exec(doc.sliceString(from, line.to))[0];
+    return {from, to: from + token.length, line: line.number, message, severity: 'error'};
+  });
+}
+
+export class Editor {
+  /* `onChange(typed)` is called after each edit. The shadow root lets CodeMirror add its styles
+   * without a <style> element, which the content policy would refuse. */
+  constructor(parent, schema, onChange) {
+    const root = parent.attachShadow({mode: 'open'});
+    this.view = new EditorView({root, parent: root, extensions: [
+      basicSetup, json(), jsonLanguage.data.of({autocomplete: completeFrom(schema)}), lintGutter(), theme,
+      EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
+      EditorView.updateListener.of(({docChanged, transactions}) =>
+        docChanged && onChange(transactions.some(one => one.isUserEvent('input') || one.isUserEvent('delete')))),
+    ]});
+  }
+
+  get text() { return this.view.state.doc.toString(); }
+  get canUndo() { return undoDepth(this.view.state) > 0; }
+  undo() { undo(this.view); }
+
+  /* Applies the changes as one step of the history, and scrolls to the first. */
+  change(changes, annotations = isolateHistory.of('full')) {
+    const {from} = changes[0], at = this.view.state.changes(changes).mapPos(from, from ? 1 : -1);
+    this.view.dispatch({changes, annotations, selection: {anchor: at}, scrollIntoView: true});
+  }
+
+  /* The first text cannot be undone. */
+  replace(text) {
+    const {length} = this.view.state.doc;
+    this.change([{from: 0, to: length, insert: text}], length || this.canUndo ? undefined : Transaction.addToHistory.of(false));
+  }
+
+  /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */
+  markErrors(stderr) {
+    const errors = stderr ? readErrors(this.view.state.doc, stderr) : [];
+    this.view.dispatch(setDiagnostics(this.view.state, errors));
+    return errors;
+  }
+
+  select({from, to}) {
+    const end = this.view.state.doc.length;
+    this.view.dispatch({selection: {anchor: Math.min(from, end), head: Math.min(to, end)}, scrollIntoView: true});
+    this.view.focus();
+  }
+}

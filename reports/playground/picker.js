@@ -1,0 +1,34 @@
+/* The menus that choose a shipped scenario, or a system and a fault. */
+import {$, element} from './dom.js';
+
+/* `onPick` receives the scenario's text. Returns a function that sets the menus to a shipped scenario's name, or to none. */
+export function fillPicker({scenarios, systems}, onPick) {
+  const faultsOf = () => systems.find(({name}) => name === $('system').value)?.faults ?? [];
+  const fillFaults = () => {
+    const chosen = $('fault').value;
+    $('fault').replaceChildren(...faultsOf().map(({name, title}) => new Option(title, name, false, name === chosen)));
+    $('fault').disabled = !$('fault').length;
+    if ($('fault').disabled) $('fault').add(new Option('fault', ''));
+  };
+  const reset = shipped => {
+    $('shipped').value = shipped;
+    $('system').value = '';
+    fillFaults();
+  };
+
+  for (const folder of new Set(scenarios.map(one => one.folder)))
+    $('shipped').append(element('optgroup', {label: folder}, ...scenarios.filter(one => one.folder === folder)
+      .map(({name, help}) => element('option', {value: name, title: help}, name))));
+  $('system').append(...systems.map(({name, help}) => element('option', {value: name, title: help}, name)));
+
+  $('shipped').onchange = ({target: {value}}) => {
+    reset(value);
+    onPick(scenarios.find(({name}) => name === value).text);
+  };
+  $('system').onchange = $('fault').onchange = () => {
+    $('shipped').value = '';
+    fillFaults();
+    onPick(faultsOf().find(({name}) => name === $('fault').value).text);
+  };
+  return reset;
+}

@@ -1,0 +1,76 @@
+/* Builds the JSON of `sweep --curves`: what a chart of the sweep's latencies needs. */
+#include "sim/analysis/sweep/page.h"
+#include "sim/show/json/tree.h"
+#include "sim/show/objectives.h"
+
+/* A time that had not ended when its run did becomes null. */
+static void add_curve(cJSON *list, const char *name, const struct result_times *times,
+                      const double percentiles[CURVE_POINTS])
+{
+    cJSON *curve = cJSON_CreateObject();
+    cJSON_AddStringToObject(curve, "name", name);
+    tree_add_count(curve, "count", times->count);
+    tree_add_count(curve, "not_ended", times->unended);
+    cJSON *points = cJSON_AddArrayToObject(curve, "percentiles_ms");
+    for (size_t i = 0; i < CURVE_POINTS; i++)
+        cJSON_AddItemToArray(points, tree_of_value((struct value){true, percentiles[i]}));
+    cJSON_AddItemToArray(list, curve);
+}
+
+static void add_failovers(cJSON *list, const char *group, const struct leader_results *leaders,
+                          const double curves[][CURVE_POINTS])
+{
+    for (uint32_t i = 0; i < leaders->cause_count; i++) {
+        const struct result_cause *cause = &leaders->failover[i];
+        struct text name = {0};
+        text_add(&name, "%s[%s]", group, cause->name);
+        add_curve(list, text_of(&name), &cause->times, curves[cause->id]);
+        text_close(&name);
+    }
+}
+
+static void add_seed(cJSON *list, uint64_t seed, struct text *why)
+{
+    cJSON *item = cJSON_CreateObject();
+    tree_add_count(item, "seed", seed);
+    cJSON_AddStringToObject(item, "why", text_of(why));
+    cJSON_AddItemToArray(list, item);
+    text_clear(why);
+}
+
+/* Failed runs come first, then a missed objective, then the longest outage. */
+static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
+{
+    struct text why = {0};
+    if (sweep->group_count) {
+        text_add(&why, "did not pass (%s)", store_verdict(sweep->groups[0].verdict));
+        sweep_group_text(&sweep->groups[0], &why);
+        add_seed(list, sweep->groups[0].seed, &why);
+    }
+    const struct objective_answer *missed = objectives_find(&sweep->objectives, OBJECTIVE_MISSED);
+    if (missed && missed->has_seed) {
+        text_add(&why, "worst %s", missed->objective->metric);
+        add_seed(list, missed->seed, &why);
+    }
+    if (sweep->worst_count) {
+        text_add(&why, "longest outage: ");
+        sweep_worst_text(&sweep->worst[0], &why);
+        add_seed(list, sweep->worst[0].seed, &why);
+    }
+    text_close(&why);
+}
+
+cJSON *sweep_curves_tree(const struct sweep *sweep, const struct result_curves *curves)
+{
+    const struct results *results = &sweep->results;
+    cJSON *tree = cJSON_CreateObject();
+    cJSON_AddStringToObject(tree, "schema", "raftsim-curves/1");
+    tree_add_count(tree, "runs", sweep->runs);
+    cJSON *list = cJSON_AddArrayToObject(tree, "curves");
+    add_failovers(list, "partition", &results->partitions, curves->failover[1]);
+    add_failovers(list, "failover", &results->raft, curves->failover[0]);
+    if (results->cold_starts.count)
+        add_curve(list, "startup", &results->cold_starts, curves->cold_start);
+    add_worst_seeds(cJSON_AddArrayToObject(tree, "worst"), sweep);
+    return tree;
+}

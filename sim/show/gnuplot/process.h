@@ -1,0 +1,11 @@
+/* Runs gnuplot as a child process. */
+#ifndef SIM_SHOW_GNUPLOT_PROCESS_H
+#define SIM_SHOW_GNUPLOT_PROCESS_H
+
+enum { NO_GNUPLOT = 125 }; /* not 127, which is the status of a gnuplot that lacks a library */
+
+/* Runs the script in the folder, without the user's own gnuplot settings. Returns gnuplot's exit
+ * status, or NO_GNUPLOT if it is not installed. */
+int gnuplot_run(const char *folder, const char *script);
+
+#endif

@@ -1,0 +1,74 @@
+#include "sim/wasi/posix.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+
+static int unsupported(void)
+{
+    errno = ENOSYS;
+    return -1;
+}
+
+int ioctl(int descriptor, int request, ...)
+{
+    (void)descriptor;
+    const char *columns = getenv("COLUMNS");
+    if (request != TIOCGWINSZ || !columns)
+        return unsupported();
+    va_list arguments;
+    va_start(arguments, request);
+    va_arg(arguments, struct winsize *)->ws_col = (unsigned short)strtoul(columns, NULL, 10);
+    va_end(arguments);
+    return 0;
+}
+
+char *mkdtemp(char *template)
+{
+    return mkdir(template, 0700) == 0 ? template : NULL;
+}
+
+int fchmod(int descriptor, mode_t mode)
+{
+    (void)descriptor, (void)mode;
+    return unsupported();
+}
+
+int getrlimit(int resource, struct rlimit *limit)
+{
+    (void)resource, (void)limit;
+    return unsupported();
+}
+
+int lockf(int descriptor, int command, off_t length)
+{
+    (void)descriptor, (void)command, (void)length;
+    return unsupported();
+}
+
+int mkstemp(char *template)
+{
+    (void)template;
+    return unsupported();
+}
+
+char *realpath(const char *path, char *resolved)
+{
+    (void)path, (void)resolved;
+    unsupported();
+    return NULL;
+}
+
+int sigaction(int number, const struct sigaction *action, struct sigaction *before)
+{
+    (void)number, (void)action, (void)before;
+    return unsupported();
+}
+
+int sigemptyset(sigset_t *set)
+{
+    (void)set;
+    return unsupported();
+}

@@ -1,0 +1,31 @@
+/* Replaces sim/base/workers.c: does all jobs in this process, in their order. */
+#include "sim/base/workers.h"
+
+#include <stdlib.h>
+
+#include "sim/base/stopwatch.h"
+
+enum { TICK_NS = 100 * NS_PER_MS };
+
+/* What `open` returns is never freed, as in a forked worker. The page starts a new instance of the
+ * module for each command. */
+uint64_t workers_run(const struct workers *workers)
+{
+    void *state = workers->open ? workers->open(workers->context) : NULL;
+    struct bytes result = {0};
+    uint64_t job = 0, tick_ns = wall_ns() + TICK_NS;
+    for (; job < workers->jobs; job++) {
+        if (workers->tick && wall_ns() >= tick_ns) {
+            if (workers->tick(workers->context) == WORKERS_ENOUGH)
+                break;
+            tick_ns = wall_ns() + TICK_NS;
+        }
+        if (workers->skips && workers->skips(workers->context, job))
+            continue;
+        result.size = 0;
+        workers->work(workers->context, state, job, &result);
+        workers->take(workers->context, job, &result);
+    }
+    free(result.data);
+    return job;
+}
