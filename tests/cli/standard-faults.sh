@@ -63,7 +63,7 @@ holds "  but is shown first" begins_with "Weakness leader's disk hangs"
 expect "  it fails with --strict" 1 consul --strict
 expect "  and if it misses an objective" 1 consul --objective 'client.wait_ms<=30s'
 expect "a stuck partition leader misses an objective on failovers" 1 kafka --objective 'failover_ms<=20s'
-tells "  although it has no failover" "is missed: stuck for"
+tells "  although it has no failover" "failover_ms <= 20s is missed: 71 s"
 expect "two limits on one metric both apply" 1 etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=2s'
 printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
 expect "an assumed min ISR does not fail two offsets replicas" 0 kafka --settings no-min-isr.properties

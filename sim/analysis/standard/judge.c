@@ -1,32 +1,6 @@
 /* The verdict of a row, from the harms and objectives that the suite found. */
-#include <stdio.h>
-
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
-#include "sim/observe/run/account.h"
-
-void standard_count_stuck_leader(struct suite_case *one)
-{
-    const struct result_cause *failover = results_main_failover(&one->results);
-    struct result_time wait = one->results.waits.p50;
-    if (!one->results.topics || !one->harm_runs[HARM_long_outage] || !wait.known ||
-        (failover && 4 * failover->times.longest.ms > wait.ms))
-        return;
-    for (uint32_t i = 0; i < one->objectives.count; i++) {
-        struct objective_answer *answer = &one->objectives.items[i];
-        if (answer->state == OBJECTIVE_MISSED || wait.ms <= answer->limit->number ||
-            !(account_bounds(HARM_partitions_down, answer->objective, answer->limit) ||
-              account_bounds(HARM_no_leader, answer->objective, answer->limit)))
-            continue;
-        *answer = (struct objective_answer){answer->objective,
-                                            answer->limit,
-                                            OBJECTIVE_MISSED,
-                                            {.known = true, .number = wait.ms},
-                                            .beyond = true};
-        snprintf(answer->value_text, sizeof answer->value_text, "stuck for %.20s",
-                 result_time_text(wait).text);
-    }
-}
 
 static bool has_failed_runs(const struct suite_case *one, enum suite_kind kind)
 {

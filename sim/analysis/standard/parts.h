@@ -26,9 +26,6 @@ static inline struct table_figure standard_longest_wait(const struct suite_case 
 
 /* ---- judge.c ---- */
 
-/* A partition's leader that is stuck and never replaced has no failover time. If it keeps clients
- * waiting for longer than an objective on failovers allows, that objective is missed. */
-void standard_count_stuck_leader(struct suite_case *one);
 /* Would the case pass if the reference cluster had its harms too? */
 bool standard_may_be_weakness(const struct suite_case *one);
 /* The same fault on other clusters. Each is NULL if it was not run. */

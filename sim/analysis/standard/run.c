@@ -201,8 +201,6 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     for (uint32_t i = 0; i < standard->suite->count; i++)
         answers[i] = &standard->suite->cases[i].objectives;
     starter_settle_objectives(answers, standard->suite->count);
-    for (uint32_t i = 0; i < standard->suite->count; i++)
-        standard_count_stuck_leader(&standard->suite->cases[i]);
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->one) {

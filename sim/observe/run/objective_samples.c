@@ -1,8 +1,10 @@
 #include "sim/observe/run/objective_samples.h"
 
 #include <math.h>
+#include <stdlib.h>
 
 #include "sim/base/paths.h"
+#include "sim/observe/measure/stuck_leader.h"
 #include "sim/observe/metrics/items.h"
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/complete.h"
@@ -73,16 +75,68 @@ static bool is_growing(const struct run *run, const struct expectation *objectiv
            harms_that_lengthen(ref->metric);
 }
 
+static bool partitions_stay_down(const struct run *run)
+{
+    return harms_have(run->account.harms & run->account.open, HARM_partitions_down);
+}
+
 /* If no leader was ever elected, or a partition's stuck leader is never replaced, the run has no
  * failover, but must not meet a limit on one. */
 static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
 {
-    if (ref->metric->kind != METRIC_EPISODE &&
-        harms_have(run->account.harms & run->account.open, HARM_partitions_down))
+    if (ref->metric->kind != METRIC_EPISODE && partitions_stay_down(run))
         return true;
     const struct episode *episodes;
     return measures_completed_episodes(run->measures, &episodes) &&
            episodes[0].outcome == OUTCOME_OPEN;
+}
+
+/* These metrics time a partition's whole failover, whatever its cause, and also if the old leader
+ * resumes. */
+static bool counts_stuck_leaders(const struct metric_ref *ref)
+{
+    if (ref->metric->kind == METRIC_PARTITION)
+        return !ref->one_cause && harm_lists("failover_ms total_ms acked_ms", ref->metric->name);
+    return harm_lists("failover_ms", ref->metric->name);
+}
+
+/* A stuck partition leader counts as a failover that lasts until the partition has a working
+ * leader again, as a stuck Raft leader does. The sequel shows how the last ones end. */
+static void add_stuck_leaders(struct run *run, uint32_t position)
+{
+    const struct expectation *objective = &run->scenario->objectives.items[position];
+    struct interval within = {0, run->simulated_ns}, *stuck;
+    if (objective->window) {
+        within.from_ns = run->scenario->windows[objective->window - 1].from_ns;
+        within.to_ns = min_u64(within.to_ns, run->scenario->windows[objective->window - 1].to_ns);
+    }
+    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
+    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
+        uint64_t from_ns = stuck[i].from_ns;
+        if (from_ns < within.from_ns || from_ns >= within.to_ns)
+            continue;
+        if (stuck[i].to_ns != NS_MAX)
+            add(run, position, ASKED_SAMPLE, value_ms(stuck[i].to_ns - from_ns).number);
+        else if (partitions_stay_down(run) && is_finished(run, objective))
+            add(run, position, ASKED_SAMPLE, NAN);
+        else
+            add(run, position, ASKED_AT_LEAST,
+                value_ms(measures_end_ns(measures) - from_ns).number);
+    }
+    free(stuck);
+}
+
+/* Reduces the samples from `first` on to the longest, which can still grow if any of them can. */
+static void keep_longest(struct run *run, size_t first)
+{
+    while (run->objective_sample_count > first + 1) {
+        struct asked_result *kept = &run->objective_samples[first];
+        struct asked_result other = run->objective_samples[--run->objective_sample_count];
+        if (isnan(other.value) || other.value > kept->value)
+            kept->value = other.value;
+        if (other.kind == ASKED_AT_LEAST)
+            kept->kind = ASKED_AT_LEAST;
+    }
 }
 
 static void sample_objective(struct run *run, uint32_t position, const struct metric_ref *ref)
@@ -101,12 +155,17 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     struct samples samples = run_samples(run, objective, ref, &at_least);
     at_least =
         at_least || run_was_cut_short(run, objective, ref) || is_growing(run, objective, ref);
-    if (!samples.count && !samples.unended && metric_is_completed(ref))
-        samples.unended = lacks_failover(run, ref);
+    size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
         add(run, position, at_least ? ASKED_AT_LEAST : ASKED_SAMPLE, samples.items[i]);
+    if (counts_stuck_leaders(ref))
+        add_stuck_leaders(run, position);
+    if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
+        samples.unended = lacks_failover(run, ref);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
         add(run, position, ASKED_SAMPLE, NAN);
+    if (ref->metric->kind == METRIC_RUN) /* such a metric has one value per run */
+        keep_longest(run, first);
     if (!finished)
         add(run, position, ASKED_CUT_OFF, 0);
 }

@@ -3,11 +3,10 @@
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/stuck_leader.h"
 
 /* A shorter time in which no failover is possible is a blip. */
 #define IMPOSSIBLE_MAX_NS (2 * NS_PER_S)
-/* Where a failover is possible, riding out a shorter stall is what timeouts are for. */
-#define STALL_MAX_NS (5 * NS_PER_S)
 
 /* A sign's subject is its reason plus REASONS times its node or flow. */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, FLOW_STUCK, REASONS };

@@ -1,0 +1,15 @@
+/* Times in which a partition's leader could not acknowledge writes and was not being replaced, for
+ * example because its disk hung. No episode measures them. */
+#ifndef SIM_OBSERVE_MEASURE_STUCK_LEADER_H
+#define SIM_OBSERVE_MEASURE_STUCK_LEADER_H
+
+#include "sim/observe/measure/partition_episode.h"
+
+/* Where a failover is possible, riding out a shorter stall is what timeouts are for. */
+#define STALL_MAX_NS (5 * NS_PER_S)
+
+/* Returns the gaps in which the leader was stuck for more than STALL_MAX_NS outside any failover.
+ * `to_ns` is NS_MAX if a gap has not ended. The caller frees `*stuck`. */
+size_t measures_stuck_leaders(const struct measures *measures, struct interval **stuck);
+
+#endif

@@ -1,0 +1,63 @@
+# A stuck partition leader counts as a failover in objectives, in every command.
+. tests/cli/lib/deployments.sh
+
+plan hung '{"duration": "60s",
+  "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-4.3"}},
+  "topics": [{"name": "orders", "partitions": 3, "replication_factor": 3, "min_insync_replicas": 2}],
+  "elector": {"rules": "kraft"},
+  "clients": [{"produce": {"topic": "orders", "every": "500ms", "acks": "all", "from": "10s"}}],
+  "windows": {"early": ["0s", "11s"], "late": ["11s", "60s"]},
+  "timeline": [{"at": "12s", "do": "disk-stall", "node": "b1", "for": "25s"}],
+  "objectives": {"failover_ms": "<= 20s"}}'
+variant() { jq "$2" hung.json >"$1.json"; } # name, jq filter
+sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
+
+# ---- the commands agree ----
+
+expect "run misses the objective" 1 "$program" run hung.json
+tells "  by the time for which the leader was stuck" "missed failover_ms: 25 s"
+expect "sweep agrees" 1 sweep hung --store hung.db
+tells "  on that time" "missed failover_ms: 25 s"
+expect "test agrees" 1 "$program" test hung.json --runs 2
+expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
+expect "report agrees" 1 "$program" report hung.db --out page
+expect "merge agrees, with another limit" 1 "$program" merge hung.db --objective 'failover_ms<=24s'
+"$program" baseline save hung.json --runs 2 >/dev/null 2>&1
+expect "baseline agrees" 1 "$program" baseline check hung.json
+expect "tune agrees" 1 "$program" tune hung.json --runs 2 --budget 100ms
+kafka_file a 3 2 3
+kafka_file b 3 2 3 broker.heartbeat.interval.ms=1900
+expect "compare --preset agrees" 1 kafka_change a b --runs 2 --objective 'failover_ms<=20s' --format json
+holds "  only for the hung disk" in_json "[name for name in rows if rows[name]['result'] == 'missed'] == ['hung-disk']"
+
+# ---- what counts ----
+
+variant none 'del(.objectives)'
+for metric in partition.failover_ms partition.total_ms partition.acked_ms failover_ms@late; do
+    expect "$metric counts a stuck leader" 1 sweep none --objective "$metric<=20s"
+done
+for metric in failover.total_ms 'partition[crash].total_ms' failover_ms@early; do
+    expect "$metric does not" 0 sweep none --objective "$metric<=20s"
+done
+variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
+expect "a crash does not hide the time before it" 1 sweep crash
+holds "  which adds to the failover" says_like "missed failover_ms: 2[0-9]"
+variant forever '.timeline = [{"at": "11s", "do": "stop", "node": "b3", "for": "2s"}, (.timeline[0] | .at = "20s" | del(.for))]'
+expect "an earlier failover does not hide a leader that stays stuck" 1 sweep forever
+tells "  which never ends" "missed failover_ms: never ended"
+
+# ---- what passes ----
+
+expect "a longer limit is met" 0 sweep hung --objective 'failover_ms<=26s'
+variant healthy 'del(.timeline)'
+variant brief '.timeline[0].for = "3s"'
+for name in healthy brief; do
+    expect "the $name scenario meets a short limit" 0 sweep $name --objective 'failover_ms<=1s'
+    tells "  without a failover" "met failover_ms: no failover"
+done
+for fault in crash isolate pause; do
+    variant $fault ".timeline[0].do = \"$fault\""
+    expect "a failover after $fault counts once" 0 sweep $fault --objective 'partition.failover_ms.count==2'
+done
+variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
+expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
