@@ -7,6 +7,13 @@
 
 enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
 
+void comment_headline(struct doc *doc, const char *title, const char *verdict)
+{
+    doc_print(doc, "## raftsim: %s\n\n**", title);
+    markdown_cell(doc_text(doc), verdict);
+    doc_print(doc, "**\n");
+}
+
 void comment_list(struct doc *doc, const char *title, struct text *lines)
 {
     uint32_t count = 0;

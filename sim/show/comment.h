@@ -6,6 +6,8 @@
 #include "sim/observe/run/objective.h"
 #include "sim/show/document.h"
 
+/* Begins a comment with its title, which is not escaped, and the verdict in bold. */
+void comment_headline(struct doc *doc, const char *title, const char *verdict);
 /* Adds a list with an item for each line, and empties `lines`. The end of a long list is folded. */
 void comment_list(struct doc *doc, const char *title, struct text *lines);
 /* Adds the line of an objective. `before` is the answer without the change, or NULL. */

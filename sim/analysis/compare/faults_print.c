@@ -4,7 +4,6 @@
 
 #include "sim/analysis/compare/faults.h"
 #include "sim/analysis/compare/figures.h"
-#include "sim/base/markdown.h"
 #include "sim/show/comment.h"
 #include "sim/show/json/tree.h"
 
@@ -268,9 +267,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     struct text headline = {0};
     add_headline(all, &headline);
     if (doc->format == DOC_MARKDOWN) {
-        doc_print(doc, "## raftsim: %s\n\n**", all->clusters[0]->preset->name);
-        markdown_cell(doc_text(doc), text_of(&headline));
-        doc_print(doc, "**\n");
+        comment_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
     } else {
         text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
         doc_paint(doc, light_paint(light_of_all(all)));

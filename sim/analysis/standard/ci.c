@@ -4,7 +4,6 @@
 #include "sim/analysis/standard/files.h"
 #include "sim/analysis/standard/print.h"
 #include "sim/analysis/suite/junit.h"
-#include "sim/base/markdown.h"
 #include "sim/show/comment.h"
 
 void standard_write_markdown(const struct standard *standard, FILE *out)
@@ -12,9 +11,7 @@ void standard_write_markdown(const struct standard *standard, FILE *out)
     struct doc doc = {.format = DOC_MARKDOWN};
     struct text headline = {0};
     standard_headline(standard, &headline);
-    doc_print(&doc, "## raftsim: %s\n\n**", standard->cluster->preset->name);
-    markdown_cell(doc_text(&doc), text_of(&headline));
-    doc_print(&doc, "**\n");
+    comment_headline(&doc, standard->cluster->preset->name, text_of(&headline));
     text_close(&headline);
     standard_print_findings(standard, &doc);
     standard_print_facts(standard, &doc);
