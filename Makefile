@@ -9,7 +9,7 @@ SERVERS  ?= build/servers
 
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install uninstall profiled deb dist release portable playground clean help %/raftsim
+plain    := all sim plot report regress install uninstall profiled deb dist release portable playground playground-test clean help %/raftsim
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)

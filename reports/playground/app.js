@@ -41,6 +41,7 @@ class Playground {
     for (const tab of ['election', ...Object.keys(TAB_COMMANDS)]) $(`show-${tab}`).onclick = () => this.#openTab(tab);
     $('again').onclick = () => this.#tab === 'election' ? this.#plot() : this.#openTab(this.#tab);
     $('stop').onclick = () => Object.values(this.engines).forEach(engine => engine.stop('Stopped.'));
+    $('edit').onclick = () => { $('edit').ariaExpanded = $('scenario').classList.toggle('open'); };
     $('undo').onclick = () => this.#undo();
     $('copy').onclick = () => this.#copyLink();
     $('download').onclick = () => this.#download();

@@ -37,10 +37,10 @@ export class CurveChart {
     this.#plot = new uPlot({
       width: $('curve').clientWidth, height: HEIGHT, cursor: {drag: {x: false}},
       scales: {x: {time: false}, y: {range: (_, least, most) => [0, (most || 1) * 1.05]}},
-      axes: [{...axis, label: 'percentile', labelFont: '12px system-ui'},
+      axes: [{...axis, size: 26, label: 'percentile', labelSize: 18, labelFont: '12px system-ui'},
         {...axis, size: 76, values: (_, ticks) => ticks.map(milliseconds)}],
       series: [{label: 'percentile'}, ...lines.map(({curve, ...line}) =>
-        ({...line, points: {show: false}, value: (_, ms, series, index) => index === null ? '' : ms === null ? 'not ended' : milliseconds(ms)}))],
+        ({...line, points: {show: false}, value: (_, ms, series, index) => index === null ? '--' : ms === null ? 'not ended' : milliseconds(ms)}))],
     }, [PERCENTILES, ...lines.map(({curve}) => curve.percentiles_ms)], $('curve'));
     $('curve-note').replaceChildren(...lines.filter(({curve}) => curve.not_ended).map(({label, curve}) =>
       element('p', {}, `${curve.not_ended} of ${curve.count} (${label}) had not ended when their run did, so the curve stops early.`)),
