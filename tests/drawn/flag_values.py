@@ -60,7 +60,7 @@ class Case:
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
             "--accept RULE": self.rules, "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
             "--backend FILE": [OWN_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
-            "--replicas N": [2, 3],
+            "--replicas N": [2, 3], "--curves FILE": ["curves.json"],
             "--budget TIME": ["1ms", "30ms"], "--color WHEN": ["always", "never", "auto"],
             "--elector FILE": [OWN_CODE["--elector"]], "--events N": [1, 1000],
             "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart", "power", "pause",
