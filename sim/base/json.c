@@ -29,6 +29,38 @@ static uint32_t mark_of(const struct json *json, const cJSON *node)
     return (uint32_t)node->valueint;
 }
 
+cJSON *json_step(const cJSON *object, const char **path)
+{
+    const char *key = *path;
+    size_t size = strcspn(key, ". ");
+    cJSON *member = cJSON_IsObject(object) ? object->child : NULL;
+    while (member && (strncmp(member->string, key, size) != 0 || member->string[size]))
+        member = member->next;
+    *path += size;
+    return member;
+}
+
+cJSON *json_parent(const struct json *json, const cJSON *value)
+{
+    uint32_t number = mark_of(json, value), parent = json->marks[number].parent;
+    return parent == number ? NULL : json->marks[parent].node;
+}
+
+bool json_contains(const struct json *json, const cJSON *value, const cJSON *inner)
+{
+    while (inner && inner != value)
+        inner = json_parent(json, inner);
+    return inner != NULL;
+}
+
+void json_rename(cJSON *member, const char *key)
+{
+    if (!(member->type & cJSON_StringIsConst))
+        free(member->string);
+    member->type &= ~cJSON_StringIsConst;
+    member->string = copy_text(key);
+}
+
 static uint32_t add_mark(struct json *json, cJSON *node, const struct json_mark *mark)
 {
     size_t number = json->mark_count++;

@@ -10,11 +10,12 @@
 
 /* Where a value of the tree comes from. */
 struct json_mark {
-    const cJSON *node;
+    cJSON *node;
     uint32_t parent;   /* mark of the list or object it is in; the root: its own */
     uint32_t position; /* in a list */
     uint32_t setting;  /* 1 + number of the --set that gave it; 0: the file */
     struct spot value, key;
+    bool is_read, has_unknown_key; /* set while the tree is bound; see sim/scenario/bind.h */
 };
 
 /* Numbers in the tree are cJSON_Raw: their text, exactly. `valueint` of a node is its mark. */
@@ -43,6 +44,15 @@ void json_adopt(struct json *json, cJSON *node, const struct json_mark *mark);
 const char *json_number(const cJSON *value);
 /* The member of that name, or NULL. */
 cJSON *json_member(const cJSON *object, const char *name);
+
+/* The member that `*path` begins with, or NULL. Advances the path to the next dot or blank. */
+cJSON *json_step(const cJSON *object, const char **path);
+/* The list or object in which the value was written; NULL for the root. */
+cJSON *json_parent(const struct json *json, const cJSON *value);
+/* Is `inner` the value itself, or was it written inside it? */
+bool json_contains(const struct json *json, const cJSON *value, const cJSON *inner);
+/* Changes the key of a member. */
+void json_rename(cJSON *member, const char *key);
 
 /* The value in one line; the caller frees it. */
 char *json_text(const cJSON *value);

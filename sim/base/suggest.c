@@ -44,45 +44,89 @@ static const struct {
     const char *known, *others;
 } synonyms[] = {
     /* actions */
-    {"crash", "kill die fail down shutdown power-off poweroff"},
+    {"crash", "kill die fail down shutdown power-off poweroff failure outage"},
     {"stop", "terminate sigterm rolling-restart"},
-    {"restart", "reboot bounce"},
+    {"restart", "reboot bounce start revive"},
     {"pause", "freeze suspend sigstop hang gc"},
     {"isolate", "disconnect blackhole"},
     {"partition", "split netsplit split-brain network-partition"},
-    {"cut", "block unplug sever"},
-    {"delay", "lag latency jitter"},
-    {"loss", "packet-loss drop-rate"},
-    {"disk-slow", "slow-disk slow-fsync"},
+    {"cut", "block unplug sever link-down link-failure one-way asymmetric-partition"},
+    {"delay", "lag latency jitter slow-network slow-link"},
+    {"loss", "packet-loss drop-rate drop-packets lossy"},
+    {"disk-slow", "slow-disk slow-fsync disk-latency disk-delay"},
     {"disk-stall", "fsync-stall disk-hang"},
-    {"clock-drift", "drift skew clock-skew"},
+    {"clock-drift", "drift skew clock-skew drift-clock"},
     {"campaign", "start-election hup"},
-    {"transfer", "step-down stepdown transfer-leader transfer-leadership"},
-    {"add-node", "join add-member"},
-    {"remove-node", "leave remove-member"},
-    {"heal", "recover repair reconnect"},
+    {"transfer", "step-down stepdown transfer-leader transfer-leadership leader-transfer"},
+    {"add-node", "join add-member add-voter add-learner add-server promote"},
+    {"remove-node", "leave remove-member remove-voter remove-server decommission"},
+    {"heal", "recover repair reconnect restore resume unpause heal-partition"},
+    {"disk-full", "disk-failure disk-fail disk-error"},
+    {"wipe", "disk-loss lose-disk erase"},
+    {"propose", "write writes put"},
     /* keys */
-    {"at", "time start"},
-    {"do", "action type fault event"},
-    {"for", "length duration"},
-    {"node", "target host server"},
-    {"nodes", "servers members replicas size count"},
-    {"zones", "racks regions datacenters"},
+    {"loss", "drop"},
+    {"sides", "groups partitions sets split between nodes"},
+    {"add", "latency delay extra by amount"},
+    {"fsync", "latency delay write-latency"},
+    {"by", "offset amount skew with"},
+    {"ppm", "drift rate"},
+    {"drift_ppm", "drift ppm"},
+    {"offset", "skew"},
+    {"from", "source src start"},
+    {"to", "destination dst target node"},
+    {"until", "end stop"},
+    {"both", "bidirectional symmetric two-way"},
+    {"kinds", "messages message types type"},
+    {"record", "event"},
+    {"clients", "workload load traffic"},
+    {"read", "reads"},
+    {"produce", "producer"},
+    {"consume", "consumer"},
+    {"replication_factor", "replicas replication rf"},
+    {"min_insync_replicas", "min-isr min-insync"},
+    {"learners", "observers non-voters"},
+    {"seeds", "runs iterations"},
+    {"description", "comment note notes"},
+    {"at", "time start start-at begin"},
+    {"do", "action type fault event op"},
+    {"for", "length duration lasts"},
+    {"node", "target host server nodes zone broker who"},
+    {"nodes", "servers members replicas size count node-count"},
+    {"zones", "racks regions datacenters az azs"},
     {"every", "interval period"},
-    {"probability", "rate chance"},
-    {"duration", "length runtime time"},
-    {"timeline", "events faults steps schedule"},
-    {"expect", "assert assertions checks"},
+    {"probability", "rate chance percent percentage loss ratio"},
+    {"duration", "length runtime time run-for"},
+    {"timeline", "events faults steps schedule actions"},
+    {"expect", "assert assertions checks expected invariants"},
     {"objectives", "slo slos sla thresholds requirements goals"},
     {"latency", "delay ping"},
     {"heartbeat", "heartbeat-interval"},
     {"tick", "tick-interval"},
+    {"election_timeout", "timeout"},
     /* nodes */
     {"leader", "master primary"},
     {"follower", "slave secondary standby"},
     {"random", "any"},
     {"all", "everyone *"},
     {"others", "rest"},
+    /* metrics and records */
+    {"safety", "safe split-brain no-split-brain single-leader one-leader consistency"},
+    {"liveness", "live leader-elected has-leader recovers progress"},
+    {"terms.begun", "term-churn elections terms election-count term-changes"},
+    {"term.last", "term max-term final-term"},
+    {"data.lost", "lost-writes data-loss lost-data writes-lost lost-entries committed-lost"},
+    {"produce.lost", "lost-messages lost-records messages-lost message-loss records-lost"},
+    {"failover_ms", "failover failover-time recovery-time election-time time-to-leader"},
+    {"outage.total_ms", "downtime downtime-ms unavailability-ms unavailability unavailable"},
+    {"leaders.count", "leaders"},
+    {"entries.committed", "commits committed"},
+    {"command.latency_ms", "write-latency commit-latency"},
+    {"read.stale", "stale-reads"},
+    {"became_leader", "elected leader-elected new-leader leader leader-change"},
+    {"became_candidate", "election election-started candidate"},
+    /* presets */
+    {"paper", "raft default standard"},
     /* messages */
     {"vote", "request-vote"},
     {"append", "append-entries"},
@@ -100,7 +144,7 @@ static const struct {
     {"out", "output"},
 };
 
-static bool is_word_of(const char *word, const char *words)
+bool is_word_of(const char *word, const char *words)
 {
     for (size_t size; *words; words += size + (words[size] == ' ')) {
         size_t i = 0;
@@ -121,11 +165,32 @@ static bool is_synonym(const char *word, const char *known)
     return false;
 }
 
+/* Do some of the words in `word` spell the name, or a synonym of it? */
+static bool has_part(const char *word, const char *known)
+{
+    char part[SUGGEST_MAX];
+    for (size_t from = 0; word[from]; from++) {
+        if (from && !strchr("-_. ", word[from - 1]))
+            continue;
+        for (size_t size = 3; from + size <= strlen(word); size++) {
+            if (!strchr("-_. ", word[from + size]))
+                continue;
+            snprintf(part, sizeof part, "%.*s", (int)size, word + from);
+            if (is_word_of(part, known) || is_synonym(part, known))
+                return true;
+        }
+    }
+    return false;
+}
+
 void suggest_try(struct suggestion *suggestion, const char *known)
 {
     size_t size = strlen(known);
     if (size >= SUGGEST_MAX || strlen(suggestion->word) >= SUGGEST_MAX)
         return;
+    if (suggestion->by_words && size > strlen(suggestion->part) &&
+        has_part(suggestion->word, known))
+        memcpy(suggestion->part, known, size + 1);
     size_t distance =
         is_synonym(suggestion->word, known) ? 0 : edit_distance(suggestion->word, known);
     if (suggestion->nearest[0] && distance >= suggestion->distance)
@@ -140,6 +205,8 @@ const char *suggest_nearest(const struct suggestion *suggestion)
     size_t bearable = size < 4 ? 1 : (size + 2) / 3;
     bool near =
         suggestion->nearest[0] && suggestion->distance <= bearable && suggestion->distance < size;
+    if (suggestion->part[0] && !(near && suggestion->distance <= 2))
+        return suggestion->part;
     return near ? suggestion->nearest : NULL;
 }
 

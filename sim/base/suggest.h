@@ -11,6 +11,10 @@ struct suggestion {
     const char *word;
     size_t distance;
     char nearest[SUGGEST_MAX];
+    /* If no name is near, offer the longest that is a part of the word: "node" for "target_node".
+     */
+    bool by_words;
+    char part[SUGGEST_MAX];
 };
 
 /* Names of SUGGEST_MAX characters or more are no suggestions. Of equals the first counts. */
@@ -19,6 +23,9 @@ void suggest_try(struct suggestion *suggestion, const char *known);
 const char *suggest_nearest(const struct suggestion *suggestion);
 /* The nearest of a list, or NULL. */
 const char *nearest_of(const char *word, const char *const *known, size_t count);
+
+/* Is it one of the words, which have blanks between them? Ignores case, and "-" equals "_". */
+bool is_word_of(const char *word, const char *words);
 
 /* "; did you mean "x"?", or "". */
 struct hint {

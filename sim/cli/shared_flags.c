@@ -19,6 +19,14 @@
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 
+void print_errors(const struct scenario *scenario, const struct error *error)
+{
+    struct text lines = {0};
+    scenario_errors(scenario, error, &lines);
+    fputs(text_of(&lines), stderr);
+    text_close(&lines);
+}
+
 int scenario_command(const struct scenario_command *command, int argc, char **argv)
 {
     struct scenario scenario;
@@ -30,7 +38,7 @@ int scenario_command(const struct scenario_command *command, int argc, char **ar
     if (variant_read(&scenario, argv[operands], NULL, command->settings, &error))
         status = command->work(argv[0], &scenario, command->flags);
     else
-        fprintf(stderr, "%s\n", error.text);
+        print_errors(&scenario, &error);
     scenario_close(&scenario);
     return status;
 }

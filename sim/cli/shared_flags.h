@@ -150,6 +150,8 @@ struct scenario_command {
 /* Reads the flags and the scenario, checks what it expects, and works: the exit status. What is
  * wrong was printed on stderr. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv);
+/* Prints all errors in the scenario to stderr; if it has none, prints `error`. */
+void print_errors(const struct scenario *scenario, const struct error *error);
 
 bool take_switch(void *field, const char *argument, struct error *error);       /* bool */
 bool take_sweep_format(void *field, const char *argument, struct error *error); /* its enum */

@@ -10,7 +10,87 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
-#include "sim/scenario/setting_names.h"
+
+/* ---- what has been read ---- */
+
+static bool has_errors(const struct reader *reader)
+{
+    return reader->errors && reader->errors->count;
+}
+
+bool note_read(const struct reader *reader, const cJSON *value, bool ok)
+{
+    return reader->json->marks[value->valueint].is_read = ok;
+}
+
+static bool path_is_read(const struct json *json, const cJSON *object, const char *path)
+{
+    const cJSON *member = json_step(object, &path);
+    if (!member)
+        return cJSON_IsObject(object) && !json->marks[object->valueint].has_unknown_key;
+    return *path == '.' ? path_is_read(json, member, path + 1)
+                        : json->marks[member->valueint].is_read;
+}
+
+bool is_read(const struct reader *reader, const cJSON *object, const char *paths)
+{
+    for (; has_errors(reader) && *paths; paths += *paths == ' ') {
+        if (!path_is_read(reader->json, object ? object : reader->json->root, paths))
+            return false;
+        paths += strcspn(paths, " ");
+    }
+    return true;
+}
+
+bool nodes_are_read(const struct reader *reader)
+{
+    return reader->scenario->node_count && is_read(reader, NULL, "cluster.nodes");
+}
+
+bool members_are_read(const struct reader *reader)
+{
+    return nodes_are_read(reader) && !reader->lacks_members;
+}
+
+bool topics_are_read(const struct reader *reader)
+{
+    return !reader->lacks_topics && is_read(reader, NULL, "topics");
+}
+
+/* ---- errors ---- */
+
+struct example example_hint(const struct reader *reader)
+{
+    struct example hint = {""};
+    if (reader->action && reader->action->example)
+        snprintf(hint.text, sizeof hint.text, "; example: {\"%s\": \"5s\", \"do\": \"%s\", %s",
+                 reader->example && strcmp(reader->example->name, "chaos") == 0 ? "every" : "at",
+                 reader->action->name, reader->action->example + 1);
+    else if (reader->example)
+        snprintf(hint.text, sizeof hint.text, "; example: \"%s\": %s", reader->example->name,
+                 reader->example->example);
+    return hint;
+}
+
+static void record_error(const struct reader *reader, const struct place *place, const char *format,
+                         va_list arguments)
+{
+    struct error error;
+    refuse_place(&error, reader->json->file, place, format, arguments);
+    if (reader->errors)
+        error_list_add(reader->errors, place, &error, reader->error);
+    else
+        *reader->error = error;
+}
+
+bool refuse_placed(const struct reader *reader, const struct place *place, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    record_error(reader, place, format, arguments);
+    va_end(arguments);
+    return false;
+}
 
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
 {
@@ -18,7 +98,7 @@ bool refuse_value(const struct reader *reader, const cJSON *value, const char *f
     va_list arguments;
     json_place(reader->json, value, false, &place);
     va_start(arguments, format);
-    refuse_place(reader->error, reader->json->file, &place, format, arguments);
+    record_error(reader, &place, format, arguments);
     va_end(arguments);
     return false;
 }
@@ -29,7 +109,7 @@ bool refuse_key(const struct reader *reader, const cJSON *value, const char *for
     va_list arguments;
     json_place(reader->json, value, true, &place);
     va_start(arguments, format);
-    refuse_place(reader->error, reader->json->file, &place, format, arguments);
+    record_error(reader, &place, format, arguments);
     va_end(arguments);
     return false;
 }
@@ -42,7 +122,8 @@ bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool ke
     va_start(arguments, format);
     vsnprintf(raw, sizeof raw, format, arguments);
     va_end(arguments);
-    escape_into(why, sizeof raw, raw);
+    if (!has_errors(reader))
+        escape_into(why, sizeof raw, raw);
     return (key ? refuse_key : refuse_value)(reader, value, "%s", raw);
 }
 
@@ -50,8 +131,12 @@ bool refuse_got(const struct reader *reader, const cJSON *value, const char *exp
 {
     bool glued = starts_with(expected, "an object") && cJSON_IsString(value) &&
                  yaml_lacks_blank(value->valuestring);
+    bool of_shape = (starts_with(expected, "an object") || strstr(expected, " list")) &&
+                    !strstr(expected, "such as");
     return refuse_value(reader, value, "expected %s, got %s%s", expected, json_shown(value).text,
-                        glued ? "; in YAML, " YAML_NEEDS_BLANK : "");
+                        glued      ? "; in YAML, " YAML_NEEDS_BLANK
+                        : of_shape ? example_hint(reader).text
+                                   : "");
 }
 
 bool refuse_no_name(const struct reader *reader, const cJSON *value, const char *expected)
@@ -241,8 +326,8 @@ static bool bind_range(struct reader *reader, const cJSON *value, uint64_t *memb
 {
     if (!cJSON_IsArray(value) || cJSON_GetArraySize(value) != 2)
         return refuse_kind(reader, value, FIELD_RANGE);
-    if (!bind_duration(reader, value->child, &member[0]) ||
-        !bind_duration(reader, value->child->next, &member[1]))
+    bool ok = bind_duration(reader, value->child, &member[0]);
+    if (!reads_on(reader, ok) || !bind_duration(reader, value->child->next, &member[1]) || !ok)
         return false;
     return member[0] <= member[1] ||
            refuse_value(reader, value, "expected [min, max], but max is below min");
@@ -295,42 +380,6 @@ bool bind_value(struct reader *reader, const struct field *field, const cJSON *v
 
 /* ---- objects ---- */
 
-static const struct field *find_field(const struct binding *bindings, size_t count,
-                                      const char *name)
-{
-    const struct field *field = NULL;
-    for (size_t i = 0; i < count && !field; i++)
-        field = field_find(bindings[i].fields, name);
-    return field;
-}
-
-static bool refuse_unknown(const struct reader *reader, const cJSON *value,
-                           const struct binding *bindings, size_t count)
-{
-    struct suggestion suggestion = {.word = value->string};
-    struct text known = {0}, place = {0};
-    for (size_t i = 0; i < count; i++)
-        for (const struct field *field = bindings[i].fields; field && field->name; field++) {
-            suggest_try(&suggestion, field->name);
-            text_add(&known, "%s%s", known.count ? ", " : "", field->name);
-        }
-    struct shown key = text_shown(value->string);
-    if (yaml_lacks_blank(value->string))
-        refuse_key(reader, value, "unknown key %s; in YAML, " YAML_NEEDS_BLANK, key.text);
-    else if (suggest_nearest(&suggestion))
-        refuse_key(reader, value, "unknown key %s%s", key.text, suggest_hint(&suggestion).text);
-    else if (key_elsewhere(value, &place))
-        refuse_key(reader, value, "unknown key %s here; did you mean %s?", key.text,
-                   text_of(&place));
-    else if (is_setting_name(value->string))
-        refuse_key(reader, value, "unknown key %s; " SETTING_NAME_HINT, key.text, value->string);
-    else
-        refuse_key(reader, value, "unknown key %s; expected one of %s", key.text, text_of(&known));
-    text_close(&place);
-    text_close(&known);
-    return false;
-}
-
 /* Of a key that stands in two tables, the first takes durations and the second all else: the
  * `from` of chaos is a time, that of a link its senders. */
 static bool is_its_own(const struct scenario *scenario, const struct field *others, bool first,
@@ -342,24 +391,68 @@ static bool is_its_own(const struct scenario *scenario, const struct field *othe
            (duration_parse(text, &ns) && !scenario_node(scenario, text)) == first;
 }
 
+static bool refuse_missing(const struct reader *reader, const cJSON *object,
+                           const struct field *field)
+{
+    struct reader inner = *reader;
+    if (field->example)
+        inner.example = field;
+    if (!is_read(reader, object, field->name))
+        return false;
+    return refuse_value(reader, object, "missing key \"%s\" (%s)%s%s", field->name, field->help,
+                        field->kind == FIELD_KINDS ? "; to drop all messages, use the action cut"
+                                                   : "",
+                        example_hint(&inner).text);
+}
+
+/* A round trip fills the same distribution as an earlier row, so only one of them may be given. */
+static bool check_rtt(const struct reader *reader, const cJSON *object, const struct field *first,
+                      const struct field *rtt)
+{
+    for (const struct field *field = first; field < rtt; field++)
+        if (field->offset == rtt->offset && json_member(object, field->name))
+            return refuse_key(reader, json_member(object, rtt->name),
+                              "expected \"%s\" or \"%s\", got both", field->name, rtt->name);
+    return true;
+}
+
+static bool bind_member(struct reader *reader, const struct field *field, const cJSON *value,
+                        void *target)
+{
+    const struct field *outer = reader->example;
+    if (field->example)
+        reader->example = field;
+    bool ok = bind_value(reader, field, value, target);
+    reader->example = outer;
+    if (ok && field->given)
+        *(bool *)((char *)target + field->given) = true;
+    return note_read(reader, value, ok);
+}
+
 static bool bind_rows(struct reader *reader, const cJSON *object, const struct binding *binding,
                       const struct field *others, bool first)
 {
-    for (const struct field *field = binding->fields; field && field->name; field++) {
+    bool ok = true;
+    for (const struct field *field = binding->fields; field && field->name && reads_on(reader, ok);
+         field++) {
         const cJSON *value = json_member(object, field->name);
-        if (value && !is_its_own(reader->scenario, others, first, value))
-            continue;
         if (!value && field->required)
-            return refuse_value(reader, object, "missing key \"%s\" (%s)", field->name,
-                                field->help);
-        if (!value)
-            continue;
-        if (!bind_value(reader, field, value, binding->target))
-            return false;
-        if (field->given)
-            *(bool *)((char *)binding->target + field->given) = true;
+            ok &= refuse_missing(reader, object, field);
+        else if (value && is_its_own(reader->scenario, others, first, value))
+            ok &= (field->kind != FIELD_RTT || check_rtt(reader, object, binding->fields, field)) &&
+                  bind_member(reader, field, value, binding->target);
     }
-    return true;
+    return ok;
+}
+
+bool bind_members(struct reader *reader, const cJSON *object, const struct binding *bindings,
+                  size_t count)
+{
+    bool ok = true;
+    for (size_t i = 0; i < count && reads_on(reader, ok); i++)
+        ok &=
+            bind_rows(reader, object, &bindings[i], count > 1 ? bindings[!i].fields : NULL, i == 0);
+    return ok;
 }
 
 bool bind_object(struct reader *reader, const cJSON *object, const struct binding *bindings,
@@ -368,14 +461,9 @@ bool bind_object(struct reader *reader, const cJSON *object, const struct bindin
     must(count <= BINDINGS_MAX);
     if (!cJSON_IsObject(object))
         return refuse_got(reader, object, "an object");
-    for (const cJSON *value = object->child; value; value = value->next)
-        if (!find_field(bindings, count, value->string))
-            return refuse_unknown(reader, value, bindings, count);
-    for (size_t i = 0; i < count; i++)
-        if (!bind_rows(reader, object, &bindings[i], count > 1 ? bindings[!i].fields : NULL,
-                       i == 0))
-            return false;
-    return true;
+    struct keys keys = {.tables = {bindings[0].fields, count > 1 ? bindings[1].fields : NULL}};
+    bool ok = bind_keys(reader, object, &keys);
+    return reads_on(reader, ok) && bind_members(reader, object, bindings, count) && ok;
 }
 
 bool bind_fields(struct reader *reader, const cJSON *object, const struct field *fields,

@@ -1,4 +1,8 @@
-/* Binds JSON to structs by tables of fields, and refuses what does not fit, with its place. */
+/* Binds JSON to structs by tables of fields, and refuses what does not fit, with its place.
+ *
+ * Reading continues after an error, so that one round reports all of them. A function returns false
+ * if its value cannot be used; a check that needs another value asks is_read first, and fails
+ * without a message if that value was refused. The scenario is valid if no error was recorded. */
 #ifndef SIM_SCENARIO_BIND_H
 #define SIM_SCENARIO_BIND_H
 
@@ -13,12 +17,41 @@ struct reader {
     const struct json *json;
     struct scenario *scenario;
     struct error *error;
+    struct error_list *errors;        /* collects all errors; NULL: reading ends at the first */
+    const struct field *example;      /* the innermost field being read that has an example */
+    const struct action *action;      /* of the item being read */
+    bool lacks_members, lacks_topics; /* the error is reported; what needs them is not checked */
 };
+
+/* Should a loop continue? `ok`: it has met no error so far. */
+static inline bool reads_on(const struct reader *reader, bool ok)
+{
+    return ok || (reader->errors && reader->errors->count < ERRORS_MAX);
+}
+
+/* Can these members of `object` (NULL: the root) be relied on? `paths` has blanks between them, as
+ * in "cluster.nodes topics". Each must have been read without an error, or be absent from an object
+ * that has no unknown key, which might have meant it. */
+bool is_read(const struct reader *reader, const cJSON *object, const char *paths);
+/* Records whether a value can be relied on, and returns `ok`. bind_object does so for members. */
+bool note_read(const struct reader *reader, const cJSON *value, bool ok);
+/* The same question for the names of nodes, their roles, and the topics. */
+bool nodes_are_read(const struct reader *reader);
+bool members_are_read(const struct reader *reader);
+bool topics_are_read(const struct reader *reader);
+
+/* "; example: ..." for the action or the part that is being read, or "". */
+struct example {
+    char text[200];
+};
+struct example example_hint(const struct reader *reader);
 
 /* Refuses a value, or its key: the sentence follows file, line, column and path. Returns false. */
 bool refuse_value(const struct reader *reader, const cJSON *value, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 bool refuse_key(const struct reader *reader, const cJSON *value, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+bool refuse_placed(const struct reader *reader, const struct place *place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* The same, at the key or the value, for what the scenario's Raft library does not support. */
 bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool key,
@@ -34,10 +67,6 @@ char *path_beside(const char *file, const char *name);
 /* The same of a value; what --set gave is relative to where the command was typed. */
 char *path_given(const struct json *json, const cJSON *value);
 
-/* The path of the one other place where a plan has this key, which is unknown where it stands;
- * false: there is none, or more than one. */
-bool key_elsewhere(const cJSON *value, struct text *path);
-
 /* A table and the struct that its offsets are of. Of a key in two tables, durations are the
  * first's and all else the second's. */
 struct binding {
@@ -46,6 +75,21 @@ struct binding {
 };
 
 enum { BINDINGS_MAX = 2 };
+
+/* The keys that an object may have. */
+struct keys {
+    const struct field *tables[BINDINGS_MAX];
+    bool options; /* also "preset" and the Raft options */
+    bool open;    /* it may have other keys, so only evident misspellings are refused */
+};
+
+bool keys_have(const struct keys *keys, const char *name);
+/* Refuses unknown keys. One that is misspelt or misplaced is also corrected in the tree. Returns
+ * false if an unknown key remains. */
+bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys);
+/* The second half of bind_object, for an object whose keys have been checked. */
+bool bind_members(struct reader *reader, const cJSON *object, const struct binding *bindings,
+                  size_t count);
 
 /* Binds the members of an object, in the order of the tables' rows. Refuses what is no object,
  * unknown keys and missing ones. What was bound before a refusal stays in the targets, which must

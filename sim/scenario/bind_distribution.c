@@ -9,6 +9,8 @@
 
 enum { PARTS_MAX = 1000 };
 
+#define EXAMPLE "; example: {\"uniform\": [\"1ms\", \"5ms\"]} or {\"normal\": [\"5ms\", \"1ms\"]}"
+
 /* What a distribution is given by, after its name. */
 enum shape { ONE_TIME, TWO_TIMES, TIME_AND_NUMBER, PARTS, SAMPLES, BUCKETS };
 
@@ -38,10 +40,11 @@ static bool read_pair(struct reader *reader, const cJSON *value, struct distribu
     if (!cJSON_IsArray(value) || cJSON_GetArraySize(value) != 2)
         return refuse_got(reader, value, laws[law->kind].expected);
     const cJSON *second = value->child->next;
-    if (!bind_duration(reader, value->child, &law->a))
-        return false;
-    return laws[law->kind].shape == TWO_TIMES ? bind_duration(reader, second, &law->b)
-                                              : bind_factor(reader, second, &law->b);
+    bool ok = bind_duration(reader, value->child, &law->a);
+    return reads_on(reader, ok) &&
+           (laws[law->kind].shape == TWO_TIMES ? bind_duration : bind_factor)(reader, second,
+                                                                              &law->b) &&
+           ok;
 }
 
 static bool read_parts(struct reader *reader, const cJSON *value, struct distribution *law)
@@ -138,7 +141,9 @@ static bool read_law(struct reader *reader, const cJSON *value, struct distribut
         return bind_samples(reader, file, law);
     }
     if (!value->child || value->child->next)
-        return refuse_got(reader, value, "an object with exactly one distribution");
+        return refuse_value(reader, value,
+                            "expected an object with exactly one distribution, got %s" EXAMPLE,
+                            json_shown(value).text);
     struct suggestion suggestion = {.word = value->child->string};
     for (size_t i = 0; i < countof(laws); i++) {
         if (strcmp(laws[i].name, suggestion.word) == 0) {
@@ -149,7 +154,8 @@ static bool read_law(struct reader *reader, const cJSON *value, struct distribut
     for (size_t i = 0; i < countof(laws); i++)
         suggest_try(&suggestion, laws[i].name);
     return refuse_key(reader, value->child, "unknown distribution %s%s",
-                      text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
+                      text_shown(suggestion.word).text,
+                      suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text : EXAMPLE);
 }
 
 static void count_buckets(const struct distribution *law, struct measurement *one)

@@ -68,26 +68,58 @@ static void suggest_nodes(const struct scenario *scenario, struct suggestion *su
     }
 }
 
+static void add_name_hint(const struct reader *reader, const char *name, bool with_words,
+                          struct text *hint)
+{
+    const struct scenario *scenario = reader->scenario;
+    struct suggestion suggestion = {.word = name, .by_words = true};
+    suggest_nodes(scenario, &suggestion);
+    for (size_t i = 0; with_words && i < countof(words); i++)
+        suggest_try(&suggestion, words[i].word);
+    /* The nearest of numbered names is no better a guess than the others. */
+    bool numbered = name[0] == 'n' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1);
+    bool earlier =
+        is_word_of(name, "old-leader previous-leader former-leader crashed previous same last");
+    if (find_zone(scenario, name)) {
+        text_add(hint, "; did you mean \"%s%s\"?", zone_prefix, name);
+    } else if (with_words && earlier) {
+        text_add(
+            hint,
+            "; for the nodes that an earlier item hit, give that item an \"id\" and write \"%sID\"",
+            same_prefix);
+    } else if (suggest_nearest(&suggestion) && !numbered && (with_words || !find_word(name))) {
+        text_add(hint, "%s", suggest_hint(&suggestion).text);
+    } else if (starts_with(name, zone_prefix)) {
+        text_add(hint, "; declare the zone in \"cluster\", as in \"zones\": {\"%s\": [\"%s\"]}",
+                 name + strlen(zone_prefix), scenario->nodes[1].name);
+    } else {
+        text_add(hint, ": this cluster has %s to %s", scenario->nodes[1].name,
+                 scenario->nodes[scenario->node_count].name);
+        if (reader->action && action_does(reader->action, EFFECT(ADDS_MEMBER)))
+            text_add(hint,
+                     "; count the nodes that join later in cluster.nodes, and add \"voters\": %u "
+                     "for the initial members",
+                     scenario->node_count);
+        else if (with_words && !numbered)
+            text_add(
+                hint,
+                "; other targets are leader, follower, random, all%s (see raftsim list targets)",
+                json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
+    }
+}
+
 static bool refuse_name(const struct reader *reader, const cJSON *value, const char *name,
                         bool with_words)
 {
-    struct suggestion suggestion = {.word = name};
-    suggest_nodes(reader->scenario, &suggestion);
-    for (size_t i = 0; with_words && i < countof(words); i++)
-        suggest_try(&suggestion, words[i].word);
+    struct text hint = {0};
+    if (!nodes_are_read(reader) ||
+        (starts_with(name, zone_prefix) && !is_read(reader, NULL, "cluster.zones")))
+        return false;
+    add_name_hint(reader, name, with_words, &hint);
     bool is_text = cJSON_IsString(value) && strcmp(value->valuestring, name) == 0;
-    const struct scenario *scenario = reader->scenario;
-    struct text rest = {0};
-    /* The nearest of numbered names is no better a guess than the others. */
-    bool numbered = name[0] == 'n' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1);
-    if (suggest_nearest(&suggestion) && !numbered)
-        text_add(&rest, "%s", suggest_hint(&suggestion).text);
-    else
-        text_add(&rest, ": this cluster has %s to %s", scenario->nodes[1].name,
-                 scenario->nodes[scenario->node_count].name);
     (is_text ? refuse_value : refuse_key)(reader, value, "unknown node %s%s", text_shown(name).text,
-                                          text_of(&rest));
-    text_close(&rest);
+                                          text_of(&hint));
+    text_close(&hint);
     return false;
 }
 
@@ -97,6 +129,8 @@ static bool name_find(const struct scenario *scenario, const char *name, struct 
     const struct zone *zone = NULL;
     if (starts_with(name, zone_prefix))
         zone = find_zone(scenario, name + strlen(zone_prefix));
+    if (zone && !raft_set_count(&zone->nodes)) /* its nodes were refused */
+        return false;
     if (zone)
         *nodes = zone->nodes;
     else if (id)
@@ -141,10 +175,10 @@ bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *memb
         return refuse_no_name(reader, value, field_kind_info(FIELD_NODES)->expected);
     if (!bind_list(reader, value, 0, &count))
         return false;
-    for (const cJSON *name = value->child; name; name = name->next)
-        if (!add_named(reader, name, member))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+        ok &= add_named(reader, name, member);
+    return ok;
 }
 
 /* ---- targets ---- */
@@ -163,7 +197,8 @@ static bool add_word(struct reader *reader, const cJSON *value, const struct tar
                      struct targets *targets)
 {
     if (word->kind == TARGET_LEADER_ZONE && !reader->scenario->zone_count)
-        return refuse_value(reader, value, "%s needs cluster.zones", json_shown(value).text);
+        return is_read(reader, NULL, "cluster.zones") &&
+               refuse_value(reader, value, "%s needs cluster.zones", json_shown(value).text);
     for (uint32_t i = 0; i < targets->count; i++)
         if (targets->items[i].kind == word->kind)
             return refuse_value(reader, value, "%s is already in this list",
@@ -205,7 +240,10 @@ static bool add_each(struct reader *reader, const cJSON *value, struct targets *
         return refuse_value(reader, value, "%s can be used only as the whole value of \"node\"",
                             json_shown(value).text);
     if (only_brokers && !scenario->layout.partition_count)
-        return refuse_value(reader, value, "%s needs \"topics\"", json_shown(value).text);
+        return topics_are_read(reader) &&
+               refuse_value(reader, value, "%s needs \"topics\"", json_shown(value).text);
+    if (!members_are_read(reader) || !is_read(reader, NULL, "cluster.overrides"))
+        return false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].start == NODE_STARTS &&
             (!only_brokers || raft_set_has(&scenario->brokers, id)) &&
@@ -232,16 +270,20 @@ static bool add_same_as(struct reader *reader, const cJSON *value, const char *i
 {
     const struct item *items = reader->scenario->items;
     struct suggestion suggestion = {.word = id};
-    for (uint32_t i = 0; &items[i] < current_item(reader); i++) {
+    const cJSON *earlier = json_member(reader->json->root, "timeline")->child;
+    bool all_ids = true;
+    for (uint32_t i = 0; &items[i] < current_item(reader); i++, earlier = earlier->next) {
+        all_ids = all_ids && is_read(reader, earlier, "id");
         suggest_try(&suggestion, items[i].id);
         if (strcmp(items[i].id, id) != 0)
             continue;
         targets->items[targets->count++] = (struct target){.kind = TARGET_SAME_AS, .item = i};
         return has_any_target(&items[i]) ||
-               refuse_value(reader, value, "the item %s has no target", text_shown(id).text);
+               (is_read(reader, earlier, "do node from to") &&
+                refuse_value(reader, value, "the item %s has no target", text_shown(id).text));
     }
-    return refuse_value(reader, value, "no earlier item has the id %s%s", text_shown(id).text,
-                        suggest_hint(&suggestion).text);
+    return all_ids && refuse_value(reader, value, "no earlier item has the id %s%s",
+                                   text_shown(id).text, suggest_hint(&suggestion).text);
 }
 
 static bool add_target(struct reader *reader, const cJSON *value, struct targets *targets)
@@ -277,10 +319,10 @@ bool bind_targets(struct reader *reader, const cJSON *value, struct targets *mem
     member->items = allocate(count, sizeof *member->items);
     if (!cJSON_IsArray(value))
         return add_target(reader, value, member);
-    for (const cJSON *target = value->child; target; target = target->next)
-        if (!add_target(reader, target, member))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *target = value->child; target && reads_on(reader, ok); target = target->next)
+        ok &= add_target(reader, target, member);
+    return ok;
 }
 
 bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
@@ -292,10 +334,10 @@ bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
         return false;
     must(member->items == NULL);
     member->items = allocate(count, sizeof *member->items);
-    for (const cJSON *side = value->child; side; side = side->next)
-        if (!bind_targets(reader, side, &member->items[member->count++]))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *side = value->child; side && reads_on(reader, ok); side = side->next)
+        ok &= bind_targets(reader, side, &member->items[member->count++]);
+    return ok;
 }
 
 /* ---- kinds of message ---- */
@@ -318,7 +360,8 @@ static bool add_kind(struct reader *reader, const cJSON *value, uint64_t *kinds)
         if (strcmp(name, suggestion.word) != 0)
             continue;
         if (raft_message_of_brokers((uint8_t)kind) && !reader->scenario->layout.partition_count)
-            return refuse_value(reader, value,
+            return topics_are_read(reader) &&
+                   refuse_value(reader, value,
                                 "%s is a broker message, but the scenario has no \"topics\"",
                                 text_shown(name).text);
         if (*kinds >> kind & 1)
@@ -338,10 +381,10 @@ bool bind_kinds(struct reader *reader, const cJSON *value, uint64_t *member)
         return add_kind(reader, value, member);
     if (!bind_list(reader, value, 0, &count))
         return false;
-    for (const cJSON *kind = value->child; kind; kind = kind->next)
-        if (!add_kind(reader, kind, member))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *kind = value->child; kind && reads_on(reader, ok); kind = kind->next)
+        ok &= add_kind(reader, kind, member);
+    return ok;
 }
 
 /* ---- topics and partitions ---- */
@@ -352,8 +395,10 @@ static bool refuse_topic(const struct reader *reader, const cJSON *value, const 
     struct suggestion suggestion = {.word = name};
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         suggest_try(&suggestion, scenario->topic_names[i]);
-    return refuse_value(reader, value, "unknown topic %s%s", text_shown(name).text,
-                        suggest_hint(&suggestion).text);
+    return topics_are_read(reader) &&
+           refuse_value(reader, value, "unknown topic %s%s", text_shown(name).text,
+                        suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text
+                                                     : "; declare it in the top-level \"topics\"");
 }
 
 bool bind_topic(struct reader *reader, const cJSON *value, void *member)
@@ -403,13 +448,16 @@ bool bind_has_topics(const struct reader *reader, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");
     return reader->scenario->layout.partition_count ||
-           refuse_value(reader, what, "%s acts on partitions, but the scenario has no \"topics\"",
-                        json_shown(what).text);
+           (topics_are_read(reader) &&
+            refuse_value(reader, what, "%s acts on partitions, but the scenario has no \"topics\"",
+                         json_shown(what).text));
 }
 
 bool bind_has_epochs(const struct reader *reader, const cJSON *value)
 {
     const struct elector_rules *rules = reader->scenario->elector;
+    if (!is_read(reader, NULL, "cluster.raft elector.rules"))
+        return false;
     return !rules || rules->epochs ||
            refuse_value(reader, value,
                         "%s needs the elector rules kraft or fixed, but the scenario uses %s",
@@ -428,7 +476,8 @@ static bool add_brokers(struct reader *reader, const cJSON *value, struct raft_s
         return false;
     for (uint32_t id = raft_set_next(&more, 0); id; id = raft_set_next(&more, id)) {
         if (!raft_set_has(&scenario->brokers, id))
-            return refuse_value(reader, value, "node %s is not a broker", scenario->nodes[id].name);
+            return members_are_read(reader) &&
+                   refuse_value(reader, value, "node %s is not a broker", scenario->nodes[id].name);
         list->items[list->count++] = (uint16_t)id;
     }
     return true;
@@ -442,10 +491,10 @@ bool bind_brokers(struct reader *reader, const cJSON *value, void *member)
         return add_brokers(reader, value, &listed, member);
     if (!bind_list(reader, value, 0, &count))
         return false;
-    for (const cJSON *name = value->child; name; name = name->next)
-        if (!add_brokers(reader, name, &listed, member))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+        ok &= add_brokers(reader, name, &listed, member);
+    return ok;
 }
 
 bool bind_partitions(const struct reader *reader, const cJSON *item,

@@ -1,10 +1,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/json_yaml.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
-#include "sim/scenario/setting_names.h"
 
 /* A value of any kind that an option may have, as an option_change keeps it. */
 union option_value {
@@ -100,42 +98,20 @@ static bool bind_option(struct reader *reader, const cJSON *object, const struct
     return ok;
 }
 
-static bool refuse_option(const struct reader *reader, const cJSON *value)
-{
-    struct suggestion suggestion = {.word = value->string};
-    suggest_try(&suggestion, "preset");
-    for (size_t i = 0; i < option_count(); i++)
-        suggest_try(&suggestion, option_at(i)->name);
-    if (yaml_lacks_blank(value->string))
-        return refuse_key(reader, value, "unknown Raft option %s; in YAML, " YAML_NEEDS_BLANK,
-                          text_shown(value->string).text);
-    /* The option with the nearest name takes the same value only if that is a switch. */
-    if (is_setting_name(value->string) && !(cJSON_IsBool(value) && suggest_nearest(&suggestion)))
-        return refuse_key(reader, value, "unknown Raft option %s; " SETTING_NAME_HINT,
-                          text_shown(value->string).text, value->string);
-    return refuse_key(reader, value, "unknown Raft option %s%s", text_shown(value->string).text,
-                      suggest_hint(&suggestion).text);
-}
-
 static bool bind_preset(struct reader *reader, const cJSON *value, struct option_changes *changes)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
+                                    .by_words = true};
     const struct preset *preset = preset_find(suggestion.word);
     if (preset) {
         preset_changes(preset, changes);
         return true;
     }
     preset_suggest(&suggestion);
-    return refuse_value(reader, value, "unknown preset %s (see raftsim list presets)%s",
-                        json_shown(value).text, suggest_hint(&suggestion).text);
-}
-
-static bool is_option(const char *name)
-{
-    for (size_t i = 0; i < option_count(); i++)
-        if (strcmp(option_at(i)->name, name) == 0)
-            return true;
-    return strcmp(name, "preset") == 0;
+    return refuse_value(
+        reader, value, "unknown preset %s (see raftsim list presets)%s", json_shown(value).text,
+        suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text
+                                     : "; common ones are paper, etcd, consul and kafka");
 }
 
 bool bind_changes(struct reader *reader, const cJSON *object, const struct field *others,
@@ -145,16 +121,13 @@ bool bind_changes(struct reader *reader, const cJSON *object, const struct field
         return refuse_got(reader, object, field_kind_info(FIELD_OPTIONS)->expected);
     if (!changes->items) /* room for the preset's rows and the object's own */
         changes->items = allocate(2 * (option_count() + SNAPSHOT_KEYS), sizeof *changes->items);
-    for (const cJSON *value = object->child; value; value = value->next)
-        if (!is_option(value->string) && !field_find(others, value->string))
-            return refuse_option(reader, value);
+    bool ok = bind_keys(reader, object, &(struct keys){.tables = {others}, .options = true});
     const cJSON *preset = json_member(object, "preset");
-    if (preset && !bind_preset(reader, preset, changes))
-        return false;
-    for (size_t i = 0; i < option_count(); i++)
-        if (!bind_option(reader, object, option_at(i), changes))
-            return false;
-    return true;
+    if (preset && reads_on(reader, ok))
+        ok &= bind_preset(reader, preset, changes);
+    for (size_t i = 0; i < option_count() && reads_on(reader, ok); i++)
+        ok &= bind_option(reader, object, option_at(i), changes);
+    return ok;
 }
 
 /* The program has no mistakes in its own tables. */
@@ -162,7 +135,7 @@ static void bind_own(const char *name, const char *object, struct option_changes
 {
     struct json json;
     struct error error = {""};
-    struct reader reader = {&json, NULL, &error};
+    struct reader reader = {.json = &json, .error = &error};
     bool ok = json_open(&json, name, object, strlen(object), &error) &&
               bind_changes(&reader, json.root, NULL, changes);
     must(ok);

@@ -49,7 +49,8 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
 {
     struct given given = {0};
     (void)member;
-    if (!bind_has_tcp(reader, value) || !bind_fields(reader, value, connection_fields, &given))
+    bool has_tcp = bind_has_tcp(reader, value);
+    if (!bind_fields(reader, value, connection_fields, &given) || !has_tcp)
         return false;
     reader->scenario->connections = (struct connections){
         .style = json_member(value, "like") ? connection_style_at(given.like) : NULL,
@@ -62,7 +63,9 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
 
 bool bind_has_tcp(const struct reader *reader, const cJSON *value)
 {
-    return reader->scenario->tcp ||
+    if (reader->scenario->tcp)
+        return true;
+    return is_read(reader, NULL, "network.transport cluster.backend") &&
            refuse_value(reader, value,
                         "this works only over TCP; add \"transport\": \"tcp\" to \"network\"");
 }

@@ -25,10 +25,11 @@ static const char *const step_scopes[] = {
 const struct field cluster_fields[] = {
     {PART("nodes", read_all, "nodes_plan",
           "number of nodes, named n1, n2 and so on, or a list of names"),
-     .required = true},
+     .example = "3", .required = true},
     {PART("zones", read_zones, "zones",
           "a list of zone names, to spread the nodes over them in turn, or the nodes in each zone, "
-          "as {name: nodes}; refer to a zone as zone:NAME")},
+          "as {name: nodes}; refer to a zone as zone:NAME"),
+     .example = "{\"east\": [\"n1\", \"n2\"], \"west\": [\"n3\"]}"},
     {PART("voters", read_voters, "members",
           "the voting nodes, as a list or a number N for the first N nodes; default: all nodes "
           "without another role")},
@@ -67,9 +68,11 @@ const struct field cluster_fields[] = {
      .offset = offsetof(struct scenario, shutdown),
      .help =
          "time that a process takes to exit after its handover; default: from the preset, or 0s"},
-    {PART("raft", read_raft, "raft", "Raft options for all nodes; default: the \"paper\" preset")},
+    {PART("raft", read_raft, "raft", "Raft options for all nodes; default: the \"paper\" preset"),
+     .example = "{\"preset\": \"etcd\", \"pre_vote\": true}"},
     {PART("overrides", read_overrides, "overrides",
-          "per-node Raft options, start and backend, as {node: options}")},
+          "per-node Raft options, start and backend, as {node: options}"),
+     .example = "{\"n1\": {\"pre_vote\": false}}"},
     {0},
 };
 
@@ -177,15 +180,14 @@ static bool read_all(struct reader *reader, const cJSON *value, void *member)
     struct scenario *scenario = reader->scenario;
     struct option_changes changes = {0};
     struct node_options options = {.burst = false};
-    if (!read_nodes(reader, value, member))
-        return false;
+    bool ok = read_nodes(reader, value, member);
     preset_changes(preset_find("paper"), &changes);
     options_apply(&options, &changes);
     options_close(&changes);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         keep_options(&scenario->nodes[id], &options);
     scenario->preset = copy_text("paper");
-    return true;
+    return ok;
 }
 
 /* ---- raft options ---- */
@@ -240,7 +242,9 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct scenario *scenario = reader->scenario;
     struct option_changes changes = {0};
-    struct node_options options = node_options_of(&scenario->nodes[1]), before = options;
+    struct node_options options = scenario->node_count ? node_options_of(&scenario->nodes[1])
+                                                       : preset_options(preset_find("paper"));
+    struct node_options before = options;
     bool ok = bind_changes(reader, value, NULL, &changes) &&
               bind_applied(reader, value, &changes, &options);
     for (uint32_t id = 1; id <= scenario->node_count && ok; id++)
@@ -253,19 +257,15 @@ static bool read_raft(struct reader *reader, const cJSON *value, void *member)
     return ok;
 }
 
-static bool override_node(struct reader *reader, const cJSON *value,
-                          const struct option_changes *changes, struct node_plan *node)
+static bool override_options(struct reader *reader, const cJSON *value,
+                             const struct option_changes *changes, struct node_plan *node)
 {
     struct node_options options = node_options_of(node);
-    if (changes->count && !bind_applied(reader, value, changes, &options))
+    if (changes->count &&
+        (!is_read(reader, NULL, "cluster.raft") || !bind_applied(reader, value, changes, &options)))
         return false;
     keep_options(node, &options);
     node->overridden |= changes->count > 0;
-    for (const struct field *field = override_fields; field->name; field++) {
-        const cJSON *own = json_member(value, field->name);
-        if (own && !bind_value(reader, field, own, node))
-            return false;
-    }
     return true;
 }
 
@@ -273,12 +273,18 @@ static bool read_override(struct reader *reader, const cJSON *value)
 {
     struct raft_set nodes;
     struct option_changes changes = {0};
-    bool ok = bind_name(reader, value, value->string, &nodes) &&
-              bind_changes(reader, value, override_fields, &changes);
-    for (uint32_t id = raft_set_next(&nodes, 0); id && ok; id = raft_set_next(&nodes, id))
-        ok = override_node(reader, value, &changes, &reader->scenario->nodes[id]);
+    struct node_plan *plans = reader->scenario->nodes, unnamed = {0};
+    bool named = bind_name(reader, value, value->string, &nodes);
+    bool ok = bind_changes(reader, value, override_fields, &changes) && named, own = true;
+    for (uint32_t id = raft_set_next(&nodes, 0); id && own; id = raft_set_next(&nodes, id)) {
+        ok = ok && override_options(reader, value, &changes, &plans[id]);
+        own = bind_members(reader, value, &(struct binding){override_fields, &plans[id]}, 1);
+    }
+    if (!named)
+        bind_members(reader, value, &(struct binding){override_fields, &unnamed}, 1);
+    free(unnamed.first_terms);
     options_close(&changes);
-    return ok;
+    return ok && own;
 }
 
 static bool read_overrides(struct reader *reader, const cJSON *value, void *member)
@@ -286,10 +292,11 @@ static bool read_overrides(struct reader *reader, const cJSON *value, void *memb
     (void)member;
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object {node: Raft options}");
-    for (const cJSON *override = value->child; override; override = override->next)
-        if (!read_override(reader, override))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *override = value->child; override && reads_on(reader, ok);
+         override = override->next)
+        ok &= read_override(reader, override);
+    return ok;
 }
 
 /* ---- starts ---- */
@@ -365,7 +372,7 @@ static bool take_preset_time(struct reader *reader, const cJSON *given, const ch
     if (given || !preset_value)
         return false;
     struct json json;
-    struct reader own = {&json, reader->scenario, reader->error};
+    struct reader own = {.json = &json, .scenario = reader->scenario, .error = reader->error};
     bool bound = json_open(&json, "preset", preset_value, strlen(preset_value), reader->error) &&
                  bind_distribution(&own, json.root, time);
     must(bound);
@@ -399,8 +406,7 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
-    if (!bind_fields(reader, value, cluster_fields, scenario))
-        return false;
+    bool ok = bind_fields(reader, value, cluster_fields, scenario);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {
             scenario->needs_tcp = scenario->nodes[id].backend.name;
@@ -411,5 +417,8 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
             scenario->nodes[id].host.sync_blocks = SYNC_BLOCKS_NODE;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         options_fit_backend(&scenario->nodes[id].host, &scenario->nodes[id].backend);
-    return complete_members(reader, value);
+    reader->lacks_members = !nodes_are_read(reader) ||
+                            !is_read(reader, value, "voters controllers learners brokers") ||
+                            !complete_members(reader, value);
+    return ok && !reader->lacks_members;
 }

@@ -405,7 +405,7 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
 {
     cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     cJSON *settings = json_member(raft, "settings"), *preset = json_member(raft, "preset");
-    struct reader reader = {json, NULL, error};
+    struct reader reader = {.json = json, .error = error};
     if (!settings)
         return true;
     if (!cJSON_IsString(settings))
@@ -603,7 +603,7 @@ static bool same_timers(const struct raft_options *a, const struct raft_options 
 static bool take_timers(struct deployment *deployment, const char *item, struct error *error)
 {
     const char *preset = deployment->lookup.preset;
-    struct reader reader = {deployment->json, NULL, error};
+    struct reader reader = {.json = deployment->json, .error = error};
     struct option_changes changes = {0};
     struct node_options options = {.burst = false};
     struct raft_options again;

@@ -10,10 +10,13 @@
     .name = key, .kind = FIELD_SPECIAL, .read = how, .schema = definition, .help = text
 
 static bool read_seeds(struct reader *reader, const cJSON *value, void *member);
+static bool check_objective(struct reader *reader, const cJSON *value,
+                            const struct expectation *objective);
 
 const struct field sweep_fields[] = {
     {PART("seeds", read_seeds, "seeds", "range of seeds to run, such as \"1..10000\"")},
     {PART("expect", read_expect, "expect", "checks on the combined results of all runs"),
+     .example = "{\"failover.total_ms.p99\": \"<= 2s\"}",
      .offset = offsetof(struct scenario, sweep_expect)},
     {0},
 };
@@ -25,13 +28,15 @@ static bool read_window(struct reader *reader, const cJSON *value, struct window
     static const struct field field = {.kind = FIELD_RANGE};
     const struct scenario *scenario = reader->scenario;
     uint64_t range[2];
+    window->name = copy_text(value->string);
     if (!check_name(reader, value, value->string) || !bind_value(reader, &field, value, range))
         return false;
     if (range[0] == range[1])
         return refuse_value(reader, value, "the window must end after it begins");
     if (scenario->duration_given && range[1] > scenario->duration_ns)
         return refuse_value(reader, value, "the window must end within the run (see \"duration\")");
-    *window = (struct window){copy_text(value->string), range[0], range[1]};
+    window->from_ns = range[0];
+    window->to_ns = range[1];
     return true;
 }
 
@@ -44,10 +49,10 @@ bool read_windows(struct reader *reader, const cJSON *value, void *member)
     if (cJSON_GetArraySize(value) > WINDOWS_MAX)
         return refuse_value(reader, value, "expected at most %d windows", WINDOWS_MAX);
     scenario->windows = allocate((size_t)cJSON_GetArraySize(value), sizeof *scenario->windows);
-    for (const cJSON *window = value->child; window; window = window->next)
-        if (!read_window(reader, window, &scenario->windows[scenario->window_count++]))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *window = value->child; window && reads_on(reader, ok); window = window->next)
+        ok &= read_window(reader, window, &scenario->windows[scenario->window_count++]);
+    return ok;
 }
 
 /* ---- bounds ---- */
@@ -86,6 +91,10 @@ static bool add_bound(struct reader *reader, const cJSON *value, struct expectat
         return refuse_value(reader, value, "expected at most %zu bounds",
                             countof(expectation->bounds));
     struct bound *bound = &expectation->bounds[expectation->bound_count++];
+    if (json_number(value))
+        return refuse_value(reader, value,
+                            "expected a bound such as \"== %s\" or \"<= %s\", got %s",
+                            json_shown(value).text, json_shown(value).text, json_shown(value).text);
     return (cJSON_IsString(value) && parse_bound(value->valuestring, bound)) ||
            refuse_got(reader, value, "a bound such as \"<= 500ms\", \">= 1\" or \"== null\"");
 }
@@ -122,7 +131,8 @@ static bool read_word(struct reader *reader, const cJSON *value, struct expectat
     bool linearizable = strcmp(expectation->text, "linearizable") == 0;
     bool known = strcmp(word, "holds") == 0;
     if (linearizable && !reader->scenario->any_reads)
-        return refuse_key(reader, value, "this key requires a client with \"read\"");
+        return is_read(reader, NULL, "clients") &&
+               refuse_key(reader, value, "this key requires a client with \"read\"");
     if (linearizable)
         known = known || strcmp(word, "broken") == 0;
     else if (safety)
@@ -164,8 +174,12 @@ static bool find_window(struct reader *reader, const cJSON *value, const char *n
     if (!expectation->window && dot && is_statistic(dot + 1))
         return refuse_key(reader, value,
                           "the statistic goes before the window, as in METRIC.STATISTIC@WINDOW");
-    return expectation->window || refuse_key(reader, value, "unknown window %s%s",
-                                             text_shown(name).text, suggest_hint(&suggestion).text);
+    if (expectation->window)
+        return true;
+    /* A window keeps its name even if its times are refused. */
+    return (scenario->window_count || is_read(reader, NULL, "windows")) &&
+           refuse_key(reader, value, "unknown window %s%s", text_shown(name).text,
+                      suggest_hint(&suggestion).text);
 }
 
 /* METRIC[.STATISTIC][@WINDOW] */
@@ -185,15 +199,54 @@ static bool split_name(struct reader *reader, const cJSON *value, struct expecta
     return *metric || refuse_key(reader, value, "expected the name of a metric");
 }
 
-static bool read_expectation(struct reader *reader, const cJSON *value,
-                             struct expectation *expectation)
+/* The key of a check that takes a word instead of a bound, or NULL. A near key counts if the value
+ * is no bound. */
+static const char *word_key(const struct reader *reader, const cJSON *value)
 {
+    static const char *const keys[] = {"safety", "liveness", "linearizable"};
+    struct bound bound;
+    for (size_t i = 0; i < countof(keys); i++)
+        if (strcmp(value->string, keys[i]) == 0)
+            return keys[i];
+    if (!reader->errors || !(cJSON_IsBool(value) ||
+                             (cJSON_IsString(value) && !parse_bound(value->valuestring, &bound))))
+        return NULL;
+    const char *nearest = nearest_of(value->string, keys, countof(keys));
+    if (nearest)
+        refuse_key(reader, value, "unknown check %s; did you mean \"%s\": \"holds\"?",
+                   text_shown(value->string).text, nearest);
+    return nearest;
+}
+
+static void expectation_close(struct expectation *expectation)
+{
+    free(expectation->text);
+    free(expectation->metric);
+    free(expectation->statistic);
+    free(expectation->word);
+    *expectation = (struct expectation){0};
+}
+
+/* Adds it to the list if its key is valid, so that its metric is looked up even if its bounds are
+ * refused. */
+static bool read_expectation(struct reader *reader, const cJSON *value, struct expectations *list)
+{
+    struct expectation *expectation = &list->items[list->count];
+    const char *key = word_key(reader, value);
     json_place(reader->json, value, false, &expectation->place);
     expectation->text = copy_text(value->string);
-    if (strcmp(value->string, "safety") == 0 || strcmp(value->string, "liveness") == 0 ||
-        strcmp(value->string, "linearizable") == 0)
-        return read_word(reader, value, expectation);
-    return split_name(reader, value, expectation) && read_bounds(reader, value, expectation);
+    bool kept = key ? strcmp(key, value->string) == 0 && read_word(reader, value, expectation)
+                    : split_name(reader, value, expectation);
+    bool ok = key || read_bounds(reader, value, expectation);
+    if (!ok)
+        expectation->bound_count = 0;
+    if (kept && ok && list == &reader->scenario->objectives)
+        kept = check_objective(reader, value, expectation);
+    if (kept)
+        list->count++;
+    else
+        expectation_close(expectation);
+    return kept && ok;
 }
 
 bool read_expect(struct reader *reader, const cJSON *value, void *member)
@@ -202,20 +255,16 @@ bool read_expect(struct reader *reader, const cJSON *value, void *member)
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object {metric: bound}");
     expectations->items = allocate((size_t)cJSON_GetArraySize(value), sizeof *expectations->items);
-    for (const cJSON *child = value->child; child; child = child->next)
-        if (!read_expectation(reader, child, &expectations->items[expectations->count++]))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *child = value->child; child && reads_on(reader, ok); child = child->next)
+        ok &= read_expectation(reader, child, expectations);
+    return ok;
 }
 
 void expectations_close(struct expectations *expectations)
 {
-    for (uint32_t i = 0; i < expectations->count; i++) {
-        free(expectations->items[i].text);
-        free(expectations->items[i].metric);
-        free(expectations->items[i].statistic);
-        free(expectations->items[i].word);
-    }
+    for (uint32_t i = 0; i < expectations->count; i++)
+        expectation_close(&expectations->items[i]);
     free(expectations->items);
     *expectations = (struct expectations){0};
 }
@@ -256,8 +305,6 @@ bool read_objectives(struct reader *reader, const cJSON *value, void *member)
         return false;
     uint32_t limits = 0, i = 0;
     for (const cJSON *child = value->child; child; child = child->next, i++) {
-        if (!check_objective(reader, child, &objectives->items[i]))
-            return false;
         limits += objectives->items[i].bound_count;
         if (limits > OBJECTIVES_MAX)
             return refuse_key(reader, child, "expected at most %d objectives", OBJECTIVES_MAX);

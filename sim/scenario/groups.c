@@ -114,8 +114,10 @@ bool groups_complete(const struct reader *reader, const cJSON *clients)
     struct client_plan *plan = scenario->clients;
     if (!scenario->consumer_count)
         return true;
-    const struct metadata_topic *offsets =
-        &scenario->topics[scenario_topic(scenario, OFFSETS_TOPIC)];
+    uint32_t topic = scenario_topic(scenario, OFFSETS_TOPIC);
+    if (topic == scenario->layout.topic_count) /* it was refused, or a key was misspelt */
+        return false;
+    const struct metadata_topic *offsets = &scenario->topics[topic];
     scenario->offsets = offsets;
     for (const cJSON *client = clients->child; client; client = client->next, plan++) {
         const cJSON *value = json_member(client, plan->group ? "consume" : "produce");

@@ -241,7 +241,7 @@ bool histogram_read(const char *file, const struct histogram_name *name, struct 
 /* "metrics.txt" or ["metrics.txt", "NAME"]; `key` is what the histogram is of. */
 static bool replace(struct json *json, cJSON *law, const char *key, struct error *error)
 {
-    const struct reader reader = {json, NULL, error};
+    const struct reader reader = {.json = json, .error = error};
     cJSON *value = json_member(law, "histogram");
     must(value != NULL);
     const cJSON *file = cJSON_IsArray(value) ? value->child : value;

@@ -64,14 +64,21 @@ bool read_clock(struct reader *reader, const cJSON *value, void *member)
     struct raft_set nodes;
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object {node: drift_ppm and offset}");
-    for (const cJSON *clock = value->child; clock; clock = clock->next) {
-        if (!bind_name(reader, clock, clock->string, &nodes))
-            return false;
-        for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
-            if (!read_one_clock(reader, clock, &reader->scenario->nodes[id]))
-                return false;
+    bool ok = true;
+    for (const cJSON *clock = value->child; clock && reads_on(reader, ok); clock = clock->next) {
+        struct node_plan unnamed = {0};
+        if (field_find(clock_fields, clock->string) &&
+            !scenario_node(reader->scenario, clock->string)) {
+            ok = refuse_key(reader, clock, "expected a node as the key%s",
+                            example_hint(reader).text);
+            continue;
+        }
+        ok &= bind_name(reader, clock, clock->string, &nodes);
+        ok &= read_one_clock(reader, clock, &unnamed);
+        for (uint32_t id = raft_set_next(&nodes, 0); id && ok; id = raft_set_next(&nodes, id))
+            ok = read_one_clock(reader, clock, &reader->scenario->nodes[id]);
     }
-    return true;
+    return ok;
 }
 
 /* ---- clients ---- */
@@ -91,14 +98,17 @@ static bool read_at(struct reader *reader, const cJSON *value, void *member)
 }
 
 const struct field client_fields[] = {
-    {PART("propose", read_propose, "propose", "sends commands (writes) at intervals")},
-    {PART("read", read_read, "read", "reads the applied state at intervals")},
-    {PART(
-        "produce", read_produce, "produce",
-        "sends records to a topic at intervals; cannot be combined with \"propose\" or \"read\"")},
+    {PART("propose", read_propose, "propose", "sends commands (writes) at intervals"),
+     .example = "{\"every\": \"10ms\"}"},
+    {PART("read", read_read, "read", "reads the applied state at intervals"),
+     .example = "{\"every\": \"100ms\"}"},
+    {PART("produce", read_produce, "produce",
+          "sends records to a topic at intervals; cannot be combined with \"propose\" or \"read\""),
+     .example = "{\"topic\": \"orders\", \"every\": \"10ms\"}"},
     {PART("consume", read_consume, "consume",
           "reads a topic from its beginning, as the only member of a consumer group; cannot be "
-          "combined with \"propose\", \"read\" or \"produce\"")},
+          "combined with \"propose\", \"read\" or \"produce\""),
+     .example = "{\"topic\": \"orders\", \"group\": \"g1\"}"},
     {.name = "timeout",
      .kind = FIELD_DURATION,
      .offset = offsetof(struct client_plan, timeout_ns),
@@ -237,11 +247,15 @@ static bool check_times(const struct reader *reader, const cJSON *value,
                         const struct distribution *every, uint64_t from_ns, uint64_t until_ns)
 {
     const struct scenario *scenario = reader->scenario;
+    if (!is_read(reader, value, "from until"))
+        return false;
     if (from_ns >= until_ns)
         return refuse_value(reader, value, "\"from\" must be earlier than \"until\"");
     if (scenario->duration_given && from_ns >= scenario->duration_ns)
         return refuse_value(reader, json_member(value, "from"),
                             "this time must be before the run ends (see \"duration\")");
+    if (every && (!json_member(value, "every") || !is_read(reader, value, "every")))
+        return false;
     return !every || distribution_high(every) > 0 ||
            refuse_value(reader, json_member(value, "every"), "expected a time above 0");
 }
@@ -256,8 +270,8 @@ static bool read_propose(struct reader *reader, const cJSON *value, void *member
 {
     struct client_plan *client = member;
     client->kind = CLIENT_PROPOSES;
-    return bind_fields(reader, value, propose_fields, client) &&
-           check_commands(reader, value, client);
+    bool ok = bind_fields(reader, value, propose_fields, client);
+    return check_commands(reader, value, client) && ok;
 }
 
 static bool read_read(struct reader *reader, const cJSON *value, void *member)
@@ -269,8 +283,8 @@ static bool read_read(struct reader *reader, const cJSON *value, void *member)
             return refuse_unsupported(reader, value, true,
                                       "the Raft library %s does not support reads",
                                       reader->scenario->nodes[id].backend.name);
-    return bind_fields(reader, value, read_fields, read) &&
-           check_times(reader, value, &read->every, read->from_ns, read->until_ns);
+    bool ok = bind_fields(reader, value, read_fields, read);
+    return check_times(reader, value, &read->every, read->from_ns, read->until_ns) && ok;
 }
 
 /* As numbers or in quotes; what librdkafka calls -1 is "all". */
@@ -312,34 +326,46 @@ static bool check_buffer(const struct reader *reader, const cJSON *value,
                         (unsigned long long)batch_buffer_bytes(client));
 }
 
+static bool check_has_topics(struct reader *reader, const cJSON *value)
+{
+    if (reader->scenario->layout.partition_count)
+        return true;
+    if (topics_are_read(reader))
+        refuse_key(reader, value,
+                   "\"%s\" requires \"topics\" in the scenario; example: \"topics\": %s",
+                   value->string, field_find(scenario_fields, "topics")->example);
+    reader->lacks_topics = true;
+    return false;
+}
+
 static bool read_produce(struct reader *reader, const cJSON *value, void *member)
 {
     struct client_plan *client = member;
-    if (!reader->scenario->layout.partition_count)
-        return refuse_key(reader, value, "\"produce\" requires \"topics\" in the scenario");
+    bool ok = check_has_topics(reader, value);
     client->kind = CLIENT_PRODUCES;
     client->acks = ACKS_ALL;
     client->timeout_ns = 30 * NS_PER_S;
     client->give_up_ns = 120 * NS_PER_S;
     client->buffer_bytes = 32 << 20;
-    return bind_fields(reader, value, produce_fields, client) &&
-           check_buffer(reader, value, client) && check_commands(reader, value, client) &&
-           check_patience(reader, value, client);
+    ok &= bind_fields(reader, value, produce_fields, client);
+    ok &= is_read(reader, value, "size buffer") && check_buffer(reader, value, client);
+    ok &= check_commands(reader, value, client);
+    return is_read(reader, value, "timeout give_up") && check_patience(reader, value, client) && ok;
 }
 
 static bool read_consume(struct reader *reader, const cJSON *value, void *member)
 {
     struct client_plan *client = member;
-    if (!reader->scenario->layout.partition_count)
-        return refuse_key(reader, value, "\"consume\" requires \"topics\" in the scenario");
+    bool ok = check_has_topics(reader, value);
     client->kind = CLIENT_CONSUMES;
     client->timeout_ns = 30 * NS_PER_S; /* request.timeout.ms */
     reader->scenario->consumer_count++;
-    return bind_fields(reader, value, consume_fields, client) &&
-           (client->timeout_ns ||
-            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0")) &&
-           check_kafka_name(reader, json_member(value, "group"), client->group) &&
-           check_times(reader, value, NULL, client->from_ns, client->until_ns);
+    ok &= bind_fields(reader, value, consume_fields, client);
+    ok &= is_read(reader, value, "timeout") &&
+          (client->timeout_ns ||
+           refuse_value(reader, json_member(value, "timeout"), "expected a time above 0"));
+    ok &= client->group && check_kafka_name(reader, json_member(value, "group"), client->group);
+    return check_times(reader, value, NULL, client->from_ns, client->until_ns) && ok;
 }
 
 static bool check_client(const struct reader *reader, const cJSON *value,
@@ -355,27 +381,31 @@ static bool check_client(const struct reader *reader, const cJSON *value,
 
 static bool read_client(struct reader *reader, const cJSON *value, struct client_plan *client)
 {
+    if (!cJSON_IsObject(value))
+        return refuse_got(reader, value, "an object");
+    bool ok = bind_keys(reader, value, &(struct keys){.tables = {client_fields}});
     bool proposes = json_member(value, "propose"), produces = json_member(value, "produce");
     bool reads = json_member(value, "read"), consumes = json_member(value, "consume");
     client->until_ns = client->read.until_ns = NS_MAX;
     client->timeout_ns = NS_PER_S;
     client->keys = 1;
     client->kind = CLIENT_READS;
-    if (cJSON_IsObject(value) && (proposes || reads) + produces + consumes > 1)
+    if ((proposes || reads) + produces + consumes > 1)
         return refuse_value(reader, value, "expected \"%s\" or \"%s\", got both",
                             proposes ? "propose"
                             : reads  ? "read"
                                      : "produce",
                             consumes ? "consume" : "produce");
-    if (!bind_fields(reader, value, client_fields, client))
+    if (!bind_members(reader, value, &(struct binding){client_fields, client}, 1) || !ok)
         return false;
     if (!proposes && !produces && !reads && !consumes)
         return refuse_value(reader, value,
-                            "a client needs \"propose\", \"read\", \"produce\" or \"consume\"");
+                            "a client needs \"propose\", \"read\", \"produce\" or \"consume\"%s",
+                            example_hint(reader).text);
     client->listens = !client_uses_topic(client) &&
                       (client->placed || client->one_at_a_time || client->timeout_given);
     reader->scenario->any_calls |= reads || client->listens;
-    if (client->listens && !client->timeout_given)
+    if (client->listens && !client->timeout_given && reader->scenario->node_count)
         client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,
                                                &reader->scenario->nodes[1].options);
     return check_client(reader, value, client);
@@ -400,8 +430,8 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     if (!bind_any_list(reader, value, CLIENTS_MAX, &count))
         return false;
     scenario->clients = allocate(count, sizeof *scenario->clients);
-    for (const cJSON *client = value->child; client; client = client->next)
-        if (!read_client(reader, client, &scenario->clients[scenario->client_count++]))
-            return false;
-    return check_keys(reader, value) && groups_complete(reader, value);
+    bool ok = true;
+    for (const cJSON *client = value->child; client && reads_on(reader, ok); client = client->next)
+        ok &= read_client(reader, client, &scenario->clients[scenario->client_count++]);
+    return ok && check_keys(reader, value) && groups_complete(reader, value);
 }

@@ -42,7 +42,7 @@ const struct field timeline_fields[] = {
      .help = "when the action starts"},
     {PART("when", read_condition, "condition",
           "starts the action when this record occurs; use instead of \"at\""),
-     AT(when)},
+     .example = "{\"record\": \"became_leader\"}", AT(when)},
     {.name = "after",
      .kind = FIELD_DISTRIBUTION,
      AT(after),
@@ -105,7 +105,8 @@ const struct field condition_fields[] = {
 
 static bool read_record(struct reader *reader, const cJSON *value, void *member)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
+                                    .by_words = true};
     enum record_kind kind = record_find(suggestion.word);
     /* The record of the end comes when nothing can follow. */
     if (kind != RECORD_KINDS && kind != RECORD_END) {
@@ -137,7 +138,11 @@ bool read_condition(struct reader *reader, const cJSON *value, void *member)
     struct condition *condition = member;
     condition->count = 1;
     condition->given = true;
-    return bind_fields(reader, value, condition_fields, condition);
+    const struct action *action = reader->action;
+    reader->action = NULL; /* its example has no condition */
+    bool ok = bind_fields(reader, value, condition_fields, condition);
+    reader->action = action;
+    return ok;
 }
 
 bool read_until(struct reader *reader, const cJSON *value, void *member)
@@ -153,14 +158,15 @@ bool read_until(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     if (cJSON_IsObject(value) && !recovered)
         return read_condition(reader, value, &scenario->until);
-    scenario->until_failover = cJSON_IsString(value) && !strcmp(value->valuestring, "failover");
-    if (!recovered && !scenario->until_failover)
+    bool failover = cJSON_IsString(value) && !strcmp(value->valuestring, "failover");
+    if (!recovered && !failover)
         return refuse_got(reader, value,
                           "\"failover\", {\"recovered\": TIME} or {\"record\": KIND}");
     if (scenario->layout.topic_count)
         return refuse_value(reader, value,
                             "a run with topics cannot end as soon as Raft has a leader, because "
                             "partitions may still be leaderless; shorten \"duration\" instead");
+    scenario->until_failover = failover;
     return !recovered ||
            (bind_fields(reader, value, recovered_fields, scenario) &&
             (scenario->recovered_ns || refuse_got(reader, recovered, "more than 0s")));
@@ -168,16 +174,37 @@ bool read_until(struct reader *reader, const cJSON *value, void *member)
 
 /* ---- actions ---- */
 
+/* Stands in for an action that is missing or unknown, so that the item's other keys are checked. */
+static const struct field unknown_fields[] = {
+    {.name = "node", .kind = FIELD_TARGETS},
+    {.name = "from", .kind = FIELD_TARGETS, .offset = sizeof(struct targets)},
+    {0}};
+static const struct action unknown_action = {
+    .name = "", .fields = unknown_fields, .params_size = 2 * sizeof(struct targets)};
+
+/* An unknown action is refused, and then read as the nearest one if there is one. */
+static const struct action *find_action(const struct reader *reader, const cJSON *value)
+{
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
+                                    .by_words = true};
+    const struct action *action = action_find(suggestion.word);
+    if (action)
+        return action;
+    for (size_t i = 0; i < action_count(); i++)
+        suggest_try(&suggestion, action_at(i)->name);
+    const char *nearest = suggest_nearest(&suggestion);
+    refuse_value(reader, value, "unknown action %s (see raftsim list actions)%s",
+                 json_shown(value).text,
+                 nearest ? suggest_hint(&suggestion).text
+                         : "; common ones are crash, restart, pause, isolate, partition, cut, "
+                           "loss, delay, disk-slow and heal");
+    return nearest && reads_on(reader, false) ? action_find(nearest) : &unknown_action;
+}
+
+/* bind_item has read the value already, because it selects the item's other keys. */
 static bool read_do(struct reader *reader, const cJSON *value, void *member)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
-    const struct action *action = action_find(suggestion.word);
-    for (size_t i = 0; i < action_count() && !action; i++)
-        suggest_try(&suggestion, action_at(i)->name);
-    if (!action)
-        return refuse_value(reader, value, "unknown action %s (see raftsim list actions)%s",
-                            json_shown(value).text, suggest_hint(&suggestion).text);
-    *(const struct action **)member = action;
+    (void)reader, (void)value, (void)member;
     return true;
 }
 
@@ -192,17 +219,27 @@ static void find_subject(struct item *item)
 static bool bind_item(struct reader *reader, const cJSON *value, const struct field *fields,
                       struct item *item)
 {
-    const cJSON *what = json_member(value, "do");
+    static const struct field do_fields[] = {DO_ROW, {0}};
+    item->action = &unknown_action;
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object");
-    if (!what)
-        return refuse_value(reader, value, "missing key \"do\" (the action to perform)");
-    if (!read_do(reader, what, &item->action))
-        return false;
+    reader->action = item->action;
+    if (!json_member(value, "do"))
+        bind_keys(reader, value, &(struct keys){.tables = {do_fields}, .open = true});
+    if (json_member(value, "do"))
+        reader->action = item->action = find_action(reader, json_member(value, "do"));
+    else
+        refuse_value(reader, value, "missing key \"do\" (the action to perform)%s",
+                     example_hint(reader).text);
     item->params = allocate(1, item->action->params_size);
     find_subject(item);
     struct binding bindings[] = {{fields, item}, {item->action->fields, item->params}};
-    return bind_object(reader, value, bindings, countof(bindings));
+    if (item->action != &unknown_action)
+        return bind_object(reader, value, bindings, countof(bindings));
+    bind_keys(reader, value, &(struct keys){.tables = {fields}, .open = true});
+    bindings[0].fields++; /* "do" has its error */
+    bind_members(reader, value, bindings, countof(bindings));
+    return false;
 }
 
 /* ---- what an item's parameters say together ---- */
@@ -292,12 +329,17 @@ static bool check_change(const struct reader *reader, const cJSON *value, const 
     if (!field_find(item->action->fields, "factor") || json_member(value, "factor") ||
         json_member(value, "add"))
         return true;
-    return refuse_value(reader, value, "expected \"factor\" or \"add\", got neither");
+    return refuse_value(reader, value, "expected \"factor\" or \"add\", got neither%s",
+                        example_hint(reader).text);
 }
 
 static bool check_params(const struct reader *reader, const cJSON *value, const struct item *item)
 {
     const struct action *action = item->action;
+    for (const struct field *field = action->fields; field && field->name; field++)
+        if (!is_read(reader, value, field->name) ||
+            (field->required && !json_member(value, field->name)))
+            return false;
     return check_link(reader, value, item) && check_others(reader, value, item) &&
            check_change(reader, value, item) &&
            (!action->check || action->check(reader, value, item->params));
@@ -311,6 +353,9 @@ static bool check_changes(struct reader *reader, const cJSON *value, const struc
         const cJSON *set = json_member(value, field->name);
         if (field->kind != FIELD_OPTIONS || !set)
             continue;
+        if (!is_read(reader, value, field->name) ||
+            !is_read(reader, NULL, "cluster.raft cluster.overrides"))
+            return false;
         const void *member = (const char *)item->params + field->offset;
         const struct option_changes *changes = *(struct option_changes *const *)member;
         if (json_member(set, "tick_phase"))
@@ -348,11 +393,16 @@ static bool check_begin(const struct reader *reader, const cJSON *value, const s
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *after = json_member(value, "after");
-    if (item->at_given == item->when.given)
-        return refuse_value(reader, value,
-                            item->at_given ? "expected \"at\" or \"when\", got both"
-                                           : "expected \"at\" or \"when\", got neither");
-    if (after && !item->when.given)
+    bool at = json_member(value, "at"), when = json_member(value, "when");
+    if (at && when)
+        return refuse_value(reader, value, "expected \"at\" or \"when\", got both");
+    if (!at && !when && json_member(value, "every") && !item->turns)
+        return false; /* check_each refers to "chaos" */
+    if (!at && !when)
+        return is_read(reader, value, "at") &&
+               refuse_value(reader, value,
+                            "expected \"at\" or \"when\", got neither; example: \"at\": \"5s\"");
+    if (after && !when)
         return refuse_key(reader, after, "\"after\" requires \"when\"");
     if (item->at_given && scenario->duration_given &&
         distribution_min(&item->at) >= scenario->duration_ns)
@@ -367,10 +417,11 @@ static bool check_length(const struct reader *reader, const cJSON *value, const 
     const cJSON *length = json_member(value, "for");
     if (!length)
         return true;
-    if (!item->action->ends_by)
+    if (!item->action->ends_by && item->action != &unknown_action)
         return refuse_key(reader, length, "\"%s\" is instantaneous, so it does not accept \"for\"",
                           item->action->name);
-    if (item->at_given && scenario->duration_given &&
+    if (item->at_given && item->for_given && scenario->duration_given &&
+        distribution_min(&item->at) < scenario->duration_ns &&
         distribution_min(&item->at) + distribution_min(&item->length) > scenario->duration_ns)
         return refuse_value(reader, length,
                             "the action would end after the run does; omit \"for\" to keep it "
@@ -382,6 +433,8 @@ static bool check_turns(const struct reader *reader, const cJSON *value, const s
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *until = json_member(value, "until");
+    if (!json_member(value, "every") || !is_read(reader, value, "every from until"))
+        return false;
     if (distribution_high(&item->every) == 0)
         return refuse_value(reader, json_member(value, "every"), "expected a time above 0");
     if (item->from_ns >= item->until_ns)
@@ -398,11 +451,16 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *every = json_member(value, "every"), *node = json_member(value, "node");
+    if (node && !is_read(reader, value, "node"))
+        return false;
     if (!item->turns)
         return item->chaos || !every ||
                refuse_key(reader, every,
                           "\"every\" requires a target such as \"each:node\"; to repeat an "
-                          "action, move it to \"chaos\"");
+                          "action, move it to \"chaos\", a top-level list like \"timeline\" whose "
+                          "items have no \"at\"");
+    if (!is_read(reader, value, "every at after for"))
+        return false;
     if (!every)
         return refuse_value(reader, node, "%s requires \"every\", the time between turns",
                             json_shown(node).text);
@@ -439,11 +497,17 @@ static bool read_item(struct reader *reader, const cJSON *value, const struct fi
 {
     json_place(reader->json, value, false, &item->place);
     item->until_ns = NS_MAX;
-    return bind_item(reader, value, fields, item) &&
-           (item->chaos ? check_turns(reader, value, item) : check_begin(reader, value, item)) &&
-           check_length(reader, value, item) && check_each(reader, value, item) &&
-           check_params(reader, value, item) && check_changes(reader, value, item) &&
-           check_support(reader, value, item);
+    bool ok = bind_item(reader, value, fields, item);
+    if (cJSON_IsObject(value) && reads_on(reader, ok)) {
+        ok &= item->chaos ? check_turns(reader, value, item) : check_begin(reader, value, item);
+        ok &= check_length(reader, value, item);
+        ok &= check_each(reader, value, item);
+        ok &= item->action != &unknown_action && check_params(reader, value, item);
+        ok &= check_changes(reader, value, item);
+        ok &= check_support(reader, value, item);
+    }
+    reader->action = NULL;
+    return ok;
 }
 
 static bool read_items(struct reader *reader, const cJSON *value, const struct field *fields,
@@ -460,11 +524,12 @@ static bool read_items(struct reader *reader, const cJSON *value, const struct f
         map_put(&named, scenario->items[i].key, 0, 0);
     scenario->items =
         make_room(scenario->items, &room, scenario->item_count + count, sizeof *scenario->items);
-    for (const cJSON *child = value->child; child && ok; child = child->next, position++) {
+    for (const cJSON *child = value->child; child && reads_on(reader, ok);
+         child = child->next, position++) {
         struct item *item = &scenario->items[scenario->item_count++];
         *item = (struct item){.chaos = chaos};
-        ok = read_item(reader, child, fields, item) &&
-             name_item(reader, child, &named, item, position);
+        ok &= read_item(reader, child, fields, item);
+        ok &= name_item(reader, child, &named, item, position);
     }
     map_close(&named);
     return ok;

@@ -101,15 +101,15 @@ static bool read_interfaces(struct reader *reader, const cJSON *value, void *mem
     (void)member;
     if (!bind_any_list(reader, value, LINKS_MAX, &count))
         return false;
-    for (const cJSON *item = value->child; item; item = item->next) {
+    bool ok = true;
+    for (const cJSON *item = value->child; item && reads_on(reader, ok); item = item->next) {
         struct rule rule = {.both = false};
-        if (!bind_fields(reader, item, interface_fields, &rule))
-            return false;
-        for (uint32_t id = 1; id <= reader->scenario->node_count; id++)
+        ok &= bind_fields(reader, item, interface_fields, &rule);
+        for (uint32_t id = 1; ok && id <= reader->scenario->node_count; id++)
             if (!raft_set_count(&rule.from) || raft_set_has(&rule.from, id))
                 reader->scenario->nodes[id].bandwidth = rule.class.bandwidth;
     }
-    return true;
+    return ok;
 }
 
 static bool read_buffer(struct reader *reader, const cJSON *value, void *member)
@@ -123,14 +123,17 @@ const struct field network_fields[] = {
           "\"tcp\" simulates connections as in real systems, and \"messages\" delays or drops each "
           "message independently; default: messages")},
     {PART("connections", read_connections, "connections",
-          "how nodes connect to each other (TCP only); default: from the preset")},
+          "how nodes connect to each other (TCP only); default: from the preset"),
+     .example = "{\"dial_timeout\": \"2s\"}"},
     {PART("interfaces", read_interfaces, "interfaces",
-          "per-node bandwidth limits; later entries override earlier entries")},
+          "per-node bandwidth limits; later entries override earlier entries"),
+     .example = "[{\"node\": \"n1\", \"bandwidth\": \"100Mbit/s\"}]"},
     {PART("buffer", read_buffer, "size",
           "size of the queue for packets that wait for bandwidth; packets that do not fit are "
           "dropped (TCP only); default: 1.5MB")},
     {PART("links", read_links, "links",
-          "settings for individual links; later entries override earlier entries")},
+          "settings for individual links; later entries override earlier entries"),
+     .example = "[{\"from\": \"n1\", \"to\": \"n2\", \"both\": true, \"latency\": \"30ms\"}]"},
     {0},
 };
 
@@ -157,11 +160,12 @@ static bool read_rule(struct reader *reader, const cJSON *value, const struct fi
                       struct rule *rule)
 {
     struct binding bindings[] = {{others, rule}, {rule_fields, rule}};
-    /* Before either is read, because both fill the same distribution. */
-    if (json_member(value, "latency") && json_member(value, "rtt"))
-        return refuse_key(reader, json_member(value, "rtt"),
-                          "expected \"latency\" or \"rtt\", got both");
-    return bind_object(reader, value, bindings, countof(bindings));
+    if (bind_object(reader, value, bindings, countof(bindings)))
+        return true;
+    /* The latency may be half read. */
+    distribution_close(&rule->class.latency);
+    rule->class.latency = (struct distribution){0};
+    return false;
 }
 
 enum { CLASSES_MAX = 20000 };
@@ -262,11 +266,12 @@ static bool make_link(struct reader *reader, const cJSON *value, struct making *
     making->first = count;
     making->made = make_room(making->made, &making->made_room, count, sizeof *making->made);
     memset(making->made, 0, count * sizeof *making->made);
-    if (ok && !apply_rule(making) && !is_inside_zone(value))
+    if (nodes_are_read(reader) && is_read(reader, value, "from to") && !apply_rule(making) &&
+        !is_inside_zone(value))
         ok = refuse_value(
             reader, value,
             "a link needs two different nodes, but \"from\" and \"to\" are the same node");
-    if (ok && making->scenario->class_count > CLASSES_MAX)
+    if (making->scenario->class_count > CLASSES_MAX)
         ok = refuse_value(reader, value,
                           "these links overlap to form more than %d combinations of settings",
                           CLASSES_MAX);
@@ -277,8 +282,13 @@ static bool make_link(struct reader *reader, const cJSON *value, struct making *
 static bool make_links(struct reader *reader, const cJSON *links, struct making *making)
 {
     bool ok = true;
-    for (const cJSON *link = links ? links->child : NULL; link && ok; link = link->next)
-        ok = make_link(reader, link, making);
+    const struct field *outer = reader->example;
+    reader->example = field_find(network_fields, "links");
+    for (const cJSON *link = links ? links->child : NULL;
+         link && reads_on(reader, ok) && making->scenario->class_count <= CLASSES_MAX;
+         link = link->next)
+        ok &= make_link(reader, link, making);
+    reader->example = outer;
     free(making->made);
     return ok;
 }
@@ -298,15 +308,14 @@ bool read_network(struct reader *reader, const cJSON *value, void *member)
     struct making making = {.scenario = reader->scenario};
     reader->scenario->buffer_bytes = BUFFER_DEFAULT_BYTES;
     bool ok = read_rule(reader, value, network_fields, &rule);
-    if (ok) {
-        if (!rule.latency_given && !rule.rtt_given)
-            rule.class.latency.a = LATENCY_DEFAULT_NS;
-        struct link_class class = rule.class;
-        class.latency = copy_law(&rule.class.latency);
-        add_class(&making, class);
-    }
+    if (!rule.latency_given && !rule.rtt_given)
+        rule.class.latency.a = LATENCY_DEFAULT_NS;
+    struct link_class class = rule.class;
+    class.latency = copy_law(&rule.class.latency);
+    add_class(&making, class);
     distribution_close(&rule.class.latency);
-    return ok && make_links(reader, json_member(value, "links"), &making);
+    return reads_on(reader, ok) && is_read(reader, value, "links") &&
+           make_links(reader, json_member(value, "links"), &making) && ok;
 }
 
 void network_default(struct scenario *scenario)

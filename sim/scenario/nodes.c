@@ -54,19 +54,21 @@ static void make_nodes(struct scenario *scenario, uint32_t count)
         allocate((size_t)(count + 1) * (count + 1), sizeof *scenario->link_classes);
 }
 
-static bool name_nodes(struct reader *reader, const cJSON *list)
+static bool name_node(struct reader *reader, const cJSON *name)
 {
     struct scenario *scenario = reader->scenario;
-    for (const cJSON *name = list->child; name; name = name->next) {
-        if (!cJSON_IsString(name))
-            return refuse_no_name(reader, name, "the name of a node");
-        if (!check_name(reader, name, name->valuestring))
-            return false;
-        if (scenario_node(scenario, name->valuestring))
-            return refuse_value(reader, name, "duplicate node name %s",
-                                text_shown(name->valuestring).text);
-        scenario->nodes[++scenario->node_count].name = copy_text(name->valuestring);
-    }
+    if (cJSON_IsObject(name))
+        return refuse_got(reader, name,
+                          "the name of a node, such as \"n1\" (its options go in "
+                          "cluster.overrides, its zone in cluster.zones)");
+    if (!cJSON_IsString(name))
+        return refuse_no_name(reader, name, "the name of a node");
+    if (!check_name(reader, name, name->valuestring))
+        return false;
+    if (scenario_node(scenario, name->valuestring))
+        return refuse_value(reader, name, "duplicate node name %s",
+                            text_shown(name->valuestring).text);
+    scenario->nodes[++scenario->node_count].name = copy_text(name->valuestring);
     return true;
 }
 
@@ -80,7 +82,10 @@ bool read_nodes(struct reader *reader, const cJSON *value, void *member)
         if (!bind_list(reader, value, RAFT_NODES_MAX, &listed))
             return false;
         make_nodes(scenario, listed);
-        return name_nodes(reader, value);
+        bool ok = true;
+        for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+            ok &= name_node(reader, name);
+        return ok;
     }
     uint64_t count;
     if (!bind_value(reader, &field, value, &count))
@@ -97,16 +102,21 @@ bool read_nodes(struct reader *reader, const cJSON *value, void *member)
 static bool read_zone(struct reader *reader, const cJSON *value, struct zone *zone, uint32_t number)
 {
     struct scenario *scenario = reader->scenario;
-    if (!check_name(reader, value, value->string) || !bind_nodes(reader, value, &zone->nodes))
+    struct raft_set nodes = {0};
+    bool named = check_name(reader, value, value->string);
+    bool ok = bind_nodes(reader, value, &nodes) && named;
+    zone->name = copy_text(value->string);
+    scenario->zone_count = number;
+    if (!ok)
         return false;
-    for (uint32_t id = raft_set_next(&zone->nodes, 0); id; id = raft_set_next(&zone->nodes, id)) {
+    for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id)) {
         if (scenario->nodes[id].zone)
             return refuse_value(reader, value, "node %s is already in zone \"%s\"",
                                 scenario->nodes[id].name,
                                 scenario->zones[scenario->nodes[id].zone - 1].name);
         scenario->nodes[id].zone = number;
     }
-    zone->name = copy_text(value->string);
+    zone->nodes = nodes;
     return true;
 }
 
@@ -118,7 +128,8 @@ static bool read_zone_names(struct reader *reader, const cJSON *list)
     if (!bind_list(reader, list, RAFT_NODES_MAX, &count))
         return false;
     if (count > scenario->node_count)
-        return refuse_value(reader, list, "%u zones need at least %u nodes, but the cluster has %u",
+        return nodes_are_read(reader) &&
+               refuse_value(reader, list, "%u zones need at least %u nodes, but the cluster has %u",
                             count, count, scenario->node_count);
     scenario->zones = allocate(count, sizeof *scenario->zones);
     for (const cJSON *name = list->child; name; name = name->next) {
@@ -149,13 +160,12 @@ bool read_zones(struct reader *reader, const cJSON *value, void *member)
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "a list of names, or an object {name: nodes}");
     scenario->zones = allocate((size_t)cJSON_GetArraySize(value), sizeof *scenario->zones);
-    for (const cJSON *zone = value->child; zone; zone = zone->next) {
-        uint32_t number = scenario->zone_count + 1;
-        if (!read_zone(reader, zone, &scenario->zones[number - 1], number))
-            return false;
-        scenario->zone_count = number;
-    }
-    return true;
+    bool ok = true;
+    for (const cJSON *zone = value->child;
+         zone && reads_on(reader, ok) && scenario->zone_count <= RAFT_NODES_MAX; zone = zone->next)
+        ok &= read_zone(reader, zone, &scenario->zones[scenario->zone_count],
+                        scenario->zone_count + 1);
+    return ok;
 }
 
 /* ---- members ---- */
@@ -168,6 +178,14 @@ static bool read_set(struct reader *reader, const cJSON *value, struct raft_set 
     uint64_t count;
     if (!json_number(value))
         return bind_nodes(reader, value, set);
+    if (!nodes_are_read(reader))
+        return false;
+    int64_t given;
+    if (whole_parse(json_number(value), &given) && given > reader->scenario->node_count)
+        return refuse_value(reader, value,
+                            "expected a whole number from 1 to %u, got %s; cluster.nodes counts "
+                            "the nodes of all roles together",
+                            reader->scenario->node_count, json_shown(value).text);
     if (!bind_value(reader, &field, value, &count))
         return false;
     for (uint32_t id = 1; id <= count; id++)
@@ -228,7 +246,9 @@ bool read_learners(struct reader *reader, const cJSON *value, void *member)
     struct scenario *scenario = reader->scenario;
     struct raft_members *members = &scenario->members;
     if (json_number(value))
-        return count_learners(reader, value);
+        return nodes_are_read(reader) &&
+               is_read(reader, NULL, "cluster.voters cluster.controllers") &&
+               count_learners(reader, value);
     if (cJSON_IsArray(value) && !value->child)
         return true;
     if (!bind_nodes(reader, value, &members->learners))

@@ -31,13 +31,14 @@ static bool read_names(struct reader *reader, const cJSON *value, void *member)
     struct given_names *names = member;
     const cJSON *name = cJSON_IsArray(value) ? value->child : value;
     names->items = allocate((size_t)cJSON_GetArraySize(value) + 1, sizeof *names->items);
-    for (; name; name = cJSON_IsArray(value) ? name->next : NULL) {
-        struct given_name *given = &names->items[names->count++];
+    bool ok = true;
+    for (; name && reads_on(reader, ok); name = cJSON_IsArray(value) ? name->next : NULL) {
+        struct given_name *given = &names->items[names->count];
         json_place(reader->json, name, false, &given->place);
-        if (!bind_text(reader, name, &given->name))
-            return false;
+        ok &= bind_text(reader, name, &given->name);
+        names->count += given->name != NULL;
     }
-    return true;
+    return ok;
 }
 
 static void close_names(struct given_names *names)
@@ -91,9 +92,11 @@ const struct field scenario_fields[] = {
      AT(max_events),
      .help = "stops the run as undecided after this many events (same as --max-events); default: "
              "0, which stops only runs that make no progress"},
-    {PART("cluster", read_cluster, "cluster", "the nodes and their settings"), .required = true},
-    {PART("network", read_network, "network", "transport, latency, loss and bandwidth")},
-    {PART("disk", read_disk, "disk", "disk write latency")},
+    {PART("cluster", read_cluster, "cluster", "the nodes and their settings"),
+     .example = "{\"nodes\": 3, \"raft\": {\"preset\": \"etcd\"}}", .required = true},
+    {PART("network", read_network, "network", "transport, latency, loss and bandwidth"),
+     .example = "{\"latency\": \"5ms\", \"loss\": \"1%\"}"},
+    {PART("disk", read_disk, "disk", "disk write latency"), .example = "{\"fsync\": \"2ms\"}"},
     {.name = "invented_delays",
      .kind = FIELD_BOOL,
      AT(invented_delays),
@@ -102,23 +105,32 @@ const struct field scenario_fields[] = {
     {PART("measured", read_measured, "measured",
           "leader changes counted in a real cluster; `run` and `sweep` print their rate next to "
           "the simulated rate"),
+     .example = "{\"leader_changes\": 4, \"over\": \"24h\"}",
      .given = offsetof(struct scenario, measured.given)},
-    {PART("clock", read_clock, "clocks", "clock drift and offset per node")},
-    {PART("topics", read_topics, "topics", "the topics that brokers store")},
-    {PART("elector", read_elector, "elector", "how partition leaders are chosen")},
+    {PART("clock", read_clock, "clocks", "clock drift and offset per node"),
+     .example = "{\"n1\": {\"drift_ppm\": 500, \"offset\": \"50ms\"}}"},
+    {PART("topics", read_topics, "topics", "the topics that brokers store"),
+     .example = "[{\"name\": \"orders\", \"partitions\": 6, \"replication_factor\": 3}]"},
+    {PART("elector", read_elector, "elector", "how partition leaders are chosen"),
+     .example = "{\"timeout\": \"9s\"}"},
     {PART("clients", read_clients, "clients",
-          "clients that propose commands, read, or produce or consume records")},
-    {PART("timeline", read_timeline, "timeline", "faults and operations that happen once")},
-    {PART("chaos", read_chaos, "chaos", "faults and operations that repeat")},
+          "clients that propose commands, read, or produce or consume records"),
+     .example = "[{\"propose\": {\"every\": \"10ms\"}}, {\"read\": {\"every\": \"100ms\"}}]"},
+    {PART("timeline", read_timeline, "timeline", "faults and operations that happen once"),
+     .example = "[{\"at\": \"5s\", \"do\": \"crash\", \"node\": \"leader\", \"for\": \"2s\"}]"},
+    {PART("chaos", read_chaos, "chaos", "faults and operations that repeat"),
+     .example = "[{\"every\": \"10s\", \"do\": \"crash\", \"node\": \"random\", \"for\": \"2s\"}]"},
     {PART("until", read_until, "until",
           "ends the run early, at a given record, after the \"failover\", or once the cluster has "
           "\"recovered\"")},
-    {PART("windows", read_windows, "windows", "named time ranges for use in \"expect\"")},
+    {PART("windows", read_windows, "windows", "named time ranges for use in \"expect\""),
+     .example = "{\"late\": [\"10s\", \"20s\"]}"},
     {PART(OBJECTIVES_KEY, read_objectives, "objectives",
           "what you require of the cluster over all runs, such as {\"client.wait_ms.p99\": \"<= "
           "5s\"}"),
-     AT(objectives)},
-    {PART("expect", read_expect, "expect", "checks that each run must pass"), AT(expect)},
+     .example = "{\"client.wait_ms.p99\": \"<= 5s\"}", AT(objectives)},
+    {PART("expect", read_expect, "expect", "checks that each run must pass"),
+     .example = "{\"safety\": \"holds\", \"leader_changes\": \"<= 1\"}", AT(expect)},
     {PART("continue_after", read_names, "safety_rules",
           "safety rules whose violation does not stop the run, so that you can see the "
           "consequences. until-loss selects all rules except those that detect data loss"),
@@ -133,8 +145,8 @@ const struct field scenario_fields[] = {
      .kind = FIELD_BOOL,
      AT(strict),
      .help = "fails the run on any unexpected harm (same as --strict); default: false"},
-    {PART("sweep", read_sweep, "sweep",
-          "the seeds to sweep, and checks on their combined results")},
+    {PART("sweep", read_sweep, "sweep", "the seeds to sweep, and checks on their combined results"),
+     .example = "{\"seeds\": \"1..100\"}"},
     {0},
 };
 
@@ -277,16 +289,26 @@ static char *portable_text(const cJSON *root)
 
 static bool bind_scenario(struct scenario *scenario, struct json *json, struct error *error)
 {
-    struct reader reader = {json, scenario, error};
+    struct reader reader = {
+        .json = json, .scenario = scenario, .error = error, .errors = &scenario->errors};
     offsets_topic_complete(json);
     scenario->seed = 1;
     scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
-    if (!bind_fields(&reader, json->root, scenario_fields, scenario) ||
-        !check_backends(&reader, json_member(json->root, "cluster")) || !check_elector(&reader) ||
-        !choose_protocol(&reader, json_member(json->root, "cluster")))
+    bool ok = bind_fields(&reader, json->root, scenario_fields, scenario);
+    const cJSON *cluster = json_member(json->root, "cluster");
+    bool has_cluster =
+        cluster && is_read(&reader, NULL, "cluster") && check_backends(&reader, cluster);
+    bool has_items = is_read(&reader, NULL, "timeline chaos");
+    ok &= is_read(&reader, NULL, "elector") && check_elector(&reader);
+    ok &= has_cluster && has_items && choose_protocol(&reader, cluster);
+    if (scenario->errors.count) {
+        if (has_cluster && has_items && is_read(&reader, NULL, "topics elector"))
+            lay_out(&reader);
         return false;
-    complete_times(&reader, json_member(json->root, "cluster"));
+    }
+    must(ok); /* only an earlier error makes a check fail without a message */
+    complete_times(&reader, cluster);
     if (scenario->strict)
         expect_no_harm(&reader, json_member(json->root, STRICT_KEY));
     complete(scenario);
@@ -408,6 +430,7 @@ void scenario_close(struct scenario *scenario)
     items_close(scenario);
     close_rest(scenario);
     measurements_close(scenario);
+    error_list_close(&scenario->errors);
     free(scenario->text);
     free(scenario->file);
     free(scenario->name);

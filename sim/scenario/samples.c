@@ -173,7 +173,7 @@ static size_t embed(struct json *json, cJSON *law, const cJSON *name)
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
     struct text text = {0}, remark = {0};
     struct sample_file file = {0};
-    if (read_file(&(struct reader){json, NULL, &ignored}, name, &read, &file) &&
+    if (read_file(&(struct reader){.json = json, .error = &ignored}, name, &read, &file) &&
         distribution_prepare(&read, &ignored)) {
         for (size_t i = 0; i < read.count; i++)
             text_add(&text, "%s%s", i ? "," : "", duration_write(read.samples[i]).text);
@@ -203,7 +203,7 @@ static bool embed_below(struct json *json, cJSON *value, size_t *size, struct er
         *size += embed(json, value, file);
         return *size <= EMBEDDED_SIZE_MAX ||
                refuse_value(
-                   &(struct reader){json, NULL, error}, value,
+                   &(struct reader){.json = json, .error = error}, value,
                    "the scenario and its samples exceed %d MiB; use fewer samples, or a histogram",
                    EMBEDDED_SIZE_MAX >> 20);
     }

@@ -29,6 +29,14 @@ bool refuse_at(struct error *error, const struct scenario *scenario, const struc
     return false;
 }
 
+void scenario_errors(const struct scenario *scenario, const struct error *error, struct text *lines)
+{
+    if (scenario->errors.count)
+        error_list_write(&scenario->errors, scenario->file, lines);
+    else
+        text_add(lines, "%s\n", error->text);
+}
+
 uint64_t round_trip_ns(const struct scenario *scenario, uint32_t a, uint32_t b)
 {
     size_t width = scenario->node_count + 1;

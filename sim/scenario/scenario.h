@@ -6,7 +6,7 @@
 #include "raft/raft.h"
 #include "sim/base/base.h"
 #include "sim/base/distribution.h"
-#include "sim/base/place.h"
+#include "sim/base/error_list.h"
 #include "sim/record.h"
 #include "sim/scenario/action.h"
 #include "sim/scenario/connections.h"
@@ -279,6 +279,7 @@ struct scenario {
     uint32_t window_count;
     struct window *windows;
     struct expectations expect, sweep_expect, objectives;
+    struct error_list errors; /* of one that is refused: all its errors */
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
     struct ignored_options ignored;
     struct given_names continue_after, accept, expected_harms;
@@ -324,8 +325,8 @@ struct settings {
 };
 
 /* Reads a plan from a file, given by path or by name (see find.h); settings: NULL for none. False:
- * `error` says file, line:column, path and what was expected. The caller closes the scenario,
- * whatever came of it. */
+ * `error` has the first error that was found, and scenario_errors has all. The caller closes the
+ * scenario, whatever came of it. */
 bool scenario_read(struct scenario *scenario, const char *file, const struct settings *settings,
                    struct error *error);
 /* The same from text; `file` is only the name used in messages, and where samples are found. */
@@ -335,6 +336,9 @@ bool scenario_parse(struct scenario *scenario, const char *file, const char *tex
  * A refusal has no line. */
 bool scenario_build(struct scenario *scenario, const char *file, const struct cJSON *tree,
                     struct error *error);
+/* Adds a line for each error in the scenario; if it has none, one line with `error`. */
+void scenario_errors(const struct scenario *scenario, const struct error *error,
+                     struct text *lines);
 /* Frees all of it, also after a refusal; {0} is what is left. */
 void scenario_close(struct scenario *scenario);
 

@@ -102,10 +102,9 @@ static bool check_topic(const struct reader *reader, const cJSON *value, const s
 {
     const struct scenario *scenario = reader->scenario;
     uint32_t before = scenario->layout.partition_count;
-    if (!check_topic_name(reader, json_member(value, "name"), topic->name))
-        return false;
-    uint32_t brokers = raft_set_count(&scenario->brokers);
-    if (topic->replication_factor > brokers && strcmp(topic->name, OFFSETS_TOPIC) == 0)
+    uint32_t brokers = members_are_read(reader) ? raft_set_count(&scenario->brokers) : UINT32_MAX;
+    if (topic->replication_factor > brokers && topic->name &&
+        strcmp(topic->name, OFFSETS_TOPIC) == 0)
         return refuse_value(
             reader, json_member(value, "replication_factor"),
             "Kafka cannot create " OFFSETS_TOPIC " with %u replicas on %s, so no group could read; "
@@ -144,7 +143,10 @@ static bool read_topic(struct reader *reader, const cJSON *value)
 {
     uint32_t brokers = raft_set_count(&reader->scenario->brokers);
     struct topic topic = {.replication_factor = brokers < 3 ? brokers : 3, .min_insync = 1};
-    if (bind_fields(reader, value, topic_fields, &topic) && check_topic(reader, value, &topic)) {
+    bool ok = bind_fields(reader, value, topic_fields, &topic);
+    ok &= topic.name && check_topic_name(reader, json_member(value, "name"), topic.name);
+    /* A count that was refused has kept its default. */
+    if (check_topic(reader, value, &topic) && ok) {
         keep_topic(reader->scenario, &topic);
         return true;
     }
@@ -161,10 +163,10 @@ bool read_topics(struct reader *reader, const cJSON *value, void *member)
         return false;
     scenario->topics = allocate(count, sizeof *scenario->topics);
     scenario->topic_names = allocate(count, sizeof *scenario->topic_names);
-    for (const cJSON *topic = value->child; topic; topic = topic->next)
-        if (!read_topic(reader, topic))
-            return false;
-    return true;
+    bool ok = true;
+    for (const cJSON *topic = value->child; topic && reads_on(reader, ok); topic = topic->next)
+        ok &= read_topic(reader, topic);
+    return ok;
 }
 
 void topics_close(struct scenario *scenario)
@@ -319,11 +321,12 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
-    if (!scenario->layout.partition_count)
-        return refuse_key(reader, value,
-                          "\"elector\" requires \"topics\", because it elects partition leaders");
+    bool ok = scenario->layout.partition_count ||
+              (topics_are_read(reader) &&
+               refuse_key(reader, value,
+                          "\"elector\" requires \"topics\", because it elects partition leaders"));
     elector_default(scenario);
-    if (!bind_fields(reader, value, elector_fields, scenario))
+    if (!bind_fields(reader, value, elector_fields, scenario) || !ok)
         return false;
     if (scenario->elector->build && scenario->elector_options.elr)
         return refuse_value(

@@ -20,7 +20,7 @@ static void change(const char *setting, const char *text, size_t size)
     struct json json;
     struct error error = {""};
     struct scenario scenario = {.seed = 1};
-    struct reader reader = {&json, &scenario, &error};
+    struct reader reader = {.json = &json, .scenario = &scenario, .error = &error};
     const struct settings settings = {1, &setting};
     if (!json_open(&json, "fuzz.json", text, size, &error) ||
         !settings_apply(&json, &settings, &error) ||

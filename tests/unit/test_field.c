@@ -315,7 +315,7 @@ static bool bind_thing(const char *plan, struct thing *thing, struct error *erro
 {
     struct json json;
     struct scenario nothing = {0};
-    struct reader reader = {&json, &nothing, error};
+    struct reader reader = {.json = &json, .scenario = &nothing, .error = error};
     char *text = quoted(plan);
     *thing = (struct thing){.name = NULL};
     bool ok = json_open(&json, "x.json", text, strlen(text), error) &&

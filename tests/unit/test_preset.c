@@ -13,7 +13,7 @@ static bool options_with(const char *preset, const char *changes, struct node_op
 {
     struct option_changes bound = {0};
     struct json json;
-    struct reader reader = {&json, NULL, error};
+    struct reader reader = {.json = &json, .error = error};
     *options = (struct node_options){.burst = false};
     preset_changes(preset_find(preset), &bound);
     options_apply(options, &bound);

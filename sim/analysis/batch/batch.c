@@ -17,9 +17,11 @@ static bool changes_until(const struct settings *changes)
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error)
 {
-    if (!text)
-        return scenario_read(variant, file, changes, error) && expectations_check(variant, error) &&
+    if (!text) {
+        bool read = scenario_read(variant, file, changes, error);
+        return expectations_check(variant, error) && read &&
                (changes_until(changes) || objectives_check_measured(variant, error));
+    }
     struct json json;
     *variant = (struct scenario){0};
     bool ok = json_open(&json, file, text, strlen(text), error) &&

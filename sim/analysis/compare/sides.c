@@ -133,6 +133,14 @@ static bool is_in_ms(const struct parameter *axis, const char *preset)
     return is_time_setting(preset, axis->path) || ends_with(axis->path, ".ms");
 }
 
+const struct scenario *sides_refused(const struct compare_report *report)
+{
+    for (uint32_t side = 0; report->variants && side < report->side_count; side++)
+        if (report->variants[side].scenario.errors.count)
+            return &report->variants[side].scenario;
+    return NULL;
+}
+
 bool sides_read(struct compare_report *report, const struct sides_request *request,
                 struct error *error)
 {

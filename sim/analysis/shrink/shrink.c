@@ -91,9 +91,9 @@ static bool check_plan(struct shrink *shrink, const struct settings *settings,
                        struct shrink_aim aim, struct error *error)
 {
     struct scenario *scenario = &shrink->given;
-    bool ok = (aim.text ? scenario_parse(scenario, shrink->file, aim.text, strlen(aim.text), error)
-                        : scenario_read(scenario, shrink->file, settings, error)) &&
-              expectations_check(scenario, error);
+    bool ok = aim.text ? scenario_parse(scenario, shrink->file, aim.text, strlen(aim.text), error)
+                       : scenario_read(scenario, shrink->file, settings, error);
+    ok &= expectations_check(scenario, error);
     if (ok) {
         const struct raft_backend *backend = &scenario->nodes[1].backend;
         shrink->seed = aim.seed ? *aim.seed : scenario->seed;

@@ -113,6 +113,10 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
     if (!variant_read(scenario, path, NULL, suite->settings, &error) ||
         !deployed_check_found(scenario, &error)) {
         bool skips = may_skip && scenario->unsupported[0];
+        struct text errors = {0};
+        if (!skips)
+            scenario_errors(scenario, &error, &errors);
+        one->errors = errors.data;
         set_aside(one, path, skips ? SUITE_SKIPPED : SUITE_REFUSED,
                   skips ? scenario->unsupported : error.text);
         return;

@@ -451,6 +451,7 @@ static void close_case(struct suite_case *one)
         free(one->harm[id].words);
     free(one->failures);
     free(one->refusal);
+    free(one->errors);
     text_close(&one->qualified);
     text_close(&one->veto);
     text_close(&one->change_words);

@@ -298,7 +298,9 @@ void suite_detail(const struct suite *suite, const struct suite_case *one, struc
         add_harms(suite, one, text);
     if (one->veto.count)
         add_veto(one, text);
-    if (one->refusal && !one->left_out)
+    for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
+        text_add(text, "    %.*s\n", (int)strcspn(line, "\n"), line);
+    if (one->refusal && !one->left_out && !one->errors)
         text_add(text, "    %s\n", one->refusal);
     for (uint32_t i = 0; i < one->failure_count; i++) {
         const struct suite_failure *failure = &one->failures[i];

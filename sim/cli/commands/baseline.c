@@ -122,7 +122,7 @@ static const char *broken_words(const struct runs *runs, enum verdict verdict)
 
 static int refused(const struct job *job, int status)
 {
-    fprintf(stderr, "%s\n", job->error.text);
+    print_errors(&job->scenario, &job->error);
     return status;
 }
 

@@ -452,7 +452,7 @@ static int repeat_scenario(const char *file, const struct settings *settings, ui
     struct error error;
     uint64_t events = 0;
     if (!scenario_read(&scenario, file, settings, &error)) {
-        fprintf(stderr, "%s\n", error.text);
+        print_errors(&scenario, &error);
         scenario_close(&scenario);
         return STATUS_USAGE;
     }

@@ -182,7 +182,9 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
         struct seeds_flag seeds = seeds_of(given, report);
         good = runs_can_hold(seeds.first, seeds.last, &error);
     }
-    if (!good)
+    if (!good && sides_refused(report))
+        print_errors(sides_refused(report), &error);
+    else if (!good)
         fprintf(stderr, "%s%s\n", planned ? "" : "raftsim compare: ", error.text);
     return good;
 }

@@ -358,7 +358,7 @@ static int command(int argc, char **argv)
     if (ok)
         status = search(explore, &given, file ? json.root : NULL, &report);
     else
-        fprintf(stderr, "%s\n", error.text);
+        print_errors(&scenario, &error);
     json_close(&json);
     scenario_close(&scenario);
     explore_free(explore);

@@ -403,6 +403,14 @@ static bool check_metrics(const struct settings_flag *names, const struct scenar
     return true;
 }
 
+/* Prints the errors before their scenario is closed, and clears `error` so that it is not repeated.
+ */
+static void print_refusal(const struct scenario *scenario, struct error *error)
+{
+    print_errors(scenario, error);
+    error->text[0] = '\0';
+}
+
 static int work_matrix(struct request *request, struct error *error)
 {
     const struct report_flags *given = request->given;
@@ -429,6 +437,8 @@ static int work_matrix(struct request *request, struct error *error)
         status = check_folder(request, base->file);
     if (status == STATUS_HELD)
         status = write_matrix(request, &report);
+    if (sides_refused(&report))
+        print_refusal(sides_refused(&report), error);
     sides_close(&report);
     return status;
 }
@@ -447,6 +457,8 @@ static int command(int argc, char **argv)
     request->given = &given;
     request->cache.folder = &request->folder;
     int status = (given.matrix.settings.count ? work_matrix : work)(request, &error);
+    if (request->study.own.scenario.errors.count)
+        print_refusal(&request->study.own.scenario, &error);
     status = close_request(request, status, &error);
     if (error.text[0])
         fprintf(stderr, "%s\n", error.text);

@@ -328,7 +328,7 @@ static int command(int argc, char **argv)
     if (shrink_open(&shrink, argv[operands], &given.settings.settings, aim, &error))
         status = work(&shrink, argv[0], &given);
     else
-        fprintf(stderr, "%s\n", error.text);
+        print_errors(&shrink.given, &error);
     shrink_close(&shrink);
     return status;
 }

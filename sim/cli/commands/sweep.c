@@ -187,7 +187,7 @@ static int command(int argc, char **argv)
     if (variant_read(&scenario, argv[operands], NULL, &given.settings.settings, &error))
         status = sweep_scenario(argv[0], &scenario, &given, &error);
     if (error.text[0])
-        fprintf(stderr, "%s\n", error.text);
+        print_errors(&scenario, &error);
     scenario_close(&scenario);
     return status;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/statistics.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
@@ -140,6 +141,34 @@ static bool limits_best_runs(const struct expectation *objective, const struct m
            (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
 }
 
+static void try_name(void *nearest, const char *name, const struct metric_ref *ref)
+{
+    (void)ref;
+    suggest_try(nearest, name);
+}
+
+/* "failover[kill].total_ms" is nearer to many metrics than to the one with "crash". */
+static bool check_cause(const struct scenario *scenario, const struct expectation *expectation,
+                        struct error *error)
+{
+    static const char prefix[] = "failover[";
+    char cause[SUGGEST_MAX];
+    struct suggestion nearest = {.word = cause, .by_words = true};
+    if (!starts_with(expectation->metric, prefix))
+        return true;
+    const char *rest = expectation->metric + strlen(prefix);
+    snprintf(cause, sizeof cause, "%.*s", (int)strcspn(rest, "]"), rest);
+    for (enum cause id = 0; id < CAUSE_COUNT; id++) {
+        if (strcmp(cause_name(id), cause) == 0)
+            return true;
+        suggest_try(&nearest, cause_name(id));
+    }
+    return refuse_at(error, scenario, &expectation->place,
+                     "unknown cause \"%s\" (see raftsim list causes)%s", cause,
+                     suggest_nearest(&nearest) ? suggest_hint(&nearest).text
+                                               : "; for all causes, write failover.total_ms");
+}
+
 static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
                          bool is_objective, struct error *error)
 {
@@ -147,6 +176,8 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
     struct suggestion nearest;
     const char *statistic;
     if (!expectation_resolve(expectation, &ref, &statistic)) {
+        if (!check_cause(scenario, expectation, error))
+            return false;
         /* What looks like a statistic may be part of the name, as in "leaders.count". */
         char name[128];
         snprintf(name, sizeof name, "%s", expectation->metric);
@@ -157,8 +188,16 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
             snprintf(name, sizeof name, "%s.%s", expectation->metric, statistic);
             metric_resolve(name, &ref, &nearest);
         }
-        return refuse_at(error, scenario, &expectation->place, "unknown metric \"%s\"%s", name,
-                         suggest_hint(&nearest).text);
+        if (!suggest_nearest(&nearest)) {
+            nearest = (struct suggestion){.word = name, .by_words = true};
+            metric_names(try_name, &nearest);
+        }
+        return refuse_at(error, scenario, &expectation->place,
+                         "unknown metric \"%s\" (see raftsim list metrics)%s", name,
+                         suggest_nearest(&nearest)
+                             ? suggest_hint(&nearest).text
+                             : "; common ones are failover_ms, leader_changes, terms.begun, "
+                               "availability, data.lost and client.wait_ms");
     }
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,
@@ -209,18 +248,6 @@ static bool check_word(const struct scenario *scenario, const struct expectation
            check_rule(scenario, &expectation->place, rule, error);
 }
 
-static bool check_all(const struct scenario *scenario, const struct expectations *expectations,
-                      struct error *error)
-{
-    for (uint32_t i = 0; i < expectations->count; i++) {
-        const struct expectation *expectation = &expectations->items[i];
-        if (!(expectation->word ? check_word(scenario, expectation, error)
-                                : check_metric(scenario, expectation, false, error)))
-            return false;
-    }
-    return true;
-}
-
 static bool is_of_one_run(const struct expectation *expectation)
 {
     struct metric_ref ref;
@@ -231,25 +258,21 @@ static bool is_of_one_run(const struct expectation *expectation)
 
 /* What one run breaks, and must break, another may not: that is expected of each. Runs have no
  * order, so nothing is the first of them. */
-static bool check_sweep(const struct scenario *scenario, const struct expectations *checks,
+static bool check_sweep(const struct scenario *scenario, const struct expectation *expectation,
                         struct error *error)
 {
-    for (uint32_t i = 0; i < checks->count; i++) {
-        const struct expectation *expectation = &checks->items[i];
-        if (is_of_one_run(expectation))
-            return refuse_at(error, scenario, &expectation->place,
-                             "expected a statistic of all runs, such as min, max, mean or p99; "
-                             "\"first\" and \"last\" belong in the top-level \"expect\"");
-        if (strcmp(expectation->text, "linearizable") == 0)
-            return refuse_at(
-                error, scenario, &expectation->place,
-                "linearizability is checked per run; move it to the top-level \"expect\"");
-        if (expectation->word && strcmp(expectation->word, "holds") != 0)
-            return refuse_at(error, scenario, &expectation->place,
-                             "a sweep can only expect \"holds\", got \"%s\"; put a violation that "
-                             "every run must have in the top-level \"expect\"",
-                             expectation->word);
-    }
+    if (is_of_one_run(expectation))
+        return refuse_at(error, scenario, &expectation->place,
+                         "expected a statistic of all runs, such as min, max, mean or p99; "
+                         "\"first\" and \"last\" belong in the top-level \"expect\"");
+    if (strcmp(expectation->text, "linearizable") == 0)
+        return refuse_at(error, scenario, &expectation->place,
+                         "linearizability is checked per run; move it to the top-level \"expect\"");
+    if (expectation->word && strcmp(expectation->word, "holds") != 0)
+        return refuse_at(error, scenario, &expectation->place,
+                         "a sweep can only expect \"holds\", got \"%s\"; put a violation that "
+                         "every run must have in the top-level \"expect\"",
+                         expectation->word);
     return true;
 }
 
@@ -279,33 +302,44 @@ static bool check_harm(const struct scenario *scenario, const struct given_name 
                      suggest_hint(&nearest).text);
 }
 
-bool expectations_check(const struct scenario *scenario, struct error *error)
+static bool check_name(const struct scenario *scenario, const struct given_names *list,
+                       const struct given_name *given, struct error *error)
 {
-    for (uint32_t i = 0; i < scenario->expected_harms.count; i++)
-        if (!check_harm(scenario, &scenario->expected_harms.items[i], error))
-            return false;
-    for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
-        const struct given_name *rule = &scenario->continue_after.items[i];
-        if (strcmp(rule->name, UNTIL_LOSS) != 0 &&
-            !check_rule(scenario, &rule->place, rule->name, error))
-            return false;
-    }
-    for (uint32_t i = 0; i < scenario->accept.count; i++) {
-        const struct given_name *rule = &scenario->accept.items[i];
-        if (strcmp(rule->name, LIBRARY_FAILED) == 0)
-            return refuse_at(error, scenario, &rule->place,
-                             "cannot accept %s, because a run cannot continue after it",
-                             rule->name);
-        if (!check_rule(scenario, &rule->place, rule->name, error))
-            return false;
-    }
-    for (uint32_t i = 0; i < scenario->objectives.count; i++) {
-        const struct expectation *objective = &scenario->objectives.items[i];
-        if (!objective_is_needless(objective) && !check_metric(scenario, objective, true, error))
-            return false;
-    }
-    return check_all(scenario, &scenario->expect, error) &&
-           check_all(scenario, &scenario->sweep_expect, error) &&
-           check_sweep(scenario, &scenario->sweep_expect, error) &&
-           check_sweep(scenario, &scenario->objectives, error);
+    if (list == &scenario->expected_harms)
+        return check_harm(scenario, given, error);
+    if (list == &scenario->continue_after && strcmp(given->name, UNTIL_LOSS) == 0)
+        return true;
+    if (list == &scenario->accept && strcmp(given->name, LIBRARY_FAILED) == 0)
+        return refuse_at(error, scenario, &given->place,
+                         "cannot accept %s, because a run cannot continue after it", given->name);
+    return check_rule(scenario, &given->place, given->name, error);
+}
+
+static bool check_expectation(const struct scenario *scenario, const struct expectations *list,
+                              const struct expectation *expectation, struct error *error)
+{
+    bool is_objective = list == &scenario->objectives;
+    bool ok = expectation->word ? check_word(scenario, expectation, error)
+                                : (is_objective && objective_is_needless(expectation)) ||
+                                      check_metric(scenario, expectation, is_objective, error);
+    return ok && (list == &scenario->expect || check_sweep(scenario, expectation, error));
+}
+
+bool expectations_check(struct scenario *scenario, struct error *error)
+{
+    const struct given_names *names[] = {&scenario->expected_harms, &scenario->continue_after,
+                                         &scenario->accept};
+    const struct expectations *lists[] = {&scenario->objectives, &scenario->expect,
+                                          &scenario->sweep_expect};
+    struct error_list *errors = &scenario->errors;
+    struct error one;
+    for (size_t k = 0; k < countof(names); k++)
+        for (uint32_t i = 0; i < names[k]->count && errors->count < ERRORS_MAX; i++)
+            if (!check_name(scenario, names[k], &names[k]->items[i], &one))
+                error_list_add(errors, &names[k]->items[i].place, &one, error);
+    for (size_t k = 0; k < countof(lists); k++)
+        for (uint32_t i = 0; i < lists[k]->count && errors->count < ERRORS_MAX; i++)
+            if (!check_expectation(scenario, lists[k], &lists[k]->items[i], &one))
+                error_list_add(errors, &lists[k]->items[i].place, &one, error);
+    return errors->count == 0;
 }

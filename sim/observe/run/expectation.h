@@ -8,8 +8,8 @@
 #define BROKEN "broken:"
 
 /* Are the metrics, statistics and rules that the plan expects known, and do the units fit? Call
- * once after reading. */
-bool expectations_check(const struct scenario *scenario, struct error *error);
+ * once after reading, even if that failed: these errors are added to the scenario's. */
+bool expectations_check(struct scenario *scenario, struct error *error);
 /* Refuses an objective that runs which stop at their failover cannot measure. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error);
 /* What an expectation is about; `statistic` may become NULL: "term.last" is a metric's name. */

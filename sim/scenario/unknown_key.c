@@ -1,0 +1,247 @@
+/* What an unknown key was meant to be. If that is clear, the key is corrected in the tree: its
+ * value is then checked in the same round, and the correct key is not reported as missing. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/json_yaml.h"
+#include "sim/scenario/options.h"
+#include "sim/scenario/read.h"
+#include "sim/scenario/setting_names.h"
+
+/* Keys for things that a scenario expresses in another way. */
+static const struct {
+    const char *keys, *advice;
+} other_ways[] = {
+    {"jitter variance stddev min-latency max-latency",
+     "for a delay that varies, give a distribution as the value, such as {\"normal\": [\"20ms\", "
+     "\"5ms\"]} or {\"uniform\": [\"15ms\", \"25ms\"]}"},
+    {"clock-drift clock-skew clock-offset drift skew",
+     "clocks are set at the top level, as in \"clock\": {\"n3\": {\"drift_ppm\": 100000, "
+     "\"offset\": \"50ms\"}} (100000 is 10 % fast)"},
+    {"writes-per-second requests-per-second ops-per-second rate write-rate rps qps throughput",
+     "a client's rate is the time between its requests, as in \"clients\": [{\"propose\": "
+     "{\"every\": \"10ms\"}}]"},
+    {"producer producers consumer consumers",
+     "these are clients, as in \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
+     "\"10ms\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g1\"}}]"},
+    {"between link pair", "a link is written as \"from\": \"n1\", \"to\": \"n2\", \"both\": true"},
+    {"repeat repeats times repetitions",
+     "to repeat an action, put it in \"chaos\" with \"every\" and, to stop it, \"until\""},
+    {"zone rack region datacenter",
+     "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
+     "as \"zone:east\""},
+    {"kafka", "Kafka needs \"preset\": \"kafka\" in cluster.raft, and at the top level \"topics\": "
+              "[{\"name\": \"orders\", \"partitions\": 6}]"},
+};
+
+static const char *other_way(const char *key)
+{
+    for (size_t i = 0; i < countof(other_ways); i++)
+        if (is_word_of(key, other_ways[i].keys))
+            return other_ways[i].advice;
+    return NULL;
+}
+
+/* ---- keys of other parts ---- */
+
+/* The parts of which a scenario has one, so that a path without numbers leads there. */
+static const struct part {
+    const char *path;
+    struct keys keys;
+} parts[] = {
+    {"", {.tables = {scenario_fields}}},
+    {"cluster", {.tables = {cluster_fields}}},
+    {"cluster.raft", {.options = true}},
+    {"network", {.tables = {network_fields, rule_fields}}},
+    {"disk", {.tables = {disk_fields}}},
+    {"sweep", {.tables = {sweep_fields}}},
+    {"measured", {.tables = {measured_fields}}},
+    {"elector", {.tables = {elector_fields}}},
+    {"topics[0]", {.tables = {topic_fields}}},
+};
+
+/* The first part that has this key, or NULL. */
+static const struct part *part_with(const char *key)
+{
+    for (size_t i = 0; i < countof(parts); i++)
+        if (keys_have(&parts[i].keys, key))
+            return &parts[i];
+    return NULL;
+}
+
+static bool is_in_list(const struct json *json, const cJSON *value)
+{
+    while ((value = json_parent(json, value)))
+        if (cJSON_IsArray(value))
+            return true;
+    return false;
+}
+
+static void add_place(struct text *text, const struct part *part, const cJSON *value)
+{
+    if (!*part->path) {
+        text_add(text, " here; move it to the top level");
+        return;
+    }
+    text_add(text, " here; did you mean %s.%s", part->path, value->string);
+    /* --set raft.pre_vote=true made an object of one key: that key is what was meant. */
+    for (; cJSON_IsObject(value) && value->child && !value->child->next; value = value->child)
+        text_add(text, ".%s", value->child->string);
+    text_add(text, "?");
+}
+
+/* Returns false if the part is not in the file or has this key already. The value keeps its mark,
+ * and with it the path that the user wrote. */
+static bool move_key(const struct reader *reader, cJSON *value, const struct part *part)
+{
+    cJSON *from = json_parent(reader->json, value), *to = reader->json->root;
+    for (const char *path = part->path; to && *path; path += *path == '.')
+        to = json_step(to, &path);
+    if (!cJSON_IsObject(to) || !from || json_member(to, value->string) ||
+        json_member(from, value->string) != value || json_contains(reader->json, value, to))
+        return false;
+    must(cJSON_AddItemToArray(to, cJSON_DetachItemViaPointer(from, value)));
+    return true;
+}
+
+/* ---- keys of this object ---- */
+
+bool keys_have(const struct keys *keys, const char *name)
+{
+    if (field_find(keys->tables[0], name) || field_find(keys->tables[1], name))
+        return true;
+    for (size_t i = 0; keys->options && i < option_count(); i++)
+        if (strcmp(option_at(i)->name, name) == 0)
+            return true;
+    return keys->options && strcmp(name, "preset") == 0;
+}
+
+/* Of equally near keys, one that the object lacks wins. */
+static void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest)
+{
+    for (int present = 0; present < 2; present++)
+        for (size_t i = 0; i < BINDINGS_MAX; i++)
+            for (const struct field *field = keys->tables[i]; field && field->name; field++)
+                if (present || !json_member(object, field->name))
+                    suggest_try(nearest, field->name);
+    if (keys->options)
+        suggest_try(nearest, "preset");
+    for (size_t i = 0; keys->options && i < option_count(); i++)
+        suggest_try(nearest, option_at(i)->name);
+}
+
+static void add_keys(struct text *text, const struct reader *reader, const struct keys *keys)
+{
+    const char *before = "; expected one of ";
+    if (keys->options) {
+        text_add(text, " (see raftsim list options)");
+        return;
+    }
+    for (size_t i = 0; i < BINDINGS_MAX; i++)
+        for (const struct field *field = keys->tables[i]; field && field->name; field++) {
+            text_add(text, "%s%s", before, field->name);
+            before = ", ";
+        }
+    text_add(text, "%s", example_hint(reader).text);
+}
+
+/* The unknown key may stand for a required one, so both are one error. */
+static void add_missing(struct text *text, const cJSON *object, const struct keys *keys)
+{
+    for (size_t i = 0; i < BINDINGS_MAX; i++)
+        for (const struct field *field = keys->tables[i]; field && field->name; field++)
+            if (field->required && !json_member(object, field->name))
+                text_add(text, "; \"%s\" is required", field->name);
+}
+
+/* The nearest key, unless that is a poor guess: two edits turn a short word into any other, and a
+ * key that an item has already was not meant again. */
+static const char *likely_key(const struct reader *reader, const cJSON *object, const cJSON *value,
+                              const struct suggestion *suggestion)
+{
+    const char *nearest = suggest_nearest(suggestion);
+    if (!nearest || reader->json->marks[value->valueint].setting)
+        return nearest;
+    bool far = suggestion->distance > 1 && strlen(value->string) < 6 && !suggestion->part[0];
+    return far || (reader->action && json_member(object, nearest)) ? NULL : nearest;
+}
+
+/* The row of a client whose value takes this key, or NULL. */
+static const struct field *operation_with(const char *key)
+{
+    const char *name = field_find(propose_fields, key)   ? "propose"
+                       : field_find(produce_fields, key) ? "produce"
+                       : field_find(consume_fields, key) ? "consume"
+                       : field_find(read_fields, key)    ? "read"
+                                                         : "";
+    return field_find(client_fields, name);
+}
+
+static bool is_action_key(const char *key)
+{
+    for (size_t i = 0; i < action_count(); i++)
+        if (field_find(action_at(i)->fields, key))
+            return true;
+    return field_find(timeline_fields, key) != NULL;
+}
+
+/* Returns true if the key was corrected. */
+static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *value,
+                           const struct keys *keys)
+{
+    const char *key = value->string, *advice = other_way(key);
+    struct suggestion suggestion = {.word = key, .by_words = true};
+    struct text rest = {0};
+    suggest_keys(object, keys, &suggestion);
+    const char *nearest = likely_key(reader, object, value, &suggestion), *meant = NULL;
+    bool close = nearest && suggestion.distance <= 1;
+    /* In a list's entry, keys such as "name" and "latency" are about that entry. */
+    const struct part *part = is_in_list(reader->json, value) ? NULL : part_with(key),
+                      *moved = NULL;
+    const struct field *inner = keys->tables[0] == client_fields ? operation_with(key) : NULL;
+    /* A setting takes the same value as the nearest option only if that is a switch or has a unit.
+     */
+    bool setting = is_setting_name(key) &&
+                   !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
+    if (keys->open && !(close && !json_member(object, nearest) &&
+                        (suggestion.distance == 0 || !is_action_key(key))))
+        return false;
+    if (yaml_lacks_blank(key))
+        text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
+    else if (part && !close)
+        add_place(&rest, moved = part, value);
+    else if (inner)
+        text_add(&rest, " here; put it inside the client's operation, as in {\"%s\": %s}",
+                 inner->name, inner->example);
+    else if (setting)
+        text_add(&rest, "; " SETTING_NAME_HINT, key);
+    else if (advice && !close)
+        text_add(&rest, "; %s", advice);
+    else if ((meant = nearest))
+        text_add(&rest, "%s", suggest_hint(&suggestion).text);
+    else
+        add_keys(&rest, reader, keys);
+    if (!meant && !moved)
+        add_missing(&rest, object, keys);
+    refuse_key(reader, value, "unknown %s %s%s", keys->options ? "Raft option" : "key",
+               text_shown(key).text, text_of(&rest));
+    text_close(&rest);
+    if (!reads_on(reader, false))
+        return false;
+    if (!meant || json_member(object, meant))
+        return moved && move_key(reader, value, moved);
+    json_rename(value, meant);
+    return true;
+}
+
+bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
+{
+    bool ok = true;
+    for (cJSON *value = object->child, *next; value && reads_on(reader, ok); value = next) {
+        next = value->next;
+        if (!keys_have(keys, value->string))
+            ok &= refuse_unknown(reader, object, value, keys);
+    }
+    reader->json->marks[object->valueint].has_unknown_key = !ok;
+    return ok;
+}

@@ -1,0 +1,247 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/json.h"
+#include "sim/base/quantity.h"
+#include "sim/base/rng.h"
+#include "sim/base/suggest.h"
+#include "sim/observe/run/expectation.h"
+#include "sim/scenario/find.h"
+#include "tests/unit/quoted.h"
+#include "tests/unit/unit.h"
+
+/* The lines that a command prints for this scenario. */
+static struct text errors_of(const char *text)
+{
+    struct scenario scenario;
+    struct error error;
+    struct text lines = {0};
+    bool read = scenario_parse(&scenario, "x.json", text, strlen(text), &error);
+    if (!expectations_check(&scenario, &error) || !read)
+        scenario_errors(&scenario, &error, &lines);
+    scenario_close(&scenario);
+    return lines;
+}
+
+/* `said` has a part of each expected line, with "|" between them. */
+static void expect_errors(const char *members, const char *said)
+{
+    struct text plan = {0};
+    text_add(&plan, "{'duration': '30s', %s}", members);
+    char *text = quoted(plan.data), *parts = quoted(said);
+    struct text lines = errors_of(text);
+    char *line = copy_text(text_of(&lines)), *at = line;
+    for (char *part = parts, *next; part; part = next) {
+        char *end = strchr(at, '\n');
+        if ((next = strchr(part, '|')))
+            *next++ = '\0';
+        ck_assert_msg(end, "%s\nlacks %s in\n%s", text, part, text_of(&lines));
+        *end = '\0';
+        ck_assert_msg(strstr(at, part), "%s\nlacks %s in\n%s", text, part, text_of(&lines));
+        at = end + 1;
+    }
+    ck_assert_msg(!*at, "%s\nalso gets\n%s", text, at);
+    free(line);
+    free(parts);
+    free(text);
+    text_close(&lines);
+    text_close(&plan);
+}
+
+#define THREE "'cluster': {'nodes': 3}, "
+#define ITEM(keys) THREE "'timeline': [{" keys "}]"
+
+START_TEST(errors_of_all_parts_and_phases_come_in_file_order)
+{
+    expect_errors("'expect': {'nosuch': 0}, 'timeline': [{'at': '40s', 'do': 'kill', 'node': 'n9', "
+                  "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
+                  "bound|unknown metric|before the run ends|'crash'|'n9'|unit|'pre_vote'|true");
+    expect_errors(ITEM("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"),
+                  "'at'|unit|'do'|list actions|'n7'");
+    expect_errors(THREE "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
+                        "'replication_factor': 4}]",
+                  "'fsync'|partitions|at most 3");
+}
+END_TEST
+
+START_TEST(one_mistake_is_one_error)
+{
+#define CRASH ", 'timeline': [{'at': '1s', 'do': 'crash', 'node': ['n2', 'zone:a']}]"
+    expect_errors("'cluster': {'nodes': '3', 'zones': ['a'], 'voters': 2}" CRASH, "without quotes");
+    expect_errors("'cluster': {'nodse': 3, 'zones': ['a']}" CRASH, "'nodes'");
+    expect_errors("'cluster': {'zzz': 3, 'zones': ['a']}" CRASH, "'nodes' is required");
+    expect_errors("'cluster': {'nodes': 3, 'zones': {'a': 'n4'}}" CRASH, "'n4'");
+    expect_errors("'network': {'links': [{'from': 'n1', 'to': 'n2'}]}" CRASH, "'cluster'");
+    expect_errors(THREE "'network': {'transport': 'tpc', 'connections': {}}", "'tcp'");
+    expect_errors(THREE "'windows': {'w': 1}, 'expect': {'terms.begun@w': '< 3'}", "two durations");
+    expect_errors(THREE "'topics': [{'name': 'a'}], 'clients': [{'produce': {'topic': 'a', "
+                        "'every': '1s'}}]",
+                  "'partitions'");
+    expect_errors("'cluster': {'nodes': 3, 'zones': ['a']}, 'clock': {'zone:a': {'offset': 1}}",
+                  "unit");
+    expect_errors(THREE "'clock': 1 'disk': 1", "invalid JSON");
+}
+END_TEST
+
+START_TEST(an_error_names_the_fix_or_shows_an_example)
+{
+    expect_errors("'cluster': {'nodes': 3, 'topics': [{'name': 'a', 'partitions': '1'}]}",
+                  "top level|without quotes");
+    expect_errors("'cluster': {'nodes': 3, 'zones': ['east']}, 'clock': {'east': {}}",
+                  "'zone:east'");
+    expect_errors(ITEM("'at': '1s', 'do': 'add-node', 'node': 'n4'"), "'voters': 3");
+    expect_errors(ITEM("'every': '1s', 'do': 'pause', 'node': 'n1'"), "'chaos'");
+    expect_errors(ITEM("'at': '1s', 'do': 'drop', 'from': 'n1'"), "action cut");
+    expect_errors(ITEM("'at': '1s', 'do': 'crash'"), "'node': 'leader'");
+    expect_errors(ITEM("'at': '1s', 'do': 'crash', 'node': 'old_leader'"), "same-as:");
+    expect_errors(THREE "'network': {'jitter': '1ms'}", "'normal'");
+    expect_errors("'cluster': {'nodes': 3, 'overrides': {'n1': {'clock_drift': 1}}}", "'clock'");
+    expect_errors(THREE "'clients': [{'propose': 100}]", "{'every': ");
+    expect_errors(THREE "'expect': {'term_churn': '< 3', 'lost_writes': '< 1', 'zzz': '< 1'}",
+                  "terms.begun|data.lost|list metrics");
+}
+END_TEST
+
+START_TEST(errors_after_the_twentieth_are_counted)
+{
+    static const struct {
+        uint32_t count;
+        const char *last;
+    } rows[] = {{20, "\"zz19\""}, {21, "x.json: 1 more error\n"}, {5000, "at least 980 more"}};
+    for (size_t i = 0; i < countof(rows); i++) {
+        struct text plan = {0};
+        size_t count = 0;
+        text_add(&plan, "{\"cluster\": {\"nodes\": 3}");
+        for (uint32_t k = 0; k < rows[i].count; k++)
+            text_add(&plan, ",\n\"zz%u\": 1", k);
+        text_add(&plan, "}");
+        struct text lines = errors_of(plan.data);
+        for (const char *at = lines.data; (at = strchr(at, '\n')); at++)
+            count++;
+        ck_assert_uint_eq(count, min_u64(rows[i].count, 21));
+        ck_assert_ptr_nonnull(strstr(lines.data, rows[i].last));
+        text_close(&lines);
+        text_close(&plan);
+    }
+}
+END_TEST
+
+/* ---- planted mistakes: null in place of a value, or a Z after a key ---- */
+
+static bool has_key(const cJSON *value, const char *keys)
+{
+    return value && value->string && is_word_of(value->string, keys);
+}
+
+static bool may_misspell(const struct json *json, const cJSON *value)
+{
+    return value->string && !has_key(json_parent(json, value), "zones windows histogram");
+}
+
+/* The part of the file that cannot be checked after a mistake in `value`. */
+static const cJSON *hidden_by(const struct json *json, const cJSON *value)
+{
+    const cJSON *parent = json_parent(json, value);
+    if (has_key(value, "do"))
+        return parent;
+    for (const cJSON *outer = value; outer; outer = json_parent(json, outer))
+        if (has_key(outer, "mixture histogram log zones"))
+            value = outer;
+    return value;
+}
+
+/* Names and numbers of nodes cannot be checked without the nodes. */
+static bool depends_on(const struct json *json, const cJSON *value, const cJSON *other)
+{
+    const cJSON *nodes = json_member(json_member(json->root, "cluster"), "nodes");
+    return json_contains(json, hidden_by(json, other), value) ||
+           (json_contains(json, nodes, other) &&
+            has_key(json_parent(json, value), "overrides clock"));
+}
+
+static void plant(struct json *json, uint64_t seed)
+{
+    cJSON *chosen[4];
+    size_t count = 0, wanted = 2 + chance_draw(seed, 0) % 3;
+    for (uint64_t draw = 1; count < wanted && draw < 100; draw++) {
+        uint64_t chance = chance_draw(seed, draw);
+        cJSON *value = json->marks[1 + chance / 2 % (json->mark_count - 1)].node;
+        bool misspell = chance % 2, fits = misspell ? may_misspell(json, value) : !value->child;
+        for (size_t i = 0; i < count; i++)
+            fits =
+                fits && !depends_on(json, value, chosen[i]) && !depends_on(json, chosen[i], value);
+        if (!fits)
+            continue;
+        chosen[count++] = value;
+        struct text key = {0};
+        text_add(&key, "%sZ", misspell ? value->string : "");
+        if (misspell)
+            json_rename(value, key.data);
+        else
+            value->type = cJSON_NULL;
+        text_close(&key);
+    }
+}
+
+/* Bit 0: the line has a mistake. Bit 1: it has an error. */
+static void compare_lines(const char *file, const char *text)
+{
+    struct json json;
+    struct error error;
+    struct text lines = errors_of(text);
+    uint8_t *found = allocate(strlen(text), 1);
+    ck_assert(json_open(&json, file, text, strlen(text), &error));
+    for (size_t i = 0; i < json.mark_count; i++) {
+        const cJSON *value = json.marks[i].node;
+        if (cJSON_IsNull(value) || (value->string && ends_with(value->string, "Z")))
+            found[json.marks[i].value.line] |= 1;
+    }
+    for (const char *line = text_of(&lines); *line; line = strchr(line, '\n') + 1)
+        found[strtoul(line + strlen("x.json:"), NULL, 10)] |= 2;
+    for (size_t line = 0; text[line]; line++)
+        if (found[line] == 1 || found[line] == 2)
+            ck_abort_msg("%s, line %zu: %s\n%s%.1500s", file, line,
+                         found[line] == 1 ? "not reported" : "follow-on error", text_of(&lines),
+                         json_text(json.root));
+    free(found);
+    text_close(&lines);
+    json_close(&json);
+}
+
+START_TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
+{
+    enum { ROUNDS = 3 };
+    struct paths files = {0};
+    struct error error;
+    ck_assert(scenarios_below(&files, "scenarios", &error) && files.count > 100);
+    for (size_t i = 0; i < files.count; i++) {
+        struct scenario scenario;
+        ck_assert_msg(scenario_read(&scenario, files.items[i], NULL, &error), "%s", error.text);
+        for (uint64_t round = 0; round < ROUNDS; round++) {
+            struct json json;
+            ck_assert(json_open(&json, "", scenario.text, strlen(scenario.text), &error));
+            plant(&json, name_hash(files.items[i]) + round);
+            char *text = cJSON_Print(json.root);
+            compare_lines(files.items[i], text);
+            free(text);
+            json_close(&json);
+        }
+        scenario_close(&scenario);
+    }
+    paths_close(&files);
+}
+END_TEST
+
+Suite *suite_all_errors(void)
+{
+    Suite *suite = suite_create("all_errors");
+    TCase *tests = tcase_create("all_errors");
+    suite_add_tcase(suite, tests);
+    tcase_set_timeout(tests, 60);
+    tcase_add_test(tests, errors_of_all_parts_and_phases_come_in_file_order);
+    tcase_add_test(tests, one_mistake_is_one_error);
+    tcase_add_test(tests, an_error_names_the_fix_or_shows_an_example);
+    tcase_add_test(tests, errors_after_the_twentieth_are_counted);
+    tcase_add_test(tests, each_planted_mistake_is_reported_at_its_line_and_nothing_else_is);
+    return suite;
+}
