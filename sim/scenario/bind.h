@@ -67,6 +67,12 @@ char *path_beside(const char *file, const char *name);
 /* The same of a value; what --set gave is relative to where the command was typed. */
 char *path_given(const struct json *json, const cJSON *value);
 
+/* Does another part of a scenario have this key, which is unknown where it stands? Then adds the
+ * end of a sentence that names that part. */
+bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text *text);
+/* Moves such a key there. Returns false if the file lacks that part, or has the key there too. */
+bool key_move(const struct reader *reader, cJSON *value);
+
 /* A table and the struct that its offsets are of. Of a key in two tables, durations are the
  * first's and all else the second's. */
 struct binding {

@@ -630,15 +630,19 @@ static bool check_ticks(const struct node_options *options, struct error *error)
     return true;
 }
 
+/* A duration for one timer drops all timers of a preset that counts ticks. */
+#define BOTH_TIMERS                                                                                \
+    "give both, as in \"election_timeout\": [\"1s\", \"2s\"], \"heartbeat\": \"100ms\""
+
 static bool check_ranges(const struct node_options *options, struct error *error)
 {
     const struct raft_options *raft = &options->raft;
     if (options->burst || options->tick_phase_given)
         return refuse(error, "\"missed_ticks\" and \"tick_phase\" require \"tick\"");
     if (raft->election_min == 0)
-        return refuse(error, "\"election_timeout\" must be above 0");
+        return refuse(error, "\"election_timeout\" must be above 0; " BOTH_TIMERS);
     if (raft->heartbeat == 0)
-        return refuse(error, "\"election_timeout\" requires a \"heartbeat\" above 0");
+        return refuse(error, "\"election_timeout\" requires a \"heartbeat\" above 0; " BOTH_TIMERS);
     if (raft->heartbeat >= raft->election_min)
         return refuse(error, "\"heartbeat\" must be shorter than the minimum election timeout");
     if (raft->grain > raft->election_min)

@@ -94,7 +94,10 @@ static bool check_topic_name(const struct reader *reader, const cJSON *value, co
 {
     if (!check_kafka_name(reader, value, name))
         return false;
-    return scenario_topic(reader->scenario, name) == reader->scenario->layout.topic_count ||
+    if (scenario_topic(reader->scenario, name) == reader->scenario->layout.topic_count)
+        return true;
+    /* raftsim adds the offsets topic if a misspelt key hides the declared one. */
+    return !(value->type & cJSON_IsReference) &&
            refuse_value(reader, value, "duplicate topic name %s", text_shown(name).text);
 }
 

@@ -42,70 +42,6 @@ static const char *other_way(const char *key)
     return NULL;
 }
 
-/* ---- keys of other parts ---- */
-
-/* The parts of which a scenario has one, so that a path without numbers leads there. */
-static const struct part {
-    const char *path;
-    struct keys keys;
-} parts[] = {
-    {"", {.tables = {scenario_fields}}},
-    {"cluster", {.tables = {cluster_fields}}},
-    {"cluster.raft", {.options = true}},
-    {"network", {.tables = {network_fields, rule_fields}}},
-    {"disk", {.tables = {disk_fields}}},
-    {"sweep", {.tables = {sweep_fields}}},
-    {"measured", {.tables = {measured_fields}}},
-    {"elector", {.tables = {elector_fields}}},
-    {"topics[0]", {.tables = {topic_fields}}},
-};
-
-/* The first part that has this key, or NULL. */
-static const struct part *part_with(const char *key)
-{
-    for (size_t i = 0; i < countof(parts); i++)
-        if (keys_have(&parts[i].keys, key))
-            return &parts[i];
-    return NULL;
-}
-
-static bool is_in_list(const struct json *json, const cJSON *value)
-{
-    while ((value = json_parent(json, value)))
-        if (cJSON_IsArray(value))
-            return true;
-    return false;
-}
-
-static void add_place(struct text *text, const struct part *part, const cJSON *value)
-{
-    if (!*part->path) {
-        text_add(text, " here; move it to the top level");
-        return;
-    }
-    text_add(text, " here; did you mean %s.%s", part->path, value->string);
-    /* --set raft.pre_vote=true made an object of one key: that key is what was meant. */
-    for (; cJSON_IsObject(value) && value->child && !value->child->next; value = value->child)
-        text_add(text, ".%s", value->child->string);
-    text_add(text, "?");
-}
-
-/* Returns false if the part is not in the file or has this key already. The value keeps its mark,
- * and with it the path that the user wrote. */
-static bool move_key(const struct reader *reader, cJSON *value, const struct part *part)
-{
-    cJSON *from = json_parent(reader->json, value), *to = reader->json->root;
-    for (const char *path = part->path; to && *path; path += *path == '.')
-        to = json_step(to, &path);
-    if (!cJSON_IsObject(to) || !from || json_member(to, value->string) ||
-        json_member(from, value->string) != value || json_contains(reader->json, value, to))
-        return false;
-    must(cJSON_AddItemToArray(to, cJSON_DetachItemViaPointer(from, value)));
-    return true;
-}
-
-/* ---- keys of this object ---- */
-
 bool keys_have(const struct keys *keys, const char *name)
 {
     if (field_find(keys->tables[0], name) || field_find(keys->tables[1], name))
@@ -194,10 +130,8 @@ static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *va
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
     const char *nearest = likely_key(reader, object, value, &suggestion), *meant = NULL;
+    bool moved = false;
     bool close = nearest && suggestion.distance <= 1;
-    /* In a list's entry, keys such as "name" and "latency" are about that entry. */
-    const struct part *part = is_in_list(reader->json, value) ? NULL : part_with(key),
-                      *moved = NULL;
     const struct field *inner = keys->tables[0] == client_fields ? operation_with(key) : NULL;
     /* A setting takes the same value as the nearest option only if that is a switch or has a unit.
      */
@@ -208,8 +142,8 @@ static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *va
         return false;
     if (yaml_lacks_blank(key))
         text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
-    else if (part && !close)
-        add_place(&rest, moved = part, value);
+    else if (!close && key_elsewhere(reader, value, &rest))
+        moved = true;
     else if (inner)
         text_add(&rest, " here; put it inside the client's operation, as in {\"%s\": %s}",
                  inner->name, inner->example);
@@ -229,7 +163,7 @@ static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *va
     if (!reads_on(reader, false))
         return false;
     if (!meant || json_member(object, meant))
-        return moved && move_key(reader, value, moved);
+        return moved && key_move(reader, value);
     json_rename(value, meant);
     return true;
 }

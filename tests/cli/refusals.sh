@@ -1,4 +1,4 @@
-# What a person may get wrong in a scenario: one sentence with its place, exit status 2.
+# What a person may get wrong in a scenario: a line for each error, exit status 2.
 . tests/cli/lib/claims.sh
 
 not_run() # name, what the sentence holds; the plan on standard input
@@ -15,7 +15,7 @@ printf '{"duration": "9s"' | not_run "a truncated file" "plan.json:1:"
 head -c 100000000 /dev/zero | tr '\0' ' ' | not_run "100 MB" "plan.json"
 awk 'BEGIN { for (i = 0; i < 5000; i++) printf "[" }' | not_run "deep nesting" "plan.json:1:"
 with '' ', "seed": 1, "seed": 2' | not_run "a key that stands twice" '$.seed'
-with ', "raft": {"electon_ticks": 10}' '' | not_run "a misspelt key" 'did you mean "election_ticks"?'
+with ', "raft": {"preset": "etcd", "electon_ticks": 10}' '' | not_run "a misspelt key" 'did you mean "election_ticks"?'
 with '' ', "network": {"latency": 5}' | not_run "a bare number for a duration" '$.network.latency'
 with '' ', "network": {"latency": "-5ms"}' | not_run "a negative duration" '$.network.latency'
 with '' ', "network": {"latency": "99999999999999999999s"}' | not_run "an overflow" '$.network.latency'
@@ -42,3 +42,26 @@ refused "a matrix without values" "--matrix: expected PATH=VALUES" compare leade
 refused "a table that is none" "expected one of scenarios, actions, metrics, " list foo
 refused "a comparison with nothing" "raftsim compare: nothing to compare with: give --set, " \
     compare scenarios/leader-crash.json
+
+# Every command lists all errors of a file, in its order.
+cat >"$folder/three.scenario.yaml" <<'END'
+expect: {nosuch: "< 1"}
+timeline: [{at: 1s, do: kill, node: n1}]
+cluster: {nodes: 3, raft: {pre_vote: 1}}
+END
+places() # the arguments of a command; prints its status and the lines of its errors
+{
+    "$program" "$@" >"$folder/all" 2>&1
+    printf %s $?
+    sed -n 's/^ *[^ ]*three.scenario.yaml:\([0-9]*\):[0-9]*: .*/ \1/p' "$folder/all" | tr -d '\n'
+}
+three=$folder/three.scenario.yaml
+for command in run sweep explain plot tune test "baseline save" "compare --set seed=2" \
+    "report --out $folder/report" "report --matrix seed=1,2 --out $folder/report" \
+    "shrink --out $folder/min.json"; do
+    # shellcheck disable=SC2086
+    holds "${command%% --out*} lists all errors" test "$(places $command "$three")" = "2 1 2 3"
+done
+holds "so does the second file of a comparison" \
+    test "$(places compare leader-crash --with "$three")" = "2 1 2 3"
+holds "nothing is written" test ! -e "$folder/report" -a ! -e "$folder/min.json"

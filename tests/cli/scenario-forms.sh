@@ -20,7 +20,7 @@ plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3
   "timeline": [{"at": "3s", "do": "crash", "node": "leader"}]}'
 
 # ---- comments ----
-not_read "a column counts the characters of a comment" json '/* \n é */ {"clustr": 1,}' 'x.json:2:8: $.clustr: unknown'
+not_read "a column counts the characters of a comment" json '/* \n é */ {"clustr": {"nodes": 3},}' 'x.json:2:8: $.clustr: unknown'
 not_read "a comment without an end is refused where it begins" json '{\n  /* ' 'x.json:2:3: invalid JSON: this comment has no closing */'
 not_read "a comma needs a value before it" json '{"timeline": [,]}' 'x.json:1:15: invalid JSON'
 not_read "  also after another comma" json '{"timeline": [1,,]}' 'x.json:1:17: invalid JSON'

@@ -193,7 +193,7 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
             metric_names(try_name, &nearest);
         }
         return refuse_at(error, scenario, &expectation->place,
-                         "unknown metric \"%s\" (see raftsim list metrics)%s", name,
+                         "unknown metric \"%s\"%s (see raftsim list metrics)", name,
                          suggest_nearest(&nearest)
                              ? suggest_hint(&nearest).text
                              : "; common ones are failover_ms, leader_changes, terms.begun, "
