@@ -98,7 +98,7 @@ drills: $(BUILD)/raftsim ## repair real clusters with the advised commands: [ONL
 	@scripts/drill-remedies $< $(SERVERS) $(BUILD)/drills $(ONLY)
 statistics: $(BUILD)/raftsim ## how often intervals and gates are right; takes some minutes
 	@scripts/measure-statistics $<
-images: playground ## draw the images of the README and docs again; needs Chromium, webp
+images: $(BUILD)/raftsim playground ## draw the images of the README and docs again; needs Chromium, webp
 	@scripts/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here
 	@scripts/libraries $<

@@ -32,8 +32,10 @@ function addFault(scene, offer) {
   if (length && !lasts) return setText($('copied'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
   if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
   const fault = faultOf(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
-  if (hosted) return tellHost({fault, outlastsRun: !lasts || at + lasts > run.facts.end});
-  return copyCommand(whatIf, offer, fault);
+  if (!hosted) return copyCommand(whatIf, offer, fault);
+  const endless = 'for' in fault && !fault.for, endsEarly = run.facts.end < (whatIf.duration ?? 0);
+  setCursor(scene, at); // the new picture then shows the fault
+  return tellHost({fault, endless, cutShort: endsEarly && 'for' in fault && (endless || at + lasts > run.facts.end)});
 }
 
 async function copyCommand(whatIf, offer, fault) {

@@ -21,6 +21,7 @@ class Playground {
   #tab = 'election';
   #sourceOf = {}; // by tab: the scenario whose result the tab shows
   #restart = true; // the next picture belongs to another scenario or seed
+  #loadedAt = 0; // the step of the editor's history that loaded this scenario
   #typing = 0;
   #fragment = '';
 
@@ -60,32 +61,41 @@ class Playground {
   }
 
   #load(text) {
-    this.#restart = true;
-    this.chart.forget();
+    this.#startAfresh();
     this.editor.replace(text);
+    this.#loadedAt = this.editor.steps;
     this.#openTab('election');
   }
 
+  /* Forgets the cursor and the sweeps, which belong to another scenario. */
+  #startAfresh() {
+    this.#restart = true;
+    this.#loadedAt = 0;
+    delete this.#sourceOf.sweep;
+    this.chart.forget();
+  }
+
   /* "until" would end the run, and with it the picture, before the fault is over. */
-  #addFault({fault, outlastsRun}) {
+  #addFault({fault, endless, cutShort}) {
     const {text} = this.editor;
-    if (this.#sourceOf.election !== text) return;
-    const until = outlastsRun ? removeKey(text, 'until') : [];
+    if (this.#sourceOf.election !== text) return say('This picture is of an earlier edit, so the fault was not added.');
+    const until = cutShort ? removeKey(text, 'until') : [];
     this.editor.change([...addToTimeline(text, fault), ...until]);
-    say(`Added "${fault.do}" at ${fault.at}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
+    return say(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
   }
 
   #showSeed(seed) {
+    if (this.#sourceOf.sweep !== this.editor.text) return say('This sweep is of an earlier edit. Run it again first.');
     this.#restart = true;
     this.editor.change(setKey(this.editor.text, 'seed', seed));
     this.#setResult('sweep', this.editor.text); // a sweep does not use the scenario's own seed
     this.#openTab('election');
     $('show-election').focus();
-    say(`Set the scenario's seed to ${seed}.`);
+    return say(`Set the scenario's seed to ${seed}.`);
   }
 
   #undo() {
-    if (!this.editor.canUndo) return;
+    if (!this.editor.steps) return;
     this.editor.undo();
     say('Undid the last change.');
   }
@@ -93,8 +103,12 @@ class Playground {
   #changed(typed) {
     for (const engine of Object.values(this.engines)) engine.stop();
     this.frame.cancel();
+    if (this.editor.steps < this.#loadedAt) {
+      this.resetPicker('');
+      this.#startAfresh();
+    }
     say('');
-    $('undo').ariaDisabled = !this.editor.canUndo;
+    $('undo').ariaDisabled = !this.editor.steps;
     this.#markStale();
     clearTimeout(this.#typing);
     this.#typing = setTimeout(() => this.#plot(), typed ? TYPING_PAUSE_MS : 0);
@@ -120,6 +134,7 @@ class Playground {
     this.#updateLink();
     const result = await this.#execute('plot', {words: ['plot', '--out', '.'], keep: '.html'}, PLOT_LIMIT_S);
     if (result) this.frame.show(result.file, this.#restart);
+    this.#markStale();
   }
 
   async #openTab(tab) {
@@ -164,14 +179,14 @@ class Playground {
     const {text} = this.editor, busy = Object.values(this.engines).some(engine => engine.busy);
     for (const panel of document.querySelectorAll('.panel')) panel.classList.toggle('stale', this.#sourceOf[panel.id] !== text);
     $('running').hidden = !busy;
-    $('outdated').hidden = busy || this.#sourceOf[this.#tab] === text;
+    $('outdated').hidden = busy || this.frame.loading || this.#sourceOf[this.#tab] === text;
   }
 
   /* ---- sharing ---- */
 
   async #updateLink() {
     const {text} = this.editor, fragment = await writeFragment(this.catalogue.version, text);
-    if (text === this.editor.text && (location.hash || this.editor.canUndo)) history.replaceState(null, '', this.#fragment = fragment);
+    if (text === this.editor.text && (location.hash || this.editor.steps)) history.replaceState(null, '', this.#fragment = fragment);
     return new URL(fragment, location).href;
   }
 

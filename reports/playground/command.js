@@ -27,11 +27,12 @@ function terminal(onText) {
 export function runCommand(module, {words, scenario, keep, columns = 80}, onProgress = () => {}) {
   const folder = new WritableFolder('.', new Map([[SCENARIO_FILE, new File(new TextEncoder().encode(scenario))]]));
   const result = {out: '', err: ''};
-  const onError = text => { // a line of progress is "\rWORDS\x1b[K", which overwrites the current line
-    const [, before, progress] = /^((?:.*\n)*).*\r(.*)\x1b\[K$/.exec(result.err += text) ?? [];
-    if (progress === undefined) return;
-    result.err = before;
-    if (progress) onProgress(progress.trim());
+  /* raftsim replaces its last line on stderr by "\rWORDS\x1b[K": with progress, or with nothing. */
+  const onError = text => {
+    result.err = (result.err + text).replace(/[^\n\r]*\r(.*?)\x1b\[K/g, (_, progress) => {
+      if (progress) onProgress(progress.trim());
+      return '';
+    });
   };
   const streams = [new OpenFile(new File([])), terminal(text => { result.out += text; }), terminal(onError)];
   const wasi = new WASI(['raftsim', words[0], SCENARIO_FILE, ...words.slice(1)], [`COLUMNS=${columns}`],

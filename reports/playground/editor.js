@@ -79,7 +79,8 @@ export class Editor {
   }
 
   get text() { return this.view.state.doc.toString(); }
-  get canUndo() { return undoDepth(this.view.state) > 0; }
+  /* The number of changes that can be undone. */
+  get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
   /* Applies the changes as one step of the history, and scrolls to the first. */
@@ -91,7 +92,7 @@ export class Editor {
   /* The first text cannot be undone. */
   replace(text) {
     const {length} = this.view.state.doc;
-    this.change([{from: 0, to: length, insert: text}], length || this.canUndo ? undefined : Transaction.addToHistory.of(false));
+    this.change([{from: 0, to: length, insert: text}], length || this.steps ? undefined : Transaction.addToHistory.of(false));
   }
 
   /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */

@@ -33,6 +33,8 @@ export class PictureFrame {
     this.parent.append(this.#loading);
   }
 
+  get loading() { return Boolean(this.#loading); }
+
   cancel() {
     this.#loading?.remove();
     this.#loading = null;

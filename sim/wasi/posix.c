@@ -30,7 +30,8 @@ char *mkdtemp(char *template)
     return mkdir(template, 0700) == 0 ? template : NULL;
 }
 
-int fchmod(int descriptor, mode_t mode)
+/* Newer versions of wasi-libc define this one. */
+__attribute__((weak)) int fchmod(int descriptor, mode_t mode)
 {
     (void)descriptor, (void)mode;
     return unsupported();

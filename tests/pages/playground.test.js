@@ -13,6 +13,9 @@ const SPLIT_VOTE = readFileSync(new URL('scenarios/split-vote.json', top), 'utf8
 const linkTo = (scenario, version = VERSION) => `#version=${version}&scenario=${gzipSync(scenario).toString('base64url')}`;
 const changed = keys => JSON.stringify({...JSON.parse(SPLIT_VOTE), ...keys}, null, 1);
 
+const HUGE = JSON.stringify({duration: '1s', cluster: {nodes: 30, brokers: 27, raft: {preset: 'kraft-4.3'}},
+  topics: [{name: 't', partitions: 1000000, replication_factor: 9}]});
+
 const picture = page => page.frameLocator('iframe:not(.loading)');
 const settled = (page, tab = 'election') => page.locator(`#${tab}:not(.stale):not(.closed) :is(iframe:not(.loading), pre:not(:empty))`).waitFor();
 
@@ -136,7 +139,7 @@ inPlayground('clicks crash, pause and cut at the cursor, keep the cursor and zoo
   await frame.locator('#ring .wire').nth(4).click();
   await addFault(page, 'cut');
   assert.deepEqual(JSON.parse(await scenarioOf(page)).timeline.slice(2).map(one => [one.at, one.do, one.node ?? one.from + one.to]),
-    [['2.05s', 'crash', 'n4'], ['2.050001s', 'pause', 'n5'], ['2.050001s', 'cut', 'n2n3']]); // just after the crash
+    [['2.05s', 'crash', 'n4'], ['2.050001s', 'pause', 'n5'], ['2.050002s', 'cut', 'n2n3']]); // each after the last
   assert.equal(parseFloat(await text(frame, '#clock')), 2.05);
   assert.ok(Math.abs(await place() - before) < 1);
   assert.match(await text(frame, '#faults'), /crash n4.*pause n5.*cut/);
@@ -183,6 +186,28 @@ inPlayground('a sweep is drawn over the previous one, and links to its worst see
   await settled(page);
   assert.equal(JSON.parse(await scenarioOf(page)).seed, seed);
   assert.match(await text(picture(page), '#settings'), new RegExp(`seed ${seed}$`));
+});
+
+inPlayground('an outdated sweep stays outdated when its worst seed is clicked', {}, async page => {
+  await page.locator('#show-sweep').click();
+  await settled(page, 'sweep');
+  await typeOver(page, '<= 1s', '<= 100ms');
+  await page.locator('#worst button').click();
+  await page.locator('#show-sweep').click();
+  await settled(page, 'sweep');
+  assert.match(await text(page, '#sweep-output'), /MISSED in all/);
+});
+
+inPlayground('undoing a choice from a menu clears the menu', {}, async page => {
+  await page.locator('#system').selectOption('nomad');
+  await page.locator('#undo').click();
+  assert.deepEqual([await page.locator('#system').inputValue(), await scenarioOf(page)], ['', SPLIT_VOTE]);
+});
+
+inPlayground('a scenario that needs too much memory is stopped, and leaves the page usable', {fragment: linkTo(HUGE), ready: false}, async page => {
+  await page.locator('#message').getByText('out of memory').waitFor();
+  await replaceText(page, SPLIT_VOTE);
+  await settled(page);
 });
 
 inPlayground('a copied link names the version and restores the scenario', {}, async page => {
@@ -265,7 +290,6 @@ inPlayground('the keyboard alone adds a fault, undoes it and sweeps', {}, async 
   await tabTo(picture(page).locator('#nodes button').nth(1));
   await tabTo(picture(page).locator('#offers').getByText('crash', {exact: true}), 'Shift+Tab');
   await picture(page).locator('#picture:focus').waitFor();
-  await page.keyboard.press('.');
   assert.match(await text(picture(page), '#faults'), /crash n2/);
   await page.keyboard.press('Control+z');
   await picture(page).locator('#faults').filter({hasNotText: 'crash n2'}).waitFor();

@@ -29,13 +29,19 @@ static void add_failovers(cJSON *list, const char *group, const struct leader_re
     }
 }
 
+/* Adds the seed unless it is listed already, and clears `why`. */
 static void add_seed(cJSON *list, uint64_t seed, struct text *why)
 {
     cJSON *item = cJSON_CreateObject();
     tree_add_count(item, "seed", seed);
     cJSON_AddStringToObject(item, "why", text_of(why));
-    cJSON_AddItemToArray(list, item);
     text_clear(why);
+    for (const cJSON *listed = list->child; listed; listed = listed->next)
+        if (cJSON_Compare(listed->child, item->child, true)) {
+            cJSON_Delete(item);
+            return;
+        }
+    cJSON_AddItemToArray(list, item);
 }
 
 /* Failed runs come first, then a missed objective, then the longest outage. */

@@ -194,8 +194,14 @@ static void add_liveness(const struct run *run, struct text *text)
 
 void verdict_text(const struct run *run, struct text *text)
 {
-    run_outages_text(run, text);
-    text_add(text, "%s", text->count ? "; " : "");
+    struct objective_answers answers = run_objectives(run);
+    const char *caution = run_light(run) == LIGHT_AMBER ? objectives_caution(&answers) : NULL;
+    struct text outages = {0};
+    add_outages(run, &outages);
+    if (caution)
+        text_add(text, "%s; ", caution);
+    text_add(text, "%s%s", text_of(&outages), outages.count ? "; " : "");
+    text_close(&outages);
     add_checks(run, text);
     text_add(text, "%s", !run->liveness_holds || run_stuck_partition(run) ? ". " : "");
     add_liveness(run, text);
