@@ -336,6 +336,7 @@ function listenToSurroundings(scene) {
 async function main() {
   const run = await unpack($('data').textContent), {records, kinds, facts} = run;
   $('data').remove();
+  if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
   origin = facts.origin ?? null;
   document.documentElement.classList.toggle('hosted', hosted);
   if (facts.kraft) {
