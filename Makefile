@@ -1,4 +1,4 @@
-# raftsim's targets. `make help` lists them; V=1 shows the commands. scripts/build.mk has the flags.
+# raftsim's targets. `make help` lists them; V=1 shows the commands. scripts/compile/build.mk has the flags.
 PREFIX   ?= /usr/local
 SCENARIO ?= split-vote.json
 SERVERS  ?= build/servers
@@ -9,7 +9,7 @@ SERVERS  ?= build/servers
 
 goals    := $(filter-out setup,$(MAKECMDGOALS))
 # These need the compiler, the libraries and gnuplot; all others need what the tests need.
-plain    := all sim plot report regress install uninstall profiled deb dist release portable playground playground-test clean help %/raftsim
+plain    := all sim plot report regress install uninstall profiled deb dist release portable playground wasm-test clean help %/raftsim
 # One goal is built on all processors, unless -j says otherwise; several keep their order.
 ifeq ($(MAKELEVEL)$(word 2,$(goals)),0)
 MAKEFLAGS += -j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
@@ -61,8 +61,8 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages playground-test asan asan-units asan-cli $(stages),$(goals)),1)
-include scripts/build.mk
+export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages wasm-test asan asan-units asan-cli $(stages),$(goals)),1)
+include scripts/compile/build.mk
 .PHONY: $(variants) build/asan build/quick build/full
 
 # Instruction counts can be compared only for one compiler, processor and level of optimization.
@@ -79,49 +79,49 @@ plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into
 report: $(BUILD)/raftsim ## report on SCENARIO [SEEDS=1..10000] [MATRIX=network.loss=0..30%]
 	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %) $(foreach one,$(MATRIX),--matrix '$(one)'))
 figures: $(BUILD)/raftsim ## compare with published elections [ONLY=kafka]
-	@scripts/figures $< reports/out/figures $(ONLY)
+	@scripts/measure/figures $< reports/out/figures $(ONLY)
 servers: ## get etcd, Nomad, Vault and Kafka, into build/servers
-	@scripts/servers $(SERVERS)
+	@scripts/real/servers $(SERVERS)
 reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
-	@scripts/reality $< $(SERVERS) $(CASES)
+	@scripts/real/reality $< $(SERVERS) $(CASES)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
-	@scripts/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
+	@scripts/real/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
 situations: $(BUILD)/raftsim ## real servers in 20 random situations: [SEED=1]
-	@scripts/situations $< $(SERVERS) $(or $(SEED),1)
+	@scripts/real/situations $< $(SERVERS) $(or $(SEED),1)
 starts: $(BUILD)/raftsim ## real etcd and Nomad start exactly when raftsim says so
-	@scripts/starts $< $(SERVERS)
+	@scripts/real/starts $< $(SERVERS)
 histories: $(BUILD)/raftsim ## score diagnose on new logs of real clusters: [SEED=1000]
 	@rm -rf $(BUILD)/histories
-	@scripts/measure-diagnose $< $(SERVERS) $(BUILD)/histories $(or $(SEED),1000)
+	@scripts/diagnose/measure-diagnose $< $(SERVERS) $(BUILD)/histories $(or $(SEED),1000)
 drills: $(BUILD)/raftsim ## repair real clusters with the advised commands: [ONLY=etcd-3.6]
-	@scripts/servers $(SERVERS) etcd-3.4-tools etcd-3.6-tools kafka-3.9-tools kafka-4.3-tools
-	@scripts/drill-remedies $< $(SERVERS) $(BUILD)/drills $(ONLY)
+	@scripts/real/servers $(SERVERS) etcd-3.4-tools etcd-3.6-tools kafka-3.9-tools kafka-4.3-tools
+	@scripts/real/drill-remedies $< $(SERVERS) $(BUILD)/drills $(ONLY)
 statistics: $(BUILD)/raftsim ## how often intervals and gates are right; takes some minutes
-	@scripts/measure-statistics $<
+	@scripts/measure/measure-statistics $<
 images: $(BUILD)/raftsim playground ## draw the images of the README and docs again; needs Chromium, webp
-	@scripts/images $<
+	@scripts/docs/images $<
 libraries: $(BUILD)/raftsim ## the same scenarios over the Raft libraries found here
-	@scripts/libraries $<
+	@scripts/own-code/libraries $<
 bench: build/full ## events and failovers per second; instructions; against libraft
 	@$</raftsim bench
-	@scripts/gate $</raftsim print
-	@scripts/bench-libraft $</raftsim
+	@scripts/checks/gate $</raftsim print
+	@scripts/measure/bench-libraft $</raftsim
 
 check: ## the tests, a line for each stage
-	@scripts/check tidy $(programs) $(dynamic)
+	@scripts/checks/check tidy $(programs) $(dynamic)
 ci: ## check and ci-extra together, a line for each stage
-	@scripts/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
+	@scripts/checks/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
 ci-extra: ## lint, cli-long, same, mutants, asan and regress
-	@scripts/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
+	@scripts/checks/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
-	@PROGRAMS=$< scripts/check test tidy golden transcripts
+	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
-	@scripts/tidy.py
+	@scripts/checks/tidy.py
 lint: ## clang-tidy, shellcheck and mypy, except on exempt files
-	@UNBUILT='$(if $(io),,$(with_io))' scripts/lint $(language) $(includes) $(CPPFLAGS) \
+	@UNBUILT='$(if $(io),,$(with_io))' scripts/checks/lint $(language) $(includes) $(CPPFLAGS) \
 	    $(archive:%=-DRAFTSIM_ARCHIVE_%)
 docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
-	@scripts/readme $< compare
+	@scripts/docs/readme $< compare
 test: $(call tested,unit) ## unit tests
 	@CK_DEFAULT_TIMEOUT=60 $<
 transcripts: $(call tested,replay) ## the Raft core alone: commands and exact replies
@@ -129,65 +129,65 @@ transcripts: $(call tested,replay) ## the Raft core alone: commands and exact re
 conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [VECTORS="DIR ..."]
 	@$< $(VECTORS)
 golden: $(call tested,raftsim) ## every scenario gives the run that was accepted
-	@scripts/golden $< compare
+	@scripts/checks/golden $< compare
 cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## tests of the command line: [TESTS="run sweep"]
-	@scripts/cli $< $(or $(TESTS:%=tests/cli/%.sh),$(filter-out $(long),$(wildcard tests/cli/*.sh)))
+	@scripts/checks/cli $< $(or $(TESTS:%=tests/cli/%.sh),$(filter-out $(long),$(wildcard tests/cli/*.sh)))
 cli-long: $(call tested,raftsim) ## the slower tests of the command line; in CI, not in check
-	@scripts/cli $< $(long)
+	@scripts/checks/cli $< $(long)
 asan: asan-units asan-cli ## both of the next two; in CI, not in check
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit
 	@$</replay tests/transcripts/*.txt
-	@scripts/golden $</raftsim compare
+	@scripts/checks/golden $</raftsim compare
 asan-cli: build/asan ## the command line under the sanitizers
-	@SANITIZED=1 scripts/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
-	@SANITIZED=1 scripts/cli $</fast/raftsim $(repeated)
+	@SANITIZED=1 scripts/checks/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
+	@SANITIZED=1 scripts/checks/cli $</fast/raftsim $(repeated)
 same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
 	@$(MAKE) --no-print-directory CC=clang CFLAGS= .syntax
-	@scripts/same $<
+	@scripts/checks/same $<
 mutants: build/same/clang-O3 ## every planted bug breaks the rule that it names
-	@scripts/mutants
+	@scripts/checks/mutants
 gate: $(BUILD)/raftsim ## instructions by callgrind, against tests/gate/accepted.txt
-	@scripts/gate $< compare $(call quoted,$(built_by))
+	@scripts/checks/gate $< compare $(call quoted,$(built_by))
 regress: $(BUILD)/raftsim ## test scenarios/, into build/junit.xml and reports/out/regress/
 	@$< test scenarios/ --strict --junit build/junit.xml --out reports/out/regress
 bless: $(BUILD)/raftsim ## accept goldens, docs and instruction count as they are now
-	@scripts/golden $< accept
-	@scripts/readme $< accept
-	@scripts/examples $< accept
-	@scripts/gate $< accept $(call quoted,$(built_by))
+	@scripts/checks/golden $< accept
+	@scripts/docs/readme $< accept
+	@scripts/docs/examples $< accept
+	@scripts/checks/gate $< accept $(call quoted,$(built_by))
 
 playground: $(BUILD)/raftsim ## build/playground.html: raftsim in a web page that works offline
-	@scripts/playground $< build/playground.html
+	@scripts/compile/playground $< build/playground.html
 pages: $(BUILD)/raftsim ## test the pages in Chromium, where there is one; not in check
 	@tests/pages/run $<
-playground-test: $(BUILD)/raftsim ## build the playground, test its goldens and the page; not in check
+wasm-test: $(BUILD)/raftsim ## test the playground and its WebAssembly module; not in check
 	@tests/pages/run $< playground
 launchers: $(BUILD)/raftsim ## try parallel, ssh, MPI and Slurm for real; not in check
 	@tests/launchers/run $<
 packages: $(BUILD)/raftsim ## install package, archive and clone in a bare Debian; not in check
 	@tests/packages/run $< $(ROOT)
 same-arch: ## one trace hash on i686, aarch64 and s390x; not in check
-	@scripts/same-arch
+	@scripts/checks/same-arch
 portable: $(BUILD)/raftsim ## compile for macOS; same output with musl; not in check
-	@scripts/portable $<
+	@scripts/checks/portable $<
 coverage: $(product) ## branches of raft/ that random runs miss: [SCHEDULES=10000]
-	@scripts/coverage $(BUILD)/coverage $(or $(SCHEDULES),10000) $(CFLAGS) $(hot_flags) $(LDFLAGS) \
+	@scripts/checks/coverage $(BUILD)/coverage $(or $(SCHEDULES),10000) $(CFLAGS) $(hot_flags) $(LDFLAGS) \
 	    $(filter-out $(BUILD)/raft/%,$^) $(LDLIBS) $(libs)
 fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
-	@scripts/fuzz $(TESTS)
+	@scripts/checks/fuzz $(TESTS)
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, docs, completions and scenarios, under PREFIX=/usr/local
-	@scripts/install $< $(installed)
+	@scripts/package/install $< $(installed)
 uninstall: ## remove what make install put under PREFIX=/usr/local
-	@scripts/uninstall $(installed)
+	@scripts/package/uninstall $(installed)
 profiled: ## build/profiled/raftsim, optimised by a profile of its runs
-	@MAKE="$(MAKE)" scripts/profiled build/profiled
+	@MAKE="$(MAKE)" scripts/compile/profiled build/profiled
 deb: profiled ## a Debian package of that program, in build/
-	@scripts/deb build/profiled/raftsim $(BUILD)
+	@scripts/package/deb build/profiled/raftsim $(BUILD)
 release: ## build/release/raftsim: one file to copy to any Linux with glibc
-	@MAKE="$(MAKE)" scripts/release build/release
+	@MAKE="$(MAKE)" scripts/package/release build/release
 dist: $(BUILD)/raftsim ## the sources of the last commit as an archive, in build/
 	@name=raftsim-$$($< --version | cut -d ' ' -f 2) && \
 	    git archive --prefix=$$name/ -o $(BUILD)/$$name.tar.gz HEAD && echo $(BUILD)/$$name.tar.gz

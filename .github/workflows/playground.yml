@@ -17,8 +17,8 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates chromium
       - uses: actions/checkout@v4
-      # playground-test alone would pass if it could not install its tools.
-      - run: make setup playground playground-test
+      # wasm-test alone would pass if it could not install its tools.
+      - run: make setup playground wasm-test
       - run: mkdir site && cp build/playground.html site/index.html
       - uses: actions/upload-pages-artifact@v3
         with:

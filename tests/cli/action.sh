@@ -34,8 +34,8 @@ expect "the action runs" 0 action "scenarios: mine.json"
 holds "  setup first" said '^setup ran$'
 
 # A tree whose build counts how often it runs.
-mkdir -p action/{raft,sim,reports/picture}
-touch action/{raft/raft.h,scripts/build.mk,scripts/embed,scripts/find-libraries,reports/page.html}
+mkdir -p action/{raft,sim,scripts/compile,reports/pages/{picture,report}}
+touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts/compile/find-libraries,reports/pages/report/page.html}
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
 builds() # count: after one more run on a new machine that has the cache
 {

@@ -1,11 +1,12 @@
-# The Makefile and scripts/check, in a small tree of their own.
+# The Makefile and scripts/checks/check, in a small tree of their own.
 . tests/cli/lib/claims.sh
 unset WERROR BUILD CC CFLAGS OPTIMIZE
 
-mkdir -p "$folder"/tree/{raft,sim,scripts,reports,bin}
+mkdir -p "$folder"/tree/{raft,sim,scripts/{compile,checks,package},reports/pages,bin}
 cp Makefile "$folder/tree"
-cp scripts/{build.mk,check,embed,find-libraries} "$folder/tree/scripts"
-cp -r reports/page.* reports/picture "$folder/tree/reports"
+cp scripts/compile/{build.mk,embed,find-libraries} "$folder/tree/scripts/compile"
+cp scripts/checks/check "$folder/tree/scripts/checks"
+cp -r reports/pages/{report,picture} "$folder/tree/reports/pages"
 cp --parents sim/live/servers/kafka_client.java "$folder/tree"
 cd "$folder/tree" || exit 1
 
@@ -33,7 +34,7 @@ expect "  but not when they stay" 0 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'
 for change in OPTIMIZE=full CC=clang LDFLAGS=-s; do
     expect "  $change counts as a change" 1 make --question "CPPFLAGS=-DSTATUS='(2 + 2)'" $change build/raftsim
 done
-printf '#!/bin/sh\n"$1"\n' >scripts/install && chmod +x scripts/install
+printf '#!/bin/sh\n"$1"\n' >scripts/package/install && chmod +x scripts/package/install
 expect "make install" 2 make install PREFIX="$folder/prefix"
 holds "  installs what was built, although the flags are not repeated" complained 'install.*Error 4'
 expect "an unknown level of optimization is refused" 2 make OPTIMIZE=fast
@@ -49,7 +50,7 @@ expect "a program is linked again when a source is gone" 1 make --question BUILD
 mkdir -p prefix/{include/raft,lib} pkgconfig
 : >prefix/include/raft/fixture.h
 printf 'Name: raft\nDescription:\nVersion: 1\nCflags: -I%s/include\nLibs: -L%s/lib -lraft\n' "$PWD"/prefix{,} >pkgconfig/raft.pc
-expect "libraries are looked for" 0 env PKG_CONFIG_LIBDIR="$PWD/pkgconfig" scripts/find-libraries cc -nostdinc
+expect "libraries are looked for" 0 env PKG_CONFIG_LIBDIR="$PWD/pkgconfig" scripts/compile/find-libraries cc -nostdinc
 holds "  and one outside the compiler's path is found through pkg-config" \
     said "^raft/fixture.h -isystem$PWD/prefix/include -L$PWD/prefix/lib$"
 echo 'int main(void) { return missing; }' >sim/main.c
@@ -111,18 +112,18 @@ out/waits: ; @for _ in $$(seq 300); do [ ! -e started ] || exit 0; sleep 0.1; do
 starts: ; @touch started; echo 1 passed, 0 failed
 uses: ; @test -e built && echo 1 passed, 0 failed
 END
-expect "a stage that checked nothing does not fail the check" 0 scripts/check good empty
+expect "a stage that checked nothing does not fail the check" 0 scripts/checks/check good empty
 holds "  it says skipped" said '^skipped empty '
 holds "  and why" said ' skipped: no input'
 holds "  the other says ok" said '^ok  *good '
 holds "  the last line counts both" said '^2 passed, 0 failed, 1 skipped$'
-expect "a failed claim fails the check" 1 scripts/check wrong good
-expect "so does a stage that ends with an error" 1 scripts/check good broken
+expect "a failed claim fails the check" 1 scripts/checks/check wrong good
+expect "so does a stage that ends with an error" 1 scripts/checks/check good broken
 holds "  which counts as one failure" said '^3 passed, 1 failed$'
-expect "a stage waits for the builds before it" 0 scripts/check out/slow uses
+expect "a stage waits for the builds before it" 0 scripts/checks/check out/slow uses
 holds "  a build has a line with its processor time" said '^built  *out/slow  *[0-9][0-9]* CPU s$'
 holds "  and is not counted as a claim" said '^1 passed, 0 failed$'
-expect "a stage runs beside the builds after it" 0 scripts/check starts out/waits
-expect "a build that fails fails the check" 1 scripts/check good out/broken wrong
+expect "a stage runs beside the builds after it" 0 scripts/checks/check starts out/waits
+expect "a build that fails fails the check" 1 scripts/checks/check good out/broken wrong
 holds "  its log is shown" said ' no compiler$'
 holds "  the stages before it count, and those after it do not run" said '^2 passed, 1 failed$'

@@ -3,7 +3,7 @@
 
 tree=$folder/tree
 mkdir -p "$tree"/{scripts,docs,scenarios,tests/golden,examples/own-raft,reports/out}
-cp scripts/{readme,*.py,build.mk,find-libraries} "$tree/scripts"
+cp -r scripts/{docs,compile} "$tree/scripts"
 cp scenarios/split-vote.json "$tree/scenarios"
 ln -s "$PWD"/{Makefile,raft,sim} "$tree"
 printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$tree/docs/a.md"
@@ -11,7 +11,7 @@ printf '# The `--set` flag, again\n## Twice\n## Twice\n```\n# Fenced\n```\n' >"$
 docs() # lines of the README
 {
     printf '%s\n' "$@" >"$tree/README.md"
-    "$tree/scripts/readme" "$program" compare README.md
+    "$tree/scripts/docs/readme" "$program" compare README.md
 }
 
 expect "live links and commands that run pass" 0 docs \
@@ -39,10 +39,10 @@ expect "one more word fails" 1 docs ''
 tells "  with the count" "docs/ has 29,001 words"
 rm "$tree"/docs/{long,reference}.md
 
-touch "$tree"/docs/{1..19}.md
+touch "$tree"/docs/{1..21}.md
 echo '[a](gone.md)' >"$tree/docs/1.md"
-expect "a twentieth page fails" 1 docs ''
-tells "  and so does a dead link in a page that was not named" "docs/ has 20 pages" "docs/1.md:1: dead link"
+expect "a page more than the limit fails" 1 docs ''
+tells "  and so does a dead link in a page that was not named" "docs/ has 22 pages" "docs/1.md:1: dead link"
 
 holds "the changelog's latest release is this program's version" \
     test "raftsim $(sed -n 's/^## \([0-9]\)/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"

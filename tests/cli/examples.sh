@@ -1,7 +1,7 @@
 # Whole outputs of run, explain, sweep, compare and diagnose: those in reports/examples.
 . tests/cli/lib/claims.sh
 
-if scripts/examples "$program" compare >"$folder/differences" 2>&1; then
+if scripts/docs/examples "$program" compare >"$folder/differences" 2>&1; then
     echo "ok the commands in reports/examples print what was accepted"
 else
     echo "not ok the commands in reports/examples print what was accepted"
@@ -9,11 +9,11 @@ else
 fi
 
 tree=$folder/tree
-mkdir -p "$tree/scripts" "$tree/reports/examples"
-cp scripts/{examples,typed_commands.py} "$tree/scripts"
+mkdir -p "$tree/scripts/docs" "$tree/reports/examples"
+cp scripts/docs/{examples,typed_commands.py} "$tree/scripts/docs"
 ln -s "$PWD"/{scenarios,tests} "$tree"
 grep -v '^PASS' reports/examples/run-split-vote.txt >"$tree/reports/examples/short.txt"
-expect "an output with a line more than was accepted fails" 1 "$tree/scripts/examples" "$program" compare
+expect "an output with a line more than was accepted fails" 1 "$tree/scripts/docs/examples" "$program" compare
 holds "the diff shows that line" said '^+PASS'
-expect "accepting writes the line" 0 "$tree/scripts/examples" "$program" accept
-expect "then the output passes" 0 "$tree/scripts/examples" "$program" compare
+expect "accepting writes the line" 0 "$tree/scripts/docs/examples" "$program" accept
+expect "then the output passes" 0 "$tree/scripts/docs/examples" "$program" compare

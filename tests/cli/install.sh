@@ -30,7 +30,7 @@ works()
         says "$(sed -n '1s/^# //p' docs/scenario.md | tr '[:lower:]' '[:upper:]')" \
         '.SS "partition"' '\fBsides\fR (required)' '.SS "network.links[]"'
     holds "  the docs are there, with all that they link to" diff -r docs "$folder/root/share/doc/raftsim/docs"
-    holds "  and have no dead link or image" env -C "$folder/root/share/doc/raftsim" PYTHONPATH="$PWD/scripts" \
+    holds "  and have no dead link or image" env -C "$folder/root/share/doc/raftsim" PYTHONPATH="$PWD/scripts/docs" \
         python3 -B -c 'import links, sys; sys.exit("\n".join(links.dead_links()) or 0)'
     holds "  bash completes commands" completes bash "swe" sweep
 }
@@ -55,7 +55,7 @@ mkdir -p "$folder/root/bin" "$folder/root/share/man/man1" "$folder/root/include"
 touch "$folder/root/bin/other"
 contents >"$folder/before"
 # `make` would build again with other flags, so the scripts are called as its targets do.
-expect "make install" 0 scripts/install "$RAFTSIM" "$folder/root"
+expect "make install" 0 scripts/package/install "$RAFTSIM" "$folder/root"
 works "the program"
 
 touch "$folder/elsewhere/mine.json"
@@ -81,28 +81,28 @@ expect "make uninstall, with a ~ that the shell has left in PREFIX" 0 env HOME="
 holds "keeps a file that a user added" rm "$folder/root/share/raftsim/scenarios/mine.json"
 rmdir "$folder/root/share/raftsim/scenarios" "$folder/root/share/raftsim"
 holds "and leaves all else as it was before the installation" diff "$folder/before" <(contents)
-expect "it does nothing a second time" 0 scripts/uninstall "$folder/root"
+expect "it does nothing a second time" 0 scripts/package/uninstall "$folder/root"
 
 if busybox=$(command -v busybox); then
     mkdir "$folder/busybox"
     for tool in $("$busybox" --list); do ln -s "$busybox" "$folder/busybox/$tool"; done
     with_busybox() { PATH=$folder/busybox "$busybox" sh "$@"; }
     prefix="$folder/my \"new\" programs"
-    scripts/install "$RAFTSIM" "$folder/usual"
+    scripts/package/install "$RAFTSIM" "$folder/usual"
     expect "BusyBox's tools alone can install, into a path with spaces and quotes" 0 \
-        with_busybox scripts/install "$RAFTSIM" "$prefix"
+        with_busybox scripts/package/install "$RAFTSIM" "$prefix"
     holds "  the same files as other tools" diff -r -x installed.txt "$folder/usual/share" "$prefix/share"
     expect "  and a program that finds its scenarios" 0 env -C "$folder/elsewhere" "$prefix/bin/raftsim" run split-vote
-    expect "  they can uninstall it" 0 with_busybox scripts/uninstall "$prefix"
+    expect "  they can uninstall it" 0 with_busybox scripts/package/uninstall "$prefix"
     holds "  which leaves the folder empty" rmdir "$prefix"
 else
     echo "skipped: installing with BusyBox's tools, which needs busybox"
 fi
 
 if command -v dpkg-deb >/dev/null; then
-    expect "make deb" 0 scripts/deb "$RAFTSIM" "$folder/packages"
+    expect "make deb" 0 scripts/package/deb "$RAFTSIM" "$folder/packages"
     rm -rf "$folder/root" "$folder/unpacked"
     dpkg-deb -x "$folder"/packages/*.deb "$folder/unpacked" && mv "$folder/unpacked/usr" "$folder/root"
     works "the Debian package"
-    expect "make uninstall leaves a package to its package manager" 1 scripts/uninstall "$folder/root"
+    expect "make uninstall leaves a package to its package manager" 1 scripts/package/uninstall "$folder/root"
 fi

@@ -3,19 +3,19 @@
 
 tree=$folder/tree
 in_tree() { git -C "$tree" -c user.name=test -c user.email=test@example.org "$@"; }
-lint() { (cd "${1:-$tree}" && scripts/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
+lint() { (cd "${1:-$tree}" && scripts/checks/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
 finds() { ! lint && said "$1" && said "$2"; } # file, what is wrong
 ends_with() { [ "$(tail -n 1 "$folder/out")" = "$1" ]; }
-is_clean() { lint "$@" && ends_with '1 passed, 0 failed'; } # scripts/lint itself is the new file
+is_clean() { lint "$@" && ends_with '1 passed, 0 failed'; } # scripts/checks/lint itself is the new file
 
 wrong_c='int lint_me(int a) { return a == 1 || a == 1; }'
-mkdir -p "$tree/scripts" "$tree/tests"
+mkdir -p "$tree/scripts/checks" "$tree/tests"
 echo build/ >"$tree/.gitignore"
 echo "$wrong_c" >"$tree/old.c"
 cp .clang-tidy "$tree"
 in_tree init -q && in_tree add . && in_tree commit -qm released
 echo old.c >"$tree/scripts/lint-exempt.txt"
-cp scripts/lint "$tree/scripts"
+cp scripts/checks/lint "$tree/scripts/checks"
 in_tree add . && in_tree commit -qm lint
 
 holds "a file of the released commit is exempt" is_clean

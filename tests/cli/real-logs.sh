@@ -1,4 +1,4 @@
-# diagnose on the logs of real clusters in tests/logs, judged by scripts/score-diagnose.
+# diagnose on the logs of real clusters in tests/logs, judged by scripts/diagnose/score-diagnose.
 . tests/cli/lib/claims.sh
 
 for archive in tests/logs/*.tar.xz; do
@@ -14,7 +14,7 @@ windows=1
 if at_full_speed; then
     windows=4
 fi
-scripts/score-diagnose "$program" --windows $windows "$folder/miswired" "${histories[@]/#/$folder/history/}" \
+scripts/diagnose/score-diagnose "$program" --windows $windows "$folder/miswired" "${histories[@]/#/$folder/history/}" \
     >"$folder/scores" 2>&1
 
 is_right() # cluster; prints the reasons if it is not
@@ -61,7 +61,7 @@ falsified() # name, the reason that the score gives, file, command of sed
     rm -rf "$folder/false-1"
     cp -r "$folder/history/nomad-text-8" "$folder/false-1"
     sed -i "$4" "$folder/false-1/$3"
-    scripts/score-diagnose "$program" --windows 0 "$folder/false-1" >"$folder/out" 2>"$folder/err"
+    scripts/diagnose/score-diagnose "$program" --windows 0 "$folder/false-1" >"$folder/out" 2>"$folder/err"
     holds "$1" said "^    \(sure and \)\?wrong: .*$2"
 }
 falsified "another cause is scored as wrong" "cause stop, but pause" faults.tsv 's/stop/pause/'
@@ -74,7 +74,7 @@ answered() # cluster, changes to an answer that tells nothing, in jq
     jq -n '{answer: "", end: {has_leader: null, leader: null}, losses: []} | '"$2" >"$folder/answer.json"
     printf '#!/bin/sh\ncat "%s"\n' "$folder/answer.json" >"$folder/stand-in"
     chmod +x "$folder/stand-in"
-    scripts/score-diagnose "$folder/stand-in" --windows 0 "$folder/$1" >"$folder/out" 2>"$folder/err"
+    scripts/diagnose/score-diagnose "$folder/stand-in" --windows 0 "$folder/$1" >"$folder/out" 2>"$folder/err"
 }
 answered history/nomad-text-8 '.end.last_resort = "Do not write peers.json."'
 holds "an answer that tells nothing is not false, and a warning is no destructive step" \

@@ -1,4 +1,4 @@
-# scripts/servers with a fake micromamba: what it gets, skips and leaves behind.
+# scripts/real/servers with a fake micromamba: what it gets, skips and leaves behind.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/bin"
@@ -6,7 +6,7 @@ for tool in sh cut paste mkdir mktemp rm mv cp tail chmod; do
     ln -s "$(command -v "$tool")" "$folder/bin/"
 done
 servers() {
-    PATH=$folder/bin scripts/servers "$folder/servers" "$@" >"$folder/out" 2>"$folder/err"
+    PATH=$folder/bin scripts/real/servers "$folder/servers" "$@" >"$folder/out" 2>"$folder/err"
 }
 micromamba_does() {
     printf '#!/bin/sh\n%s\n' "$1" >"$folder/bin/micromamba"

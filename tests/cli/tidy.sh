@@ -11,7 +11,7 @@ echo 'void order(void) { qsort(0, 0, 1, 0); }' | tee -a "$tree/raft/log.c" >>"$t
 echo 'void hurry(void) { __builtin_prefetch(0); }' >>"$tree/sim/observe/invariants/read_never_lost.c"
 sed -i 's/^struct job_batch {/struct scenario {/' "$tree/sim/analysis/batch/batch.h"
 mv "$tree/sim/cluster/actions" "$tree/sim/cluster/faults"
-(cd "$tree" && scripts/tidy.py) >"$folder/out" 2>"$folder/err"
+(cd "$tree" && scripts/checks/tidy.py) >"$folder/out" 2>"$folder/err"
 holds "tidy fails on them" [ $? -eq 1 ]
 holds "an include of a later folder is named" said "net.c: sim/cli/flags.h is in a later layer"
 holds "so is one of a later subfolder" said "gist.c: sim/analysis/tune/tune.h is in a later layer"

@@ -1,4 +1,4 @@
-/* The trial of trial.json in the test fixture of libraft, for scripts/bench-libraft:
+/* The trial of trial.json in the test fixture of libraft, for scripts/measure/bench-libraft:
  * libraft_trial COUNT */
 #include <raft.h>
 #include <raft/fixture.h>
@@ -23,7 +23,8 @@ static bool start(struct raft_fixture *fixture, struct raft_fsm *fsm)
     for (unsigned i = 0; i < NODES; i++) {
         if (raft_fixture_grow(fixture, fsm) != 0)
             return false;
-#ifndef RAFT_VERSION_NUMBER /* scripts/bench-libraft leaves out the fork that defines this */
+#ifndef RAFT_VERSION_NUMBER /* scripts/measure/bench-libraft leaves out the fork that defines this \
+                             */
         fixture->servers[i].tracer.enabled = false;
 #endif
     }

@@ -1,7 +1,7 @@
 /* The playground's edits of a scenario's text change one thing, and keep comments. */
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {addToTimeline, removeAction, removeKey, setKey} from '../../reports/playground/edits.js';
+import {addToTimeline, removeAction, removeKey, setKey} from '../../reports/pages/playground/edits.js';
 
 const apply = (text, changes) => changes.toSorted((a, b) => b.from - a.from)
   .reduce((edited, {from, to = from, insert = ''}) => edited.slice(0, from) + insert + edited.slice(to), text);

@@ -6,7 +6,7 @@ import {tmpdir} from 'node:os';
 import {basename, join} from 'node:path';
 import {after, test} from 'node:test';
 import {inflateSync} from 'node:zlib';
-import {runCommand, SCENARIO_FILE} from '../../reports/playground/command.js';
+import {runCommand, SCENARIO_FILE} from '../../reports/pages/playground/command.js';
 
 const read = path => readFileSync(new URL(`../../${path}`, import.meta.url));
 const module = new WebAssembly.Module(read('build/wasm/raftsim.wasm'));

@@ -1,5 +1,5 @@
 /* Debian's static SQLite, libyaml and zlib call these functions of glibc, which musl lacks.
- * scripts/portable links them in, so that it need not compile those libraries again. */
+ * scripts/checks/portable links them in, so that it need not compile those libraries again. */
 #include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>

@@ -182,7 +182,8 @@ START_TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reorder
 }
 END_TEST
 
-/* As scripts/measure-tcp: 200 messages, one each 100 ms. Returns the percentage that is late. */
+/* As scripts/measure/measure-tcp: 200 messages, one each 100 ms. Returns the percentage that is
+ * late. */
 static double late_percent(uint64_t loss_percent, uint64_t late_ms)
 {
     enum { CONNECTIONS = 300, MESSAGES = 200 };

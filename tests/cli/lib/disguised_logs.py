@@ -10,10 +10,10 @@ import sys
 import tempfile
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, "scripts")
+sys.path.insert(0, "scripts/diagnose")
 from recorded import diagnose
 
-score_history = runpy.run_path("scripts/score-diagnose")["score_history"]
+score_history = runpy.run_path("scripts/diagnose/score-diagnose")["score_history"]
 STAMP = re.compile(r"(20\d\d)([-/])(\d\d)[-/](\d\d)([T ])(\d\d):(\d\d):(\d\d)")
 HOST = r"ip-10-0-140-\1-control-plane-of-the-payments-cluster.eu-central-1.compute.internal"
 

@@ -1,0 +1,323 @@
+#!/usr/bin/env python3
+"""Checks what the compiler cannot: layers, include rings, banned words, mutable globals, tables, tests."""
+import fnmatch
+import functools
+import json
+import pathlib
+import re
+import sys
+
+# Paths are shell patterns, in which * also matches a slash. Each must match a file.
+
+# A file may include its own layer and earlier ones. A layer is a folder without its subfolders, or
+# files of a folder.
+LAYERS = """
+    raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
+    raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
+    sim/base sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
+    sim/scenario/systems sim/scenario
+    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
+    sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
+    sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
+    sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/timeline
+    sim/show sim/show/folder sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
+    sim/analysis/store sim/analysis/batch sim/analysis/change sim/analysis/remedy
+    sim/analysis/explain sim/analysis/explain/trials
+    sim/analysis/explain/advice sim/analysis/explain/page/picture
+    sim/analysis/explain/page sim/analysis/diagnose/infer sim/analysis/diagnose
+    sim/analysis/starter
+    sim/analysis/sweep sim/analysis/compare sim/analysis/matrix sim/analysis/tune sim/analysis/baseline
+    sim/analysis/schedule sim/analysis/shrink sim/analysis/explore sim/analysis/suite
+    sim/analysis/standard sim/analysis/report sim/analysis/report/charts
+    sim/analysis/live sim/cli sim/cli/commands sim/wasi
+    tests/*
+""".split()
+# Folders whose files share one struct and may include each other.
+MODULES = "sim/cluster/world sim/observe/measure".split()
+# Each row of the table is a file of the folder, and the other way round.
+TABLES = {
+    "sim/scenario/actions.def": "sim/cluster/actions",
+    "sim/logs/logs.def": "sim/logs/formats",
+    "sim/observe/judge/invariants.def": "sim/observe/invariants",
+    "sim/observe/harms/harms.def": "sim/observe/harms/rows",
+    "sim/show/outputs.def": "sim/show/outputs",
+    "sim/analysis/report/charts.def": "sim/analysis/report/charts",
+    "sim/cli/commands.def": "sim/cli/commands",
+}
+BOUNDARY = """raft/raft.h raft/membership.h raft/must.h raft/chance.h raft/ledger.h raft/log.h
+    raft/varint.h raft/electors/elector.h raft/electors/metadata.h"""
+PRODUCT = "raft/* sim/*"
+# What moves the world: nothing in here may be a floating-point number.
+EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/record.* sim/scenario/action.*
+    sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
+REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
+    sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/suite/smallest.c sim/cli/commands
+    sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live sim/wasi/workers.c"""
+BANNED = [  # words, files, where they are allowed, why
+    (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
+    (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),
+    (r"\bclock_gettime\s*\(", PRODUCT, "sim/base/stopwatch.c sim/live/lab/timing.c",
+     "real time is in sim/base/stopwatch.h"),
+    (r"\b(wall_n?s|date_n?s|processor_s)\s*\(", PRODUCT, REAL_TIME, "time comes from the world"),
+    (r"\b(malloc|calloc|realloc)\s*\(", "sim/*", "sim/base/base.c", "use allocate, make_room"),
+    (r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|atoi|atol|atof)\s*\(", "*", "", "use the bounded or checked form"),
+    (r"\b(at_)?quick_exit\b", PRODUCT, "", "macOS lacks it before version 15"),
+    (r"\b(qsort(_[rs])?|heapsort|mergesort)\b", PRODUCT, "raft/electors/chronik_poll.c",
+     "use stable_sort: the order of equal items must not depend on the C library"),
+    (r"\bstrsignal\b", PRODUCT, "sim/base/system.c", "use system_signal_text: C libraries word it differently"),
+    (r"\b(float|double)\b", EXACT, "", "what moves the world is exact"),
+    (r"\b(printf|fprintf|puts|fputs|fopen|getenv|exit)\s*\(", "raft/*", "raft/must.c", "a backend performs no I/O"),
+    (r"\bworld\b", "sim/observe/* sim/show/*", "sim/observe/run/steps.c sim/observe/run/state.h",
+     "observers read sim/cluster/state.h"),
+    (r"&action_\w+", "sim/*", "sim/scenario/action.c", "ask for the action's effects"),
+    (r"strcmp\([^)]*action->name\b, *\"", "sim/*", "", "ask for the action's effects"),
+    (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
+    (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/analysis/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
+    (r"\b__builtin_prefetch\b", PRODUCT, "sim/cluster/brokers/prefetch.c", "it gained less than 5 % anywhere else"),
+    (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
+]
+UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
+COLUMNS, PARAMETERS = 100, 5
+
+
+def matches(patterns: str, path: str) -> bool:
+    """Does one of the patterns name the file, or its folder?"""
+    folder = path.rpartition("/")[0]
+    return any(one == folder or fnmatch.fnmatchcase(path, one) for one in patterns.split())
+
+
+def unmatched_patterns(paths: list[str]) -> list[str]:
+    """A rule whose files have moved would otherwise check nothing."""
+    lists = [*LAYERS, *MODULES, *TABLES, *TABLES.values(), BOUNDARY, *(f"{row[1]} {row[2]}" for row in BANNED)]
+    return [f"scripts/checks/tidy.py: {pattern} matches no file" for pattern in sorted(set(" ".join(lists).split()))
+            if not any(matches(pattern, path) for path in paths)]
+
+
+@functools.cache
+def layer(path):
+    return next((i for i, rule in enumerate(LAYERS) if matches(rule, path)), None)
+
+
+def module(path):
+    """A .c and its .h are one."""
+    folder = path.rpartition("/")[0]
+    return folder if folder in MODULES else re.sub(r"\.(c|h)$", "", path)
+
+
+def line_of(text, offset):
+    return text.count("\n", 0, offset) + 1
+
+
+def blank(match):
+    return re.sub(r"[^\n]", " ", match.group())
+
+
+def without_comments(text):
+    """Comments and the insides of literals become spaces, so that offsets stay."""
+    pattern = r'/\*.*?\*/|//[^\n]*|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\''
+    return re.sub(pattern, lambda m: blank(m) if m.group()[0] == "/" else '"' + blank(m)[1:-1] + '"', text, flags=re.S)
+
+
+def parameters(head):
+    """How many parameters a function's head declares."""
+    inside = head[head.index("(") + 1:]
+    depth = commas = 0
+    for character in inside:
+        depth += (character == "(") - (character == ")")
+        if depth < 0:
+            break
+        commas += character == "," and depth == 0
+    return commas + ("..." not in inside)
+
+
+def function_heads(lines):
+    """(line, head) of each function; braces stand in column 0."""
+    for number, line in enumerate(lines):
+        if line == "{":
+            first = number - 1
+            while first > 0 and re.match(r"[\s)]", lines[first]):
+                first -= 1
+            head = " ".join(lines[first:number])
+            if "(" in head:
+                yield first + 1, head
+
+
+def heads(path, lines, found):
+    for number, head in function_heads(lines):
+        if not head.startswith("START_TEST") and parameters(head) > PARAMETERS:
+            found.append(f"{path}:{number}: {parameters(head)} parameters, at most {PARAMETERS}")
+
+
+def is_mutable(statement):
+    """Is this file-scope statement a variable that can change?"""
+    while "{" in statement:
+        statement = re.sub(r"\{[^{}]*\}", "@", statement)
+    head = statement.split("=", 1)[0].strip()
+    plain = re.sub(r"__attribute__\s*\(\(.*?\)\)|_Alignas\s*\(.*?\)", "", head)
+    if not head or re.match(r"(typedef|extern|_Static_assert|ROW|X)\b", head) or "sig_atomic_t" in head:
+        return False
+    if re.search(r"^[^(]*\((?!\s*\*)", plain):
+        return False  # a prototype, or a macro's row
+    if re.fullmatch(r"(struct|enum|union)\s*\w*\s*@?", plain):
+        return False  # a type
+    declarator = plain[plain.rindex("*"):] if "*" in plain else plain
+    return not re.search(r"\bconst\b", declarator)
+
+
+def globals_in(path, code, found):
+    code = re.sub(r"^[ \t]*#(?:[^\n]*\\\n)*[^\n]*", blank, code, flags=re.M)
+    depth, start = 0, 0
+    for match in re.finditer(r"[{};]", code):
+        token = match.group()
+        if token == "}" and depth == 1 and re.match(r"\s*\n\S|\s*$", code[match.end():]):
+            depth, start = 0, match.end()  # a function's end
+            continue
+        depth += (token == "{") - (token == "}")
+        if token == ";" and depth == 0:
+            if is_mutable(code[start:match.start()]):
+                found.append(f"{path}:{line_of(code, match.start())}: a mutable variable at file scope")
+            start = match.end()
+    for match in re.finditer(r"^[ \t]+static\b(?!.*\bconst\b)[^(\n]*[;=]", code, re.M):
+        found.append(f"{path}:{line_of(code, match.start())}: a mutable static variable")
+
+
+def words(path, code, found):
+    for pattern, where, allowed, why in BANNED:
+        if matches(where, path) and not matches(allowed, path):
+            for match in re.finditer(pattern, code):
+                found.append(f"{path}:{line_of(code, match.start())}: {match.group()}: {why}")
+
+
+def includes(path, text, graph, found):
+    own = layer(path)
+    if own is None:
+        found.append(f"{path}: belongs to no layer (scripts/checks/tidy.py has the list)")
+        return
+    for target in re.findall(r'^#include "(.*)"', text, re.M):
+        if not pathlib.Path(target).exists():
+            found.append(f"{path}: {target} is not there")
+            continue
+        if not target.endswith(".def"):
+            graph.setdefault(module(path), set()).add(module(target))
+        if path.startswith("raft/") and not target.startswith("raft/"):
+            found.append(f"{path}: raft/ knows nothing of {target}")
+        if path.startswith("raft/electors/") and not re.match(r"raft/(electors/|must\.|room\.|chance\.)", target):
+            found.append(f"{path}: partition electors know nothing of the Raft core ({target})")
+        if path.startswith("sim/") and target.startswith("raft/") and not matches(BOUNDARY, target):
+            found.append(f"{path}: {target} is private to raft/")
+        other = layer(target)
+        if other is None or other > own:
+            found.append(f"{path}: {target} is in a later layer")
+
+
+def rings(graph, found):
+    done, path = set(), []
+
+    def visit(name):
+        if name in path:
+            found.append("include ring: " + " -> ".join(path[path.index(name):] + [name]))
+        elif name not in done:
+            path.append(name)
+            for other in sorted(graph.get(name, set()) - {name}):
+                visit(other)
+            path.pop()
+            done.add(name)
+
+    for name in sorted(graph):
+        visit(name)
+
+
+def guard(path, text, found):
+    name = re.sub(r"\W", "_", path).upper()
+    if not re.search(rf"^#ifndef {name}\n#define {name}\n", text, re.M) or not text.endswith("#endif\n"):
+        found.append(f"{path}: its include guard is not {name}")
+
+
+def shared_type_names(headers: dict[str, str]) -> list[str]:
+    """A search for a type must find one definition. Files that lint exempts may share names among themselves."""
+    exempt = set(pathlib.Path("scripts/lint-exempt.txt").read_text().splitlines())
+    homes: dict[str, list[str]] = {}
+    for path, code in headers.items():
+        for name in re.findall(r"^(?:struct|enum|union) (\w+) \{", code, re.M):
+            homes.setdefault(name, []).append(path)
+    return [f"{' and '.join(paths)}: each defines a type called {name}"
+            for name, paths in homes.items() if len(paths) > 1 and not exempt.issuperset(paths)]
+
+
+def rows(path):
+    return re.findall(r"^ROW\((\w+)", pathlib.Path(path).read_text(), re.M)
+
+
+def tables(found):
+    for table in sorted(pathlib.Path("sim").rglob("*.def")):
+        names = rows(table)
+        found += [f"{table}: row {name} twice" for name in sorted(set(names)) if names.count(name) > 1]
+        folder = TABLES.get(str(table))
+        if folder is None:
+            continue
+        files = {file.stem for file in pathlib.Path(folder).glob("*.c")}
+        found += [f"{table}: row {name} has no {folder}/{name}.c" for name in sorted(set(names) - files)]
+        found += [f"{folder}/{name}.c: no row in {table}" for name in sorted(files - set(names))]
+    suites = {file.stem[5:] for file in pathlib.Path("tests/unit").glob("test_*.c")}
+    listed = set(rows("tests/unit/tests.def"))
+    found += [f"tests/unit/tests.def: no row for test_{name}.c" for name in sorted(suites - listed)]
+
+
+def proofs(found):
+    """Each scenario says what it shows and has a golden; each invariant a mutant that trips it."""
+    plans = {file.stem: file for file in sorted(pathlib.Path("scenarios").rglob("*.json"))}
+    goldens = {file.stem for file in pathlib.Path("tests/golden").glob("*.txt")}
+    for name, file in plans.items():
+        try:
+            plan = json.loads(file.read_text())
+            found += [f"{file}: no {key}" for key in ("description", "expect") if key not in plan]
+        except ValueError as error:
+            found.append(f"{file}: {error}")
+    found += [f"scenarios/{name}.json: no tests/golden/{name}.txt (make bless)" for name in sorted(plans.keys() - goldens)]
+    found += [f"tests/golden/{name}.txt: no such scenario" for name in sorted(goldens - plans.keys())]
+    caught = set()
+    for patch in sorted(pathlib.Path("tests/mutants").glob("*.patch")):
+        caught.update(re.findall(r"^rule: (\S+)", patch.read_text(), re.M))
+    for test in sorted(pathlib.Path("tests/cli").glob("*.sh")):  # bugs that are planted in a library
+        caught.update(re.findall(r'^finds "[^"]+" (\S+)', test.read_text(), re.M))
+    for file in sorted(pathlib.Path(TABLES["sim/observe/judge/invariants.def"]).glob("*.c")):
+        found += [f"{file}: no mutant in tests/mutants trips {rule}"
+                  for rule in re.findall(r'\.name = "([^"]+)"', file.read_text()) if rule not in caught]
+
+
+def main():
+    graph, headers, found = {}, {}, []
+    files = [file for folder in ("raft", "sim", "tests") for kind in ("c", "h", "def")
+             for file in sorted(pathlib.Path(folder).rglob(f"*.{kind}"))]
+    for file in files:
+        path, text = str(file), file.read_text()
+        code, lines = without_comments(text), text.splitlines()
+        found += [f"{path}:{n}: {len(line)} columns, at most {COLUMNS}"
+                  for n, line in enumerate(lines, 1) if len(line) > COLUMNS and file.suffix != ".def"]
+        found += [f"{path}:{line_of(text, m.start())}: {m.group()}: finish it or open an issue"
+                  for m in UNFINISHED.finditer(text)]
+        words(path, code, found)
+        if file.suffix == ".def":
+            continue
+        product = not path.startswith("tests/")
+        heads(path, lines, found)
+        includes(path, text, graph, found)
+        if product:
+            globals_in(path, code, found)
+        if file.suffix == ".h":
+            guard(path, text, found)
+        if file.suffix == ".h" and product:
+            headers[path] = code
+    found += unmatched_patterns([str(file) for file in files])
+    found += shared_type_names(headers)
+    rings(graph, found)
+    tables(found)
+    proofs(found)
+    if found:
+        print("\n".join(found))
+    print(f"{len(files) - min(len(files), len(found))} passed, {len(found)} failed")
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

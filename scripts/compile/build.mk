@@ -1,0 +1,189 @@
+# How objects and programs are compiled and linked. The Makefile includes this file.
+# A variant is a folder and flags: make BUILD=build/o0 CFLAGS=-O0 CC=clang
+BUILD    ?= build
+OPTIMIZE := default
+compiler := $(filter __clang__ __x86_64__ __APPLE__,$(shell $(CC) -dM -E -x c /dev/null 2>/dev/null))
+clang    := $(filter __clang__,$(compiler))
+
+# ---- libraries ----
+
+language := -std=c11 -D_POSIX_C_SOURCE=200809L -D_DARWIN_C_SOURCE -I.
+found    := $(shell scripts/compile/find-libraries $(CC) $(CPPFLAGS) $(filter -I%,$(CFLAGS)))
+includes := $(filter -isystem%,$(found))
+searched := $(foreach flag,$(filter -L%,$(found)),$(flag) -Wl,-rpath,$(flag:-L%=%))
+# Live nodes need Linux, libuv and OpenSSL 3. Where this program does not link, no_io.c stands in.
+io_libs  := -luv -lssl -lcrypto
+io       := $(shell echo 'int main(void) { return OPENSSL_VERSION_MAJOR; }' | \
+                $(CC) $(language) $(includes) $(CPPFLAGS) $(searched) $(filter -L%,$(LDFLAGS)) -o /dev/null -x c - \
+                $(io_libs) $(addprefix -include ,sys/timerfd.h uv.h openssl/opensslv.h) 2>/dev/null && echo yes)
+with_io  := $(wildcard sim/live/member/io/* tests/unit/test_mesh.c tests/unit/test_member.c)
+no_io    := sim/live/member/no_io.c tests/unit/no_io.c
+# libarchive is loaded when an archive is read. It is linked into a program that must stand alone,
+# and on macOS, where dlopen does not search Homebrew's folders.
+archive  := $(if $(filter archive.h,$(found)),$(if $(STATIC_LIBS)$(filter __APPLE__,$(compiler)),LINKED,LOADED))
+libs     := $(searched) $(or $(STATIC_LIBS),-lcjson -lsqlite3 -lyaml -lz $(if $(io),$(io_libs)) \
+                $(if $(filter LINKED,$(archive)),-larchive)) -lm
+
+# ---- objects ----
+
+objects   = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $(if $(io),$(no_io),$(with_io)),$(wildcard $(1))))
+sources  := $(filter-out sim/wasi/%,$(sort $(shell find raft sim -name '*.c')))
+below     = $(call objects,$(filter $(addsuffix /%,$(1)),$(sources)))
+folders   = $(call below,$(addprefix sim/,$(1)))
+# What no run depends on. A variant with REST=FOLDER takes these objects, and the tests, from that build.
+borrowed  = $(1:$(BUILD)/%=$(or $(REST),$(BUILD))/%)
+rest     := $(call folders,logs live show analysis cli) $(BUILD)/reports/templates.o
+product  := $(filter-out $(rest),$(call below,raft sim)) $(call borrowed,$(rest)) \
+            $(BUILD)/reports/$(if $(EMBED_SCENARIOS),scenarios,no-scenarios).o
+library  := $(filter-out %/sim/cli/main.o,$(product))
+unit     := $(call objects,tests/unit/*.c)
+conform  := $(call objects,tests/conformance/*.c)
+replay   := $(call objects,tests/transcripts/replay.c)
+tests    := $(unit) $(conform) $(replay) $(call objects,tests/fuzz/*.c)
+# By how often the code runs: `hot` for every event, `warm` for every run or line of a log, `cold` once
+# in a command. `setup` opens and closes a run, or calls a user's library.
+warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch change compare store sweep))
+setup    := $(call folders,backends config scenario cluster/actions observe/harms analysis/baseline) \
+            $(call objects,$(patsubst %,sim/base/%.c,json* scan quantity workers))
+cold     := $(filter-out $(warm) $(setup),$(rest))
+hot      := $(filter-out $(warm) $(setup) $(cold),$(call below,raft sim))
+groups   := hot warm setup cold tests
+
+# ---- flags ----
+
+# GCC clears and copies small structs by `rep`, which takes longer to begin than the rest takes.
+inline   := vector_loop:512:noalign,libcall:-1:noalign
+strings  := $(if $(filter __x86_64__,$(compiler)),-mmemset-strategy=$(inline) -mmemcpy-strategy=$(inline))
+lto      := $(if $(clang),,-flto=auto $(strings))
+fixed    := $(if $(clang),,-fno-pie -no-pie)
+# A message passes many small functions, so inlining gains most. `inlined` is -O1 with the cheap
+# passes of -O2: it needs a tenth more instructions than `utmost`, and links in a third of the time.
+inlined  := $(if $(clang),-O2,-O1 -finline-functions -finline-small-functions -fpartial-inlining \
+                -fstrict-aliasing -fipa-sra -fipa-ra -foptimize-sibling-calls -fstore-merging \
+                $(addprefix --param=,max-inline-insns-auto=40 max-inline-insns-single=200))
+utmost   := -O3 $(if $(clang),,$(addprefix --param=,inline-unit-growth=100 large-function-growth=200 \
+                max-inline-insns-auto=70 max-inline-insns-single=400))
+# xxhash.h demands inlining, which -Og refuses.
+cheap    := -Og -DXXH_NO_INLINE_HINTS=1
+sanitize := -g1 -O1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
+
+# OPTIMIZE chooses the flags of each group, unless CFLAGS are given. A group without a row gets -O0.
+quick_hot     := -O1
+default_hot   := $(inlined) $(lto)
+default_warm  := -O1
+default_setup := $(cheap)
+default_cold  := $(cheap)
+full_hot      := $(utmost) $(lto)
+full_warm     := -O2
+full_setup    := $(full_hot)
+full_cold     := -O1
+ifeq ($($(OPTIMIZE)_hot),)
+$(error OPTIMIZE: expected quick, default or full, got '$(OPTIMIZE)')
+endif
+ifeq ($(origin CFLAGS),undefined)
+CFLAGS   := $(fixed)
+$(foreach group,$(groups),$(eval $(group)_flags := $($(OPTIMIZE)_$(group))))
+else ifeq ($(CFLAGS),$(sanitize))
+$(foreach group,$(filter-out hot,$(groups)),$(eval $(group)_flags := -O0))
+endif
+$(foreach group,$(groups),$(eval $($(group)): group_flags := $($(group)_flags)))
+$(BUILD)/sim/logs/unpack.o: group_flags += $(archive:%=-DRAFTSIM_ARCHIVE_%)
+
+# Integer constants are written as enums, so clang must let them meet doubles.
+warnings := -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \
+            -Wwrite-strings -Wcast-qual -Wswitch-enum -Wno-format-truncation \
+            $(if $(clang),-Wno-unknown-warning-option -Wno-enum-float-conversion)
+common   := $(CC) $(language) $(includes) $(warnings) $(CPPFLAGS) $(CFLAGS) $(PROFILE)
+compile   = $(common) $(group_flags) $(if $(WERROR),-Werror)
+object    = $(compile) -pipe -MMD -MP -c -o $@ $<
+linker   := $(CC) $(CFLAGS) $(hot_flags) $(PROFILE) $(LDFLAGS)
+link      = $(linker) -o $@ $(filter %.o,$^) $(LDLIBS) $(libs)
+
+# A file $(BUILD)/flags/NAME holds the variable NAME_command, and is written when that has changed.
+# What depends on the file is then built again.
+compile_command := $(common) $(foreach group,$(groups),$(group): $($(group)_flags))
+archive_command := libarchive: $(archive)
+link_command    := $(linker) $(LDLIBS) $(libs) $(product)
+define remember
+ifneq ($$(strip $$($(1)_command)),$$(shell cat $(BUILD)/flags/$(1) 2>/dev/null))
+$(BUILD)/flags/$(1): FORCE
+endif
+endef
+# `make install` without flags installs what was built: sudo and packagers do not repeat them.
+given    := $(filter command,$(foreach name,CC CFLAGS CPPFLAGS LDFLAGS OPTIMIZE,$(origin $(name))))
+ifneq ($(goals)$(given),install)
+$(foreach name,compile archive link,$(eval $(call remember,$(name))))
+endif
+$(addprefix $(BUILD)/flags/,compile archive link):
+	@mkdir -p $(@D) && printf '%s\n' $(call quoted,$(strip $($(@F)_command))) >$@
+$(BUILD)/sim/logs/unpack.o: $(BUILD)/flags/archive
+
+# ---- progress ----
+
+# A terminal gets one line that is rewritten; a log gets a line for every hundredth file.
+terminal := [ -t 1 ] && [ "$${TERM:-dumb}" != dumb ]
+missing  := $(filter-out $(wildcard $(product)),$(product))
+counted   = $(words $(compiled))$(if $(word $(words $(compiled)),$(missing)), of $(words $(missing)))
+progress  = $(eval compiled += x)@if $(terminal); then printf '\033[K  compiling file $(counted)\r'; \
+                $(if $(filter 1 %00,$(words $(compiled))),else echo '  compiling file $(counted)';) fi;
+announce  = @if $(terminal); then printf '\033[K'; fi; echo '  linking $@';
+compiling = $(if $(V),,$(progress))
+linking   = $(if $(V),,$(announce))
+
+# ---- rules ----
+
+$(addprefix $(BUILD)/,raftsim fast/raftsim unit conformance replay): $(BUILD)/flags/link
+$(BUILD)/raftsim: $(product)
+	$(linking)$(link)
+# The sanitized program for tests that repeat many runs: its busiest objects are not sanitized.
+busiest  := $(call below,raft) $(call objects,sim/cluster/*.c) \
+            $(call folders,cluster/world cluster/brokers observe/judge observe/invariants)
+$(BUILD)/fast/raftsim: $(filter-out $(busiest),$(product)) $(busiest:$(BUILD)/%=build/same/clang-O3/%)
+	@mkdir -p $(@D)
+	$(linking)$(link)
+$(BUILD)/unit: $(library) $(call borrowed,$(unit))
+	$(linking)$(link) $(shell pkg-config --libs check)
+$(BUILD)/conformance: $(call below,raft) $(conform)
+	$(linking)$(link)
+$(BUILD)/replay: $(call below,raft) $(call borrowed,$(replay))
+	$(linking)$(link)
+$(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library) $(BUILD)/flags/link
+	@mkdir -p $(@D)
+	$(linking)$(link)
+# `raftsim new` points editors to this file. A program for another processor cannot write it.
+$(BUILD)/scenario.schema.json: $(BUILD)/raftsim
+	@$< schema >$@ || rm -f $@
+
+# An object that compiled only without -Werror is listed as unchecked, and the checks compile it again.
+# A build with the default compiler and flags tries -Werror first, so that the checks can keep its objects.
+custom   := $(filter-out file default undefined,$(foreach name,CC CFLAGS CPPFLAGS PROFILE,$(origin $(name))))
+lenient   = $(if $(custom),,$(object) -Werror 2>/dev/null ||) { $(object) && echo 'unchecked += $@' >>$(@:.o=.d); }
+$(BUILD)/%.o: %.c $(BUILD)/flags/compile
+	$(compiling)[ -d $(@D) ] || mkdir -p $(@D); $(if $(WERROR),$(object),$(lenient))
+
+$(BUILD)/reports/templates.o: $(wildcard reports/pages/report/* reports/pages/picture/*) sim/live/servers/kafka_client.java
+$(BUILD)/reports/scenarios.o: $(if $(EMBED_SCENARIOS),$(shell find scenarios))
+$(patsubst %,$(BUILD)/reports/%.o,templates scenarios no-scenarios): scripts/compile/embed $(BUILD)/flags/compile
+	@mkdir -p $(@D) && scripts/compile/embed $(basename $(@F)) >$(@:.o=.c)
+	$(compiling)$(CC) -c -o $@ $(@:.o=.c)
+
+# The warnings of a compiler about the files that its variant does not build. Files that follow
+# -Xclang are read by one process: starting clang takes longer than reading a file.
+.syntax: files = $(wildcard $(rest:$(BUILD)/%.o=%.c))
+.syntax:
+	@$(compile) $(archive:%=-DRAFTSIM_ARCHIVE_%) -fsyntax-only \
+	    $(addprefix -Xclang ,$(filter-out $(lastword $(files)),$(files))) $(lastword $(files))
+# For scripts/checks/mutants: how to compile, the objects, the libraries.
+.parts:
+	@printf '%s\n' '$(compile)' '$(product)' '$(libs)'
+# For scripts/checks/portable: the tests compile, although they cannot be linked.
+.tests: $(tests)
+.PHONY: .syntax .parts .tests FORCE
+
+# The static stages must not read these files: the compiler may be writing them.
+ifneq ($(filter-out $(static),$(or $(goals),all)),)
+-include $(patsubst %.o,%.d,$(product) $(tests))
+endif
+ifneq ($(WERROR),)
+$(filter $(BUILD)/%,$(unchecked)): FORCE
+endif

@@ -1,0 +1,50 @@
+# Compiles the simulator to build/wasm/raftsim.wasm, for the playground. Run it with `make playground`.
+out      := build/wasm
+commands := run explain plot sweep
+.SUFFIXES:
+
+# sim/wasi/ replaces the first files. The page does not offer the others.
+replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
+left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
+            $(patsubst %,sim/analysis/%/%,compare diagnose explore live matrix report schedule shrink \
+                standard starter suite tune) \
+            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c sim/cli/cluster_flags.c
+sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \
+            $(commands:%=sim/cli/commands/%.c)
+borrowed := $(out)/cjson/cJSON.c $(wildcard $(out)/libyaml/src/*.c) $(out)/templates.c $(out)/no-scenarios.c
+objects  := $(patsubst %.c,$(out)/o/%.o,$(sources) $(borrowed))
+
+# Debian 12's clang crashes with -mbulk-memory.
+cc       := clang --target=wasm32-wasi -msign-ext -mnontrapping-fptoint
+language := -std=c11 -D_POSIX_C_SOURCE=200809L -I$(out)/include -I. -include sim/wasi/posix.h \
+            $(patsubst %,-D_WASI_EMULATED_%,SIGNAL GETPID PROCESS_CLOCKS)
+options  := -Os -Werror=implicit-function-declaration
+$(addprefix $(out)/o/,raft/% sim/cluster/% sim/observe/% sim/base/% sim/record.o): options += -O2
+$(out)/o/$(out)/libyaml/%: options += -DYAML_VERSION_STRING='""' $(patsubst %,-DYAML_VERSION_%=0,MAJOR MINOR PATCH)
+
+# A scenario that needs more than 1 GiB ends with "out of memory". The functions of SQLite and zlib's
+# inflate stay undefined: they read and write files that the page does not have.
+$(out)/raftsim.wasm: $(objects)
+	@echo '  linking $@'
+	@$(cc) -s -o $@ $^ $(addprefix -lwasi-emulated-,signal getpid) \
+	    -Wl,--import-undefined,--stack-first,-z,stack-size=2097152,--max-memory=1073741824
+
+$(out)/o/%.o: %.c scripts/compile/wasm.mk | $(out)/include/sim/cli/commands.def
+	@mkdir -p $(@D) && $(cc) $(language) $(options) -MMD -MP -c -o $@ $<
+
+# This folder has the shorter table of commands, and of the system's headers only those of our libraries.
+$(out)/include/sim/cli/commands.def: sim/cli/commands.def scripts/compile/wasm.mk
+	@mkdir -p $(@D)
+	@ln -sf $(addprefix /usr/include/,cjson xxhash.h sqlite3.h yaml.h zlib.h zconf.h) $(out)/include/
+	@grep -F $(commands:%=-e 'ROW(%,') $< >$@
+
+$(out)/templates.c: $(wildcard reports/pages/report/* reports/pages/picture/*)
+$(out)/templates.c $(out)/no-scenarios.c: scripts/compile/embed
+	@scripts/compile/embed $(basename $(@F)) >$@
+
+# For scripts/checks/lint: how the files of sim/wasi/ are compiled.
+flags: $(out)/include/sim/cli/commands.def
+	@echo $(wordlist 2,$(words $(cc)),$(cc)) $(language)
+.PHONY: flags
+.DELETE_ON_ERROR:
+-include $(objects:.o=.d)

@@ -1,0 +1,162 @@
+"""The truth of the clusters that scripts/diagnose/record-histories and scripts/diagnose/record-miswired wrote."""
+import csv
+import json
+import math
+import pathlib
+import re
+import subprocess
+from typing import Any, NamedTuple
+
+Json = dict[str, Any]
+
+AT_ONCE_S = 0.05  # faults.tsv has milliseconds, and a signal takes a moment
+RESTART_S = 1.0  # of a wiped member
+START_S = 4.0  # a member that campaigns so soon after its start has heard of no leader yet
+
+
+def diagnose(program: str, logs: list[pathlib.Path]) -> Json:
+    """An empty answer if the program refused the logs. Simulated advice is not scored, so it gets one seed."""
+    run = subprocess.run([program, "diagnose", "--format", "json", "--advice-seeds", "1", *(log.name for log in logs)],
+                         cwd=logs[0].parent, capture_output=True, text=True, check=False, timeout=300)
+    if run.returncode not in (0, 2, 6):
+        raise RuntimeError(f"diagnose ended with status {run.returncode} on {logs[0]}: {run.stderr}")
+    return json.loads(run.stdout) if run.stdout else {}
+
+
+def member(name: str | None) -> str | None:
+    """The recorder's name for a member that the logs call n2, n2.global, 2, 10.77.0.2:4647 or by Nomad's id."""
+    found = re.fullmatch(r"(?:n|node |10\.77\.0\.|0{8}-[-048]+)?(\d)(?:\.global|:\d+)?", name or "")
+    return f"n{found[1]}" if found else name
+
+
+def is_history(folder: pathlib.Path) -> bool:
+    return (folder / "faults.tsv").exists()
+
+
+# ---- the truth of a history ----
+
+class Fault(NamedTuple):
+    action: str
+    nodes: frozenset[str]
+    begin: float
+    end: float
+
+
+class Loss(NamedTuple):
+    leader: str
+    term: int
+    causes: set[str]  # any of these is true
+    successor: str | None
+    seconds: float | None  # without a leader
+    at: float
+
+
+def read_faults(folder: pathlib.Path) -> list[Fault]:
+    with open(folder / "faults.tsv", newline="") as file:
+        rows = list(csv.DictReader(file, delimiter="\t"))
+    faults = []
+    for i, row in enumerate(rows):
+        if row["event"] == "begin":
+            ends = (float(later["run_time"]) for later in rows[i:] if later["event"] == "end"
+                    and all(later[key] == row[key] for key in ("action", "nodes", "links")))
+            begin = float(row["run_time"])
+            faults.append(Fault(row["action"], frozenset(row["nodes"].split()), begin,
+                                next(ends, begin + RESTART_S if row["action"] == "wipe" else math.inf)))
+    return faults
+
+
+def read_trace(folder: pathlib.Path) -> list[Json]:
+    records = map(json.loads, (folder / "trace.jsonl").read_text().splitlines())
+    return [{**record, "at": record["at_ns"] / 1e9} for record in records]
+
+
+def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) -> set[str]:
+    """Why the leader stopped working at this time, in the names of diagnose's JSON."""
+    size = len({record["node"] for record in trace if record["record"] == "started"})
+    active = [fault for fault in faults if fault.begin - AT_ONCE_S <= at <= fault.end]
+    down = [fault for fault in active if fault.action in ("crash", "stop")]
+    no_quorum = 2 * len({node for fault in down for node in fault.nodes}) >= size
+    for fault in active:
+        if leader in fault.nodes:
+            if fault.action == "crash" and no_quorum and fault.end < math.inf:
+                return {"exit", "restart"}
+            return {"exit" if fault.action in ("crash", "wipe") else fault.action}
+    if no_quorum:
+        return {"quorum"}
+    # No fault hit the leader. Either a member brought a higher term, or the machine was too busy.
+    own = [record["record"] for record in trace if record["node"] == leader and abs(record["at"] - at) < AT_ONCE_S]
+    if "became_follower" not in own or "stepped_down" in own or not any(fault.begin < at for fault in faults):
+        return {"late", "pause"}
+    started = any(record.get("how", "first start") != "first start" and 0 <= at - record["at"] < START_S
+                  for record in trace)
+    return {"rejoin", "starter"} if started else {"rejoin"}
+
+
+def true_losses(faults: list[Fault], trace: list[Json]) -> list[Loss]:
+    """A leader is lost from the moment at which it last stopped working; the trace calls that `effective`."""
+    elections = [i for i, record in enumerate(trace) if record["record"] == "became_leader"]
+    losses = []
+    for first, last in zip(elections, [*elections[1:], len(trace)]):
+        leader, successor = trace[first], trace[last] if last < len(trace) else None
+        stopped = None
+        for record in trace[first:last]:
+            if record["record"] == "effective" and record["node"] == leader["node"]:
+                stopped = None
+            elif record["record"] == "effective" or (record["record"] == "became_follower"
+                                                     and record["node"] == leader["node"]):
+                stopped = stopped or record
+        if stopped := stopped or successor:
+            causes = true_causes(leader["node"], stopped["at"], faults, trace)
+            losses.append(Loss(leader["node"], leader["term"], causes, successor["node"] if successor else None,
+                               successor["at"] - stopped["at"] if successor else None, stopped["at"]))
+    return losses
+
+
+def true_leader_at_end(losses: list[Loss], trace: list[Json]) -> str | None:
+    leaders = [record["node"] for record in trace if record["record"] == "became_leader"]
+    return None if not leaders or (losses and not losses[-1].successor) else leaders[-1]
+
+
+# ---- the truth of a cluster that never elects ----
+
+class Mistake(NamedTuple):
+    logged: str  # a log that matches holds the cause
+    named: str  # a sentence that matches names it
+
+
+BAD_CERTIFICATE = "x509|SSL handshake|SSLHandshakeException|PKIX path|CertificateException|bad.certificate"
+MISTAKES = {
+    "name": Mistake("no such host|UnknownHost", r"\bresolve"),
+    "port": Mistake("connection refused|could not be established",
+                    r"connections? (\w+ )?refused|refuses? (\w+ )?connections|\blistens?\b"),
+    "certificate": Mistake(BAD_CERTIFICATE, "certificate"),
+    "expired": Mistake(BAD_CERTIFICATE, "certificate|expired"),
+    "subject": Mistake(BAD_CERTIFICATE, "certificate"),
+    "allowed": Mistake("certificate authentication failed|bad certificate", r"certificate|allowed-cn|authori[sz]\w+"),
+    "plaintext": Mistake("does not look like a TLS handshake", "uses TLS and|without TLS"),
+    "authorizer": Mistake("Authoriz(er|ation)(NotReady)?Exception|AUTHORIZATION_FAILED", r"authori[sz]|super\.users"),
+    "password": Mistake("Authentication failed|SaslAuthentication", "credentials|password|SASL"),
+    "cluster": Mistake("(?i)cluster.id|could decrypt", "cluster id|(other|different) clusters?|(gossip|encryption) key"),
+    "dead": Mistake("no route|i/o timeout", "no route|time[ds]? out|unreachable"),
+    "stranger": Mistake("(?!)", "not a member of"),  # no recorded cluster has this mistake
+}
+# Kafka logs the same line for a closed port and a dead machine, so no more can be said of its dead peers.
+KAFKA_DEAD = "(cannot|could not|can) (connect|reach)|no connection"
+DIALED_PORTS = {"etcd": "2380", "nomad": "4658", "kafka": "9093"}
+
+
+def named_mistakes(sentence: str, system: str, cause: str) -> set[str]:
+    """Words that name the true cause name no other, although they may fit several."""
+    rest = re.sub(MISTAKES[cause].named, "", sentence, flags=re.I) if cause else sentence
+    named = {name for name, mistake in MISTAKES.items() if re.search(mistake.named, rest, re.I)}
+    is_true = rest != sentence or ((system, cause) == ("kafka", "dead") and re.search(KAFKA_DEAD, sentence))
+    return named | {cause} if is_true else named
+
+
+def own_words(text: str) -> str:
+    """Without the lines that it quotes."""
+    return re.sub(r'"[^"]*"', "", text)
+
+
+def first_sentence(answer: Json) -> str:
+    return re.split(r"(?<=\.) ", own_words(answer.get("answer", "The logs were not read.")))[0]

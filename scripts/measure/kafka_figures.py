@@ -1,0 +1,160 @@
+"""The section "Kafka" of scripts/measure/figures: real clusters of Kafka 3.9 and 4.3 beside the presets.
+
+The real samples are in reports/data/kafka. The simulated figures are those that a sweep stores;
+reports/figures.md has the definitions. What did not happen takes an infinite time."""
+import csv
+import json
+import math
+import statistics
+from typing import Any, Callable, Iterator, NamedTuple
+
+Sweep = Callable[[str, int, dict[str, str], str], list[Any]]  # scenario, seeds, settings, SQL: rows
+Action = dict[str, Any]
+
+VERSIONS = ("3.9", "4.3")
+CONTROLLER_SEEDS, PARTITION_SEEDS, FENCING_SEEDS = 1000, 100, 500
+RECORD_GAP_MS = 50  # a real stall counts from the last acknowledgement, not from the next record
+FAULTS_FROM_MS = 20000  # the cluster has settled
+SPLIT_PERCENT = {"3.9": (85, 100), "4.3": (10, 50)}
+
+# A row of the table, the faults that it pools, and what each is in a scenario.
+CONTROLLER_LOST: dict[str, dict[str, Action]] = {
+    "silent": {"paused": {"do": "pause", "for": "6s"}, "cut": {"do": "isolate", "for": "6s"}},
+    "killed": {"killed": {"do": "crash", "for": "8s"}},
+    "stopped": {"stopped": {"do": "stop", "for": "5s"}},
+}
+# The length of each fault is the median of the real ones.
+PARTITION_FAULTS: dict[str, Action] = {
+    "killed": {"do": "crash", "node": "b1"},
+    "restarted": {"do": "crash", "node": "b1", "for": "3s"},  # about the start of a JVM
+    "stopped": {"do": "stop", "node": "b1"},
+    "paused": {"do": "pause", "node": "b1"},
+    "paused-long": {"do": "pause", "node": "b1"},
+    "cut": {"do": "isolate", "node": "b1"},
+    "cut-nodes": {"do": "isolate", "node": "b1"},
+    "cut-controllers": {"do": "cut", "from": "b1", "to": ["c1", "c2", "c3"], "both": True},
+    "cut-followers": {"do": "cut", "from": "b1", "to": ["b2", "b3"], "both": True},
+    "follower-killed": {"do": "crash", "node": "b2"},
+}
+
+
+class Cell(NamedTuple):
+    what: str
+    real: float
+    simulated: float
+    limit: str
+    held: bool
+    theirs: list[float]  # the samples, ascending
+    ours: list[float]
+
+    def shown(self) -> tuple[str, str, str]:
+        """Real, simulated, and how far apart."""
+        real, simulated = (f"{value:.0f}" if value < math.inf else "none" for value in (self.real, self.simulated))
+        apart = self.simulated - self.real
+        return real, simulated, f"{apart:+.0f}" if math.isfinite(apart) else ""
+
+
+def real(name: str, version: str, *faults: str) -> list[dict[str, str]]:
+    with open(f"reports/data/kafka/{name}.csv", encoding="ascii") as file:
+        return [row for row in csv.DictReader(file) if row["version"] == version and row["fault"] in faults]
+
+
+def times(values: list[Any]) -> list[float]:
+    return sorted(math.inf if value in (None, "") else float(value) for value in values)
+
+
+def time_cell(what: str, theirs: list[float], ours: list[float], share: float = .5) -> Cell:
+    """A quantile may be off by 10 % or 0.25 s."""
+    wanted, got = (values[math.ceil(share * len(values)) - 1] for values in (theirs, ours))
+    if wanted == math.inf:
+        return Cell(what, wanted, got, "none", got == wanted, theirs, ours)
+    limit = max(250, wanted / 10)
+    return Cell(what, wanted, got, f"{limit:.0f}", abs(got - wanted) <= limit, theirs, ours)
+
+
+def range_cell(what: str, wanted: float, got: float, low: int, high: int) -> Cell:
+    return Cell(what, wanted, got, f"{low}-{high}" if low < high else f"{low}", low <= got <= high, [], [])
+
+
+def settings(version: str, *actions: Action) -> dict[str, str]:
+    return {"cluster.raft.preset": f"kraft-{version}", "timeline": json.dumps(actions)}
+
+
+def within(seconds: int) -> Action:
+    """Any phase of the timers that repeat."""
+    return {"at": {"uniform": [f"{FAULTS_FROM_MS}ms", f"{FAULTS_FROM_MS + 1000 * seconds}ms"]}}
+
+
+def controller_lost(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
+    samples = real("controllers", version, *CONTROLLER_LOST[row])
+    sql = ("SELECT elected_ms, lost.split_votes FROM run LEFT JOIN (SELECT seed, min(number), elected_ms, split_votes "
+           f"FROM episode WHERE at_ms >= {FAULTS_FROM_MS} GROUP BY seed) AS lost USING (seed)")
+    runs = []
+    for fault in sorted({sample["fault"] for sample in samples}):
+        action = {**within(2), "node": "leader", **CONTROLLER_LOST[row][fault]}
+        runs += sweep("kafka-controllers", CONTROLLER_SEEDS, {**settings(version, action), "duration": "32s"}, sql)
+    theirs, ours = times([sample["elected_ms"] for sample in samples]), times([elected for elected, _ in runs])
+    yield time_cell(f"{version} {row}: elected", theirs, ours)
+    if row == "silent":
+        yield time_cell(f"{version} {row}: p90", theirs, ours, .9)
+        yield range_cell(f"{version} {row}: split votes, %",
+                         100 * statistics.mean(int(sample["epochs"]) > 1 for sample in samples),
+                         100 * statistics.mean(bool(splits) for _, splits in runs), *SPLIT_PERCENT[version])
+
+
+def standby_faults(sweep: Sweep, version: str) -> Iterator[Cell]:
+    cut = settings(version, {**within(2), "do": "isolate", "node": "follower", "for": "10s"})
+    links = {"at": f"{FAULTS_FROM_MS}ms", "from": "n3"}
+    no_dial = {"network.transport": "tcp",
+               **settings(version, {"at": "10s", "do": "transfer", "to": "n1", "optional": True},
+                          {**links, "do": "block-dial", "by": "port", "for": "20s"}, {**links, "do": "reset-connection"})}
+    sql = ("SELECT (SELECT count(*) FROM episode WHERE episode.seed = run.seed AND outcome = 'elected' "
+           f"AND at_ms >= {FAULTS_FROM_MS}) FROM run")
+    for fault, changes in (("standby-cut", cut), ("no-dial", no_dial)):
+        wanted = statistics.median_low(int(sample["elections"]) for sample in real("controllers", version, fault))
+        got = statistics.median_low(count for (count,) in sweep("kafka-controllers", PARTITION_SEEDS, changes, sql))
+        slack = 1 if wanted > 1 else 0
+        yield range_cell(f"{version} {fault}: elections", wanted, got, wanted - slack, wanted + slack)
+
+
+def controllers(sweep: Sweep) -> Iterator[Cell]:
+    for version in VERSIONS:
+        for row in CONTROLLER_LOST:
+            yield from controller_lost(sweep, version, row)
+        yield from standby_faults(sweep, version)
+
+
+def partitions(sweep: Sweep) -> Iterator[Cell]:
+    sql = (f'SELECT total_ms, "produce.stall_ms" + {RECORD_GAP_MS} FROM run LEFT JOIN (SELECT seed, min(number), total_ms '
+           f"FROM partition_episode WHERE at_ms >= {FAULTS_FROM_MS} AND outcome = 'elected' GROUP BY seed) USING (seed)")
+    for fault, action in PARTITION_FAULTS.items():
+        samples = real("partitions", "4.3", fault)
+        length_ms = statistics.median_low(int(sample["length_ms"]) for sample in samples)
+        changes = settings("4.3", {**within(15), "for": f"{length_ms}ms", **action})
+        changes["duration"] = f"{FAULTS_FROM_MS + length_ms + 30000}ms"
+        if fault == "cut":  # a producer without a place reaches every broker
+            changes["clients[0].at"] = "c1"
+        runs = sweep("kafka-partition", PARTITION_SEEDS, changes, sql)
+        leads, stalls = (times([sample[column] for sample in samples]) for column in ("leads_ms", "stall_ms"))
+        yield time_cell(f"{fault}: new leader", leads, times([total for total, _ in runs]))
+        yield time_cell(f"{fault}: stall", stalls, times([stall for _, stall in runs]))
+        if fault == "killed":
+            yield time_cell(f"{fault}: stall after that",
+                            times([int(sample["stall_ms"]) - int(sample["leads_ms"]) for sample in samples]),
+                            times([stall - total for total, stall in runs]))
+
+
+def fencing(sweep: Sweep, version: str) -> tuple[list[float], list[float]]:
+    """From the fault until the controller fences the broker: real and simulated times, ascending."""
+    theirs = [sample["fenced_ms"] for sample in real("partitions", version, *PARTITION_FAULTS) if sample["fenced_ms"]]
+    changes = {**settings(version, {**within(15), **PARTITION_FAULTS["killed"]}), "clients": "[]", "duration": "50s"}
+    sql = "SELECT detect_ms FROM partition_episode WHERE cause = 'crash'"
+    return times(theirs), times([ms for (ms,) in sweep("kafka-partition", FENCING_SEEDS, changes, sql)])
+
+
+def critical_distance(n: int, m: int) -> float:
+    """Two samples of one distribution are farther apart (Kolmogorov and Smirnov) once in 100 times."""
+    return math.sqrt(-math.log(.01 / 2) / 2 * (n + m) / (n * m))
+
+
+TABLES = (("three controllers: medians, ms", controllers), ("the leader of a partition (4.3): medians, ms", partitions))

@@ -1,0 +1,71 @@
+# Shared by loop-mistakes and tokio-mistakes, which set `example` to a folder of examples/own-raft and
+# then source this file. It plants mistakes in a copy of that example's src/server.rs.
+program=$1
+shift
+chosen=$*
+examples=$(cd "$(dirname "$0")/../../examples/own-raft" && pwd)
+source=$examples/${example:?}
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+mkdir -p "${CARGO_TARGET_DIR:=$folder/target}"
+CARGO_TARGET_DIR=$(cd "$CARGO_TARGET_DIR" && pwd)
+export CARGO_TARGET_DIR
+mkdir "$folder/loop"
+cp -R "$source"/{Cargo.lock,src} "$folder/loop"
+[ ! -d "$source/.cargo" ] || cp -R "$source/.cargo" "$folder/loop"
+# Its own name keeps it from replacing the example's library in a shared CARGO_TARGET_DIR.
+sed "s|\"../rust\"|\"$examples/rust\"|; s|^crate-type.*|name = \"planted\"\ncrate-type = [\"cdylib\"]|" \
+    "$source/Cargo.toml" >"$folder/loop/Cargo.toml"
+all=0 found=0 explained=0 TIMEFORMAT='%U %S'
+
+# Leaves the exit status in $status, and the CPU time in $seconds.
+try() # sed script, arguments of test
+{
+    sed -E "$1" "$source/src/server.rs" >"$folder/loop/src/server.rs"
+    if [ -n "$1" ] && cmp -s {"$source","$folder/loop"}/src/server.rs; then
+        echo "${0##*/}: $1 changes nothing in server.rs" >&2
+        exit 2
+    fi
+    (cd "$folder/loop" && cargo build --quiet --locked --lib) 2>"$folder/cargo" ||
+        { cat "$folder/cargo" >&2 && exit 2; }
+    status=0
+    { time "$program" test --backend "$CARGO_TARGET_DIR/debug/libplanted.so" --jobs 1 \
+        "${@:2}" >"$folder/page" 2>&1 || status=$?; } 2>"$folder/time"
+    seconds=$(awk '{ printf "%.1f", $1 + $2 }' "$folder/time")
+}
+
+plant() # name, mistake, what the first ten lines must say, sed script, [arguments of test]
+{
+    [[ -z $chosen || " $chosen " = *" $1 "* ]] || return 0
+    all=$((all + 1))
+    [ $# -gt 4 ] || set -- "$@" library --runs 2
+    try "${@:4}"
+    local result="missed (exit status $status)"
+    sed -n '/^not ok/,$p' "$folder/page" | head -10 >"$folder/first"
+    if [[ $status = [134] ]] && [ "${seconds%.*}" -lt 10 ]; then
+        found=$((found + 1)) result="found, but not explained"
+        if tr -s ' \n' ' ' <"$folder/first" | grep -Eq "$3"; then
+            explained=$((explained + 1)) result="found and explained"
+        fi
+    fi
+    echo "$1 ($2): $result, $seconds CPU seconds"
+    sed 's/^/    | /' "$folder/first"
+}
+
+check_correct()
+{
+    [ -z "$chosen" ] || return 0
+    try '' library
+    if [ "$status" -ne 0 ]; then
+        cat "$folder/page"
+        echo "${0##*/}: the correct loop fails" >&2
+        exit 1
+    fi
+    echo "the correct loop: $(grep ' passed, ' "$folder/page"), $seconds CPU seconds"
+}
+
+summarize()
+{
+    echo "$found of $all found, $explained explained"
+    [ "$all" -gt 0 ] && [ "$found" -eq "$all" ] && [ "$explained" -ge $((all - 1)) ]
+}

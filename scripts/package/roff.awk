@@ -1,0 +1,129 @@
+# The Markdown of docs/ as the body of a manual page: awk -f scripts/package/roff.awk PAGE...
+# A table becomes a list, because its rows are too wide for a terminal.
+
+function replaced(text, old, new,    at, done) {
+    while ((at = index(text, old)) > 0) {
+        done = done substr(text, 1, at - 1) new
+        text = substr(text, at + length(old))
+    }
+    return done text
+}
+
+# Text that roff prints as it stands.
+function literal(text) {
+    text = replaced(replaced(text, "\\", "\\e"), "-", "\\-")
+    text = replaced(replaced(text, "'", "\\(aq"), "\"", "\\(dq")
+    return text ~ /^\./ ? "\\&" text : text
+}
+
+# Where the bracket opens that closes at `end`.
+function opening(text, end,    depth, letter) {
+    for (; end > 1; end--) {
+        letter = substr(text, end, 1)
+        depth += (letter == "]") - (letter == "[")
+        if (depth == 0)
+            break
+    }
+    return end
+}
+
+# Code is bold. A link to another page is followed by that page's name, and so is an image's text.
+function inline(text,    begin, before, target, parts, count, i, done) {
+    while (match(text, /\]\([^)]*\)/)) {
+        begin = opening(text, RSTART)
+        before = substr(text, 1, begin - 1)
+        target = substr(text, RSTART + 2, RLENGTH - 3)
+        sub(/!$/, "", before)
+        if (target !~ /:/)
+            sub(/#.*/, "", target)
+        target = target == "" || target in included ? "" : " (" target ")"
+        text = before substr(text, begin + 1, RSTART - begin - 1) target substr(text, RSTART + RLENGTH)
+    }
+    count = split(text, parts, "`")
+    for (i = 1; i <= count; i++)
+        if (i % 2 == 0)
+            done = done "\\fB" literal(parts[i]) "\\fR"
+        else
+            done = done literal(replaced(replaced(replaced(parts[i], "\\*", "*"), "\\<", "<"), "**", ""))
+    return done
+}
+
+function end_paragraph() {
+    if (paragraph != "")
+        print start "\n" inline(paragraph)
+    paragraph = ""
+    start = ".PP"
+}
+
+# A line of code that is wider than a terminal goes on in the next, after a comma if there is one.
+function block_line(line,    start, cut, command) {
+    command = line ~ /^\$ /
+    while (length(line) > 80) {
+        start = substr(line, 1, 78)
+        if (!(!command && match(start, /^.*, /)) && !match(start, /^ *[^ ].* /))
+            break
+        cut = RLENGTH
+        block = block literal(substr(line, 1, cut - 1)) (command ? " \\e" : "") "\n"
+        match(line, /^ */)
+        line = substr(line, 1, RLENGTH) "  " substr(line, cut + 1)
+        wide = 1
+    }
+    wide = wide || length(line) > 73
+    block = block literal(line) "\n"
+}
+
+# A wide block leaves no room for the page's indent.
+function end_block() {
+    printf ".PP\n%s.nf\n%s.fi\n%s", wide ? ".in 0\n" : "", block, wide ? ".in\n" : ""
+    block = ""
+    wide = 0
+}
+
+function cells(line, into) {
+    line = replaced(line, "\\|", "\001")
+    gsub(/^\| *| *\|$/, "", line)
+    return split(line, into, / *\| */)
+}
+
+function row(line,    cell, count, i, rest) {
+    count = cells(line, cell)
+    for (i = 2; i <= count; i++)
+        if (cell[i] != "")
+            rest = rest (rest == "" ? "" : "\n.br\n") inline((count > 3 || i < count ? head[i] ": " : "") cell[i])
+    print replaced(".TP\n\\&" inline(cell[1]) "\n" (rest == "" ? "\\&" : rest), "\001", "|")
+}
+
+BEGIN {
+    for (i = 1; i < ARGC; i++) {
+        name = ARGV[i]
+        sub(/.*\//, "", name)
+        included[name] = 1
+    }
+}
+/^ *```/ { end_paragraph(); if (fenced) end_block(); fenced = !fenced; next }
+fenced { block_line($0); next }
+/^ *$/ || /^<.*>$/ { end_paragraph(); rows = 0; next }
+/^#+ / {
+    end_paragraph()
+    title = $0
+    gsub(/^#+ |`/, "", title)
+    print (/^###/ ? ".SS \"" literal(title) : ".SH \"" literal(toupper(title))) "\""
+    next
+}
+/^\|/ {
+    if (++rows == 1)
+        cells($0, head)
+    else if (rows > 2)
+        row($0)
+    next
+}
+/^(-|[0-9]+\.) / {
+    end_paragraph()
+    start = ".IP " (/^-/ ? "\\(bu 2" : $1 " 4")
+    sub(/^[^ ]+ /, "")
+}
+{
+    sub(/^ +/, "")
+    paragraph = paragraph (paragraph == "" ? "" : " ") $0
+}
+END { end_paragraph() }
