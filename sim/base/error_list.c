@@ -18,6 +18,7 @@ void error_list_add(struct error_list *errors, const struct place *place, const 
     const char *path = place->line ? strstr(added.text, place->path) : NULL;
     added.sentence = path ? path + strlen(place->path) : added.text;
     size_t at = 0;
+    errors->failures++;
     bool wanted = errors->count < ERRORS_MAX;
     for (; wanted && at < errors->count && errors->items[at].order <= added.order; at++)
         wanted = !is_same(&errors->items[at], &added);
@@ -36,11 +37,15 @@ void error_list_write(const struct error_list *errors, const char *file, struct 
 {
     for (size_t i = 0; i < errors->count && i < ERRORS_SHOWN; i++)
         text_add(lines, "%s\n", errors->items[i].text);
-    if (errors->count <= ERRORS_SHOWN)
+    bool full = error_list_is_full(errors);
+    if (errors->count <= ERRORS_SHOWN && !full)
         return;
     text_escape(lines, file);
-    text_add(lines, ": %s%s\n", errors->count == ERRORS_MAX ? "at least " : "",
-             short_counted(errors->count - ERRORS_SHOWN, "more error").text);
+    if (errors->count <= ERRORS_SHOWN)
+        text_add(lines, ": the rest of the file was not checked\n");
+    else
+        text_add(lines, ": %s%s\n", full ? "at least " : "",
+                 short_counted(errors->count - ERRORS_SHOWN, "more error").text);
 }
 
 void error_list_close(struct error_list *errors)

@@ -1,4 +1,4 @@
-/* All errors that were found in one file, in the order of their places and without duplicates. */
+/* Collects the errors of one file, in the order of their places and without duplicates. */
 #ifndef SIM_BASE_ERROR_LIST_H
 #define SIM_BASE_ERROR_LIST_H
 
@@ -7,26 +7,35 @@
 
 enum {
     ERRORS_SHOWN = 20,
-    ERRORS_MAX = 1000, /* reading stops here, so that a huge wrong file is refused quickly */
+    /* Reading stops at either limit, so that a huge wrong file is refused quickly. */
+    ERRORS_MAX = 100,
+    FAILURES_MAX = 1000,
 };
 
 struct listed_error {
-    uint64_t order;       /* line and column; the values of flags come last */
-    char *text;           /* the whole line */
-    const char *sentence; /* its end, after the place */
+    uint64_t order;       /* Errors sort by line and column, and those in flags come last. */
+    char *text;           /* This is the whole line. */
+    const char *sentence; /* This points into `text`, after the place. */
 };
 
 /* {0} is the empty list. */
 struct error_list {
     struct listed_error *items;
     size_t count, room;
+    size_t failures; /* This also counts duplicates, and values that failed without a message. */
 };
+
+static inline bool error_list_is_full(const struct error_list *errors)
+{
+    return errors->count >= ERRORS_MAX || errors->failures >= FAILURES_MAX;
+}
 
 /* Adds the error that refuse_place wrote for this place. The first that is added is also copied to
  * `first`, for callers that show only one. */
 void error_list_add(struct error_list *errors, const struct place *place, const struct error *error,
                     struct error *first);
-/* A line for each of the first ERRORS_SHOWN errors, then one that counts the rest. */
+/* Writes a line for each of the first ERRORS_SHOWN errors, then one that counts the rest or says
+ * that reading stopped. */
 void error_list_write(const struct error_list *errors, const char *file, struct text *lines);
 void error_list_close(struct error_list *errors);
 

@@ -46,8 +46,8 @@ struct field {
     enum field_kind kind;
     size_t offset;
     bool required;
-    const char *help;    /* with its unit */
-    const char *example; /* a value in JSON, for errors in a list or an object; may be NULL */
+    const char *help;           /* with its unit */
+    const char *example;        /* Errors show this JSON value as an example. It may be NULL. */
     const char *const *choices; /* FIELD_CHOICE; NULL ends the list */
     uint64_t low, high;         /* FIELD_COUNT; high 0: 2^53 - 1. FIELD_INTEGER: -low .. high,
                                  * where low 0 is the same as high */

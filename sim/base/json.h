@@ -15,7 +15,8 @@ struct json_mark {
     uint32_t position; /* in a list */
     uint32_t setting;  /* 1 + number of the --set that gave it; 0: the file */
     struct spot value, key;
-    bool is_read, has_unknown_key; /* set while the tree is bound; see sim/scenario/bind.h */
+    /* These are set while the tree is bound; see sim/scenario/bind.h. */
+    bool is_usable, keys_checked, has_unknown_key;
 };
 
 /* Numbers in the tree are cJSON_Raw: their text, exactly. `valueint` of a node is its mark. */
@@ -45,9 +46,10 @@ const char *json_number(const cJSON *value);
 /* The member of that name, or NULL. */
 cJSON *json_member(const cJSON *object, const char *name);
 
-/* The member that `*path` begins with, or NULL. Advances the path to the next dot or blank. */
+/* Returns the member that `*path` begins with, or NULL. The path advances to the next dot or
+ * space. */
 cJSON *json_step(const cJSON *object, const char **path);
-/* The list or object in which the value was written; NULL for the root. */
+/* Returns the list or object in which the value was written, or NULL for the root. */
 cJSON *json_parent(const struct json *json, const cJSON *value);
 /* Is `inner` the value itself, or was it written inside it? */
 bool json_contains(const struct json *json, const cJSON *value, const cJSON *inner);

@@ -44,8 +44,8 @@ static const struct {
     const char *known, *others;
 } synonyms[] = {
     /* actions */
-    {"crash", "kill die fail down shutdown power-off poweroff failure outage"},
-    {"stop", "terminate sigterm rolling-restart"},
+    {"crash", "kill die fail down power-off poweroff failure outage"},
+    {"stop", "terminate sigterm rolling-restart shutdown controlled-shutdown graceful-shutdown"},
     {"restart", "reboot bounce start revive"},
     {"pause", "freeze suspend sigstop hang gc"},
     {"isolate", "disconnect blackhole"},
@@ -53,14 +53,14 @@ static const struct {
     {"cut", "block unplug sever link-down link-failure one-way asymmetric-partition"},
     {"delay", "lag latency jitter slow-network slow-link"},
     {"loss", "packet-loss drop-rate drop-packets lossy"},
-    {"disk-slow", "slow-disk slow-fsync disk-latency disk-delay"},
+    {"disk-slow", "slow-fsync disk-latency disk-delay"},
     {"disk-stall", "fsync-stall disk-hang"},
-    {"clock-drift", "drift skew clock-skew drift-clock"},
+    {"clock-drift", "drift skew clock-skew"},
     {"campaign", "start-election hup"},
     {"transfer", "step-down stepdown transfer-leader transfer-leadership leader-transfer"},
     {"add-node", "join add-member add-voter add-learner add-server promote"},
     {"remove-node", "leave remove-member remove-voter remove-server decommission"},
-    {"heal", "recover repair reconnect restore resume unpause heal-partition"},
+    {"heal", "recover repair reconnect restore resume unpause heal-partition stop-partition"},
     {"disk-full", "disk-failure disk-fail disk-error"},
     {"wipe", "disk-loss lose-disk erase"},
     {"propose", "write writes put"},
@@ -90,11 +90,11 @@ static const struct {
     {"description", "comment note notes"},
     {"at", "time start start-at begin"},
     {"do", "action type fault event op"},
-    {"for", "length duration lasts"},
-    {"node", "target host server nodes zone broker who"},
+    {"for", "length duration lasts restart-after recover-after heal-after"},
+    {"node", "target host server nodes broker who"},
     {"nodes", "servers members replicas size count node-count"},
     {"zones", "racks regions datacenters az azs"},
-    {"every", "interval period"},
+    {"every", "interval"},
     {"probability", "rate chance percent percentage loss ratio"},
     {"duration", "length runtime time run-for"},
     {"timeline", "events faults steps schedule actions"},
@@ -116,7 +116,9 @@ static const struct {
     {"terms.begun", "term-churn elections terms election-count term-changes"},
     {"term.last", "term max-term final-term"},
     {"data.lost", "lost-writes data-loss lost-data writes-lost lost-entries committed-lost"},
-    {"produce.lost", "lost-messages lost-records messages-lost message-loss records-lost"},
+    {"produce.lost", "lost-messages lost-records message-loss records-lost"},
+    {"messages.lost", "messages-dropped dropped-messages"},
+    {"partition.unclean", "unclean-elections unclean-leader-elections"},
     {"failover_ms", "failover failover-time recovery-time election-time time-to-leader"},
     {"outage.total_ms", "downtime downtime-ms unavailability-ms unavailability unavailable"},
     {"leaders.count", "leaders"},
@@ -165,49 +167,64 @@ static bool is_synonym(const char *word, const char *known)
     return false;
 }
 
-/* Do some of the words in `word` spell the name, or a synonym of it? */
-static bool has_part(const char *word, const char *known)
+/* Does `word` have the words of `known` in another order, as "stall_disk" has of "disk-stall"? */
+static bool is_reordered(const char *word, const char *known)
 {
-    char part[SUGGEST_MAX];
-    for (size_t from = 0; word[from]; from++) {
-        if (from && !strchr("-_. ", word[from - 1]))
-            continue;
-        for (size_t size = 3; from + size <= strlen(word); size++) {
-            if (!strchr("-_. ", word[from + size]))
-                continue;
-            snprintf(part, sizeof part, "%.*s", (int)size, word + from);
-            if (is_word_of(part, known) || is_synonym(part, known))
-                return true;
-        }
+    char turned[SUGGEST_MAX];
+    if (strlen(word) != strlen(known))
+        return false;
+    for (const char *gap = strpbrk(word, "-_"); gap; gap = strpbrk(gap + 1, "-_")) {
+        snprintf(turned, sizeof turned, "%s-%.*s", gap + 1, (int)(gap - word), word);
+        if (is_word_of(turned, known))
+            return true;
     }
     return false;
 }
 
+/* A word in front of a name changes its meaning: "non-leader" is no misspelling of "leader". */
+static bool is_qualified(const char *word, const char *known)
+{
+    size_t size = strlen(word), known_size = strlen(known);
+    return size > known_size + 2 && same(word[size - known_size - 1], '-') &&
+           is_word_of(word + size - known_size, known);
+}
+
+static size_t most_edits(size_t size)
+{
+    return size < 4 ? 1 : (size + 2) / 3;
+}
+
 void suggest_try(struct suggestion *suggestion, const char *known)
 {
-    size_t size = strlen(known);
-    if (size >= SUGGEST_MAX || strlen(suggestion->word) >= SUGGEST_MAX)
+    const char *word = suggestion->word;
+    size_t size = strlen(known), word_size = strlen(word), most = most_edits(word_size);
+    if (size >= SUGGEST_MAX || word_size >= SUGGEST_MAX)
         return;
-    if (suggestion->by_words && size > strlen(suggestion->part) &&
-        has_part(suggestion->word, known))
-        memcpy(suggestion->part, known, size + 1);
-    size_t distance =
-        is_synonym(suggestion->word, known) ? 0 : edit_distance(suggestion->word, known);
+    bool synonym = is_synonym(word, known) || is_reordered(word, known);
+    if (!synonym &&
+        (size > word_size + most || word_size > size + most || is_qualified(word, known)))
+        return;
+    size_t distance = synonym ? 0 : edit_distance(word, known);
     if (suggestion->nearest[0] && distance >= suggestion->distance)
         return;
     suggestion->distance = distance;
+    suggestion->is_synonym = synonym;
     memcpy(suggestion->nearest, known, size + 1);
 }
 
 const char *suggest_nearest(const struct suggestion *suggestion)
 {
     size_t size = strlen(suggestion->word);
-    size_t bearable = size < 4 ? 1 : (size + 2) / 3;
-    bool near =
-        suggestion->nearest[0] && suggestion->distance <= bearable && suggestion->distance < size;
-    if (suggestion->part[0] && !(near && suggestion->distance <= 2))
-        return suggestion->part;
+    bool near = suggestion->nearest[0] && suggestion->distance <= most_edits(size) &&
+                suggestion->distance < size;
     return near ? suggestion->nearest : NULL;
+}
+
+bool suggest_is_spelling(const struct suggestion *suggestion)
+{
+    /* Two edits turn a short word into almost any other. */
+    return suggest_nearest(suggestion) && !suggestion->is_synonym &&
+           suggestion->distance <= (strlen(suggestion->word) < 6 ? 1U : 2U);
 }
 
 const char *nearest_of(const char *word, const char *const *known, size_t count)
@@ -228,5 +245,16 @@ struct hint suggest_hint(const struct suggestion *suggestion)
     const char *nearest = suggest_nearest(suggestion);
     if (nearest)
         snprintf(hint.text, sizeof hint.text, "; did you mean \"%s\"?", nearest);
+    return hint;
+}
+
+struct hint suggest_hint_with_help(const struct suggestion *suggestion, const char *help)
+{
+    struct hint hint = suggest_hint(suggestion);
+    size_t used = strlen(hint.text);
+    const char *end = strstr(help, ". ");
+    if (used && !suggest_is_spelling(suggestion))
+        snprintf(hint.text + used, sizeof hint.text - used, " (%.*s)",
+                 (int)(end ? (size_t)(end - help) : strlen(help)), help);
     return hint;
 }

@@ -11,26 +11,28 @@ struct suggestion {
     const char *word;
     size_t distance;
     char nearest[SUGGEST_MAX];
-    /* If no name is near, offer the longest that is a part of the word: "node" for "target_node".
-     */
-    bool by_words;
-    char part[SUGGEST_MAX];
+    bool is_synonym; /* The nearest name was found by its meaning, not by its spelling. */
 };
 
 /* Names of SUGGEST_MAX characters or more are no suggestions. Of equals the first counts. */
 void suggest_try(struct suggestion *suggestion, const char *known);
 /* The nearest name, or NULL when none is near enough to be meant. A loan. */
 const char *suggest_nearest(const struct suggestion *suggestion);
+/* Is the word only a misspelling of the nearest name? Any other suggestion is a guess. */
+bool suggest_is_spelling(const struct suggestion *suggestion);
 /* The nearest of a list, or NULL. */
 const char *nearest_of(const char *word, const char *const *known, size_t count);
 
-/* Is it one of the words, which have blanks between them? Ignores case, and "-" equals "_". */
+/* Is `word` in the space-separated list? Case is ignored, and "-" equals "_". */
 bool is_word_of(const char *word, const char *words);
 
 /* "; did you mean "x"?", or "". */
 struct hint {
-    char text[SUGGEST_MAX + 24];
+    char text[SUGGEST_MAX + 200];
 };
 struct hint suggest_hint(const struct suggestion *suggestion);
+/* Like suggest_hint, but a guess is followed by the first sentence of `help`, which describes the
+ * nearest name, so that the user can judge the guess. */
+struct hint suggest_hint_with_help(const struct suggestion *suggestion, const char *help);
 
 #endif

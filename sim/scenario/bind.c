@@ -11,50 +11,52 @@
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
-/* ---- what has been read ---- */
+/* ---- usable values ---- */
 
 static bool has_errors(const struct reader *reader)
 {
     return reader->errors && reader->errors->count;
 }
 
-bool note_read(const struct reader *reader, const cJSON *value, bool ok)
+bool note_usable(const struct reader *reader, const cJSON *value, bool ok)
 {
-    return reader->json->marks[value->valueint].is_read = ok;
+    if (!ok && reader->errors)
+        reader->errors->failures++;
+    return reader->json->marks[value->valueint].is_usable = ok;
 }
 
-static bool path_is_read(const struct json *json, const cJSON *object, const char *path)
+static bool path_is_usable(const struct json *json, const cJSON *object, const char *path)
 {
     const cJSON *member = json_step(object, &path);
     if (!member)
         return cJSON_IsObject(object) && !json->marks[object->valueint].has_unknown_key;
-    return *path == '.' ? path_is_read(json, member, path + 1)
-                        : json->marks[member->valueint].is_read;
+    return *path == '.' ? path_is_usable(json, member, path + 1)
+                        : json->marks[member->valueint].is_usable;
 }
 
-bool is_read(const struct reader *reader, const cJSON *object, const char *paths)
+bool is_usable(const struct reader *reader, const cJSON *object, const char *paths)
 {
     for (; has_errors(reader) && *paths; paths += *paths == ' ') {
-        if (!path_is_read(reader->json, object ? object : reader->json->root, paths))
+        if (!path_is_usable(reader->json, object ? object : reader->json->root, paths))
             return false;
         paths += strcspn(paths, " ");
     }
     return true;
 }
 
-bool nodes_are_read(const struct reader *reader)
+bool nodes_are_usable(const struct reader *reader)
 {
-    return reader->scenario->node_count && is_read(reader, NULL, "cluster.nodes");
+    return reader->scenario->node_count && is_usable(reader, NULL, "cluster.nodes");
 }
 
-bool members_are_read(const struct reader *reader)
+bool members_are_usable(const struct reader *reader)
 {
-    return nodes_are_read(reader) && !reader->lacks_members;
+    return nodes_are_usable(reader) && !reader->lacks_members;
 }
 
-bool topics_are_read(const struct reader *reader)
+bool topics_are_usable(const struct reader *reader)
 {
-    return !reader->lacks_topics && is_read(reader, NULL, "topics");
+    return !reader->lacks_topics && is_usable(reader, NULL, "topics");
 }
 
 /* ---- errors ---- */
@@ -83,11 +85,11 @@ static void record_error(const struct reader *reader, const struct place *place,
         *reader->error = error;
 }
 
-bool refuse_placed(const struct reader *reader, const struct place *place, const char *format, ...)
+bool refuse_item(const struct reader *reader, const struct item *item, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    record_error(reader, place, format, arguments);
+    record_error(reader, &item->place, format, arguments);
     va_end(arguments);
     return false;
 }
@@ -327,7 +329,8 @@ static bool bind_range(struct reader *reader, const cJSON *value, uint64_t *memb
     if (!cJSON_IsArray(value) || cJSON_GetArraySize(value) != 2)
         return refuse_kind(reader, value, FIELD_RANGE);
     bool ok = bind_duration(reader, value->child, &member[0]);
-    if (!reads_on(reader, ok) || !bind_duration(reader, value->child->next, &member[1]) || !ok)
+    if (!should_continue(reader, ok) || !bind_duration(reader, value->child->next, &member[1]) ||
+        !ok)
         return false;
     return member[0] <= member[1] ||
            refuse_value(reader, value, "expected [min, max], but max is below min");
@@ -397,7 +400,7 @@ static bool refuse_missing(const struct reader *reader, const cJSON *object,
     struct reader inner = *reader;
     if (field->example)
         inner.example = field;
-    if (!is_read(reader, object, field->name))
+    if (!is_usable(reader, object, field->name))
         return false;
     return refuse_value(reader, object, "missing key \"%s\" (%s)%s%s", field->name, field->help,
                         field->kind == FIELD_KINDS ? "; to drop all messages, use the action cut"
@@ -426,15 +429,15 @@ static bool bind_member(struct reader *reader, const struct field *field, const 
     reader->example = outer;
     if (ok && field->given)
         *(bool *)((char *)target + field->given) = true;
-    return note_read(reader, value, ok);
+    return note_usable(reader, value, ok);
 }
 
 static bool bind_rows(struct reader *reader, const cJSON *object, const struct binding *binding,
                       const struct field *others, bool first)
 {
     bool ok = true;
-    for (const struct field *field = binding->fields; field && field->name && reads_on(reader, ok);
-         field++) {
+    for (const struct field *field = binding->fields;
+         field && field->name && should_continue(reader, ok); field++) {
         const cJSON *value = json_member(object, field->name);
         if (!value && field->required)
             ok &= refuse_missing(reader, object, field);
@@ -449,7 +452,7 @@ bool bind_members(struct reader *reader, const cJSON *object, const struct bindi
                   size_t count)
 {
     bool ok = true;
-    for (size_t i = 0; i < count && reads_on(reader, ok); i++)
+    for (size_t i = 0; i < count && should_continue(reader, ok); i++)
         ok &=
             bind_rows(reader, object, &bindings[i], count > 1 ? bindings[!i].fields : NULL, i == 0);
     return ok;
@@ -463,7 +466,7 @@ bool bind_object(struct reader *reader, const cJSON *object, const struct bindin
         return refuse_got(reader, object, "an object");
     struct keys keys = {.tables = {bindings[0].fields, count > 1 ? bindings[1].fields : NULL}};
     bool ok = bind_keys(reader, object, &keys);
-    return reads_on(reader, ok) && bind_members(reader, object, bindings, count) && ok;
+    return should_continue(reader, ok) && bind_members(reader, object, bindings, count) && ok;
 }
 
 bool bind_fields(struct reader *reader, const cJSON *object, const struct field *fields,

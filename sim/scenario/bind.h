@@ -1,7 +1,7 @@
 /* Binds JSON to structs by tables of fields, and refuses what does not fit, with its place.
  *
  * Reading continues after an error, so that one round reports all of them. A function returns false
- * if its value cannot be used; a check that needs another value asks is_read first, and fails
+ * if its value cannot be used; a check that needs another value asks is_usable first, and fails
  * without a message if that value was refused. The scenario is valid if no error was recorded. */
 #ifndef SIM_SCENARIO_BIND_H
 #define SIM_SCENARIO_BIND_H
@@ -17,30 +17,31 @@ struct reader {
     const struct json *json;
     struct scenario *scenario;
     struct error *error;
-    struct error_list *errors;        /* collects all errors; NULL: reading ends at the first */
-    const struct field *example;      /* the innermost field being read that has an example */
-    const struct action *action;      /* of the item being read */
-    bool lacks_members, lacks_topics; /* the error is reported; what needs them is not checked */
+    struct error_list *errors;   /* If this is NULL, reading ends at the first error. */
+    const struct field *example; /* Errors show the example of this enclosing field. */
+    const struct action *action; /* This is set while an item is being read. */
+    /* These are set once the error is reported, so that dependent checks are skipped. */
+    bool lacks_members, lacks_topics;
 };
 
-/* Should a loop continue? `ok`: it has met no error so far. */
-static inline bool reads_on(const struct reader *reader, bool ok)
+/* Should a loop continue? `ok` says that it has met no error so far. */
+static inline bool should_continue(const struct reader *reader, bool ok)
 {
-    return ok || (reader->errors && reader->errors->count < ERRORS_MAX);
+    return ok || (reader->errors && !error_list_is_full(reader->errors));
 }
 
 /* Can these members of `object` (NULL: the root) be relied on? `paths` has blanks between them, as
  * in "cluster.nodes topics". Each must have been read without an error, or be absent from an object
  * that has no unknown key, which might have meant it. */
-bool is_read(const struct reader *reader, const cJSON *object, const char *paths);
+bool is_usable(const struct reader *reader, const cJSON *object, const char *paths);
 /* Records whether a value can be relied on, and returns `ok`. bind_object does so for members. */
-bool note_read(const struct reader *reader, const cJSON *value, bool ok);
-/* The same question for the names of nodes, their roles, and the topics. */
-bool nodes_are_read(const struct reader *reader);
-bool members_are_read(const struct reader *reader);
-bool topics_are_read(const struct reader *reader);
+bool note_usable(const struct reader *reader, const cJSON *value, bool ok);
+/* Can the names of the nodes, their roles, and the topics be relied on? */
+bool nodes_are_usable(const struct reader *reader);
+bool members_are_usable(const struct reader *reader);
+bool topics_are_usable(const struct reader *reader);
 
-/* "; example: ..." for the action or the part that is being read, or "". */
+/* Returns "; example: ..." for the action or the part that is being read, or "". */
 struct example {
     char text[200];
 };
@@ -51,11 +52,13 @@ bool refuse_value(const struct reader *reader, const cJSON *value, const char *f
     __attribute__((format(printf, 3, 4)));
 bool refuse_key(const struct reader *reader, const cJSON *value, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-bool refuse_placed(const struct reader *reader, const struct place *place, const char *format, ...)
+bool refuse_item(const struct reader *reader, const struct item *item, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* The same, at the key or the value, for what the scenario's Raft library does not support. */
 bool refuse_unsupported(const struct reader *reader, const cJSON *value, bool key,
                         const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Refuses a value that names no preset. */
+bool refuse_preset(const struct reader *reader, const cJSON *value);
 /* "expected WHAT, got VALUE" */
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected);
 /* The same where names may stand: one that looks like a number needs quotes. */
@@ -72,6 +75,9 @@ char *path_given(const struct json *json, const cJSON *value);
 bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text *text);
 /* Moves such a key there. Returns false if the file lacks that part, or has the key there too. */
 bool key_move(const struct reader *reader, cJSON *value);
+/* Checks the keys of those parts before any value is read, so that a misplaced key is moved before
+ * its own part is bound. */
+void bind_keys_of_parts(struct reader *reader);
 
 /* A table and the struct that its offsets are of. Of a key in two tables, durations are the
  * first's and all else the second's. */
@@ -82,18 +88,18 @@ struct binding {
 
 enum { BINDINGS_MAX = 2 };
 
-/* The keys that an object may have. */
+/* This describes the keys that an object may have. */
 struct keys {
     const struct field *tables[BINDINGS_MAX];
-    bool options; /* also "preset" and the Raft options */
-    bool open;    /* it may have other keys, so only evident misspellings are refused */
+    bool options; /* The object may also have "preset" and the Raft options. */
+    bool open;    /* The object may have other keys, so only evident mistakes are refused. */
 };
 
 bool keys_have(const struct keys *keys, const char *name);
 /* Refuses unknown keys. One that is misspelt or misplaced is also corrected in the tree. Returns
  * false if an unknown key remains. */
 bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys);
-/* The second half of bind_object, for an object whose keys have been checked. */
+/* Binds the members of an object whose keys have been checked. */
 bool bind_members(struct reader *reader, const cJSON *object, const struct binding *bindings,
                   size_t count);
 

@@ -41,7 +41,7 @@ static bool read_pair(struct reader *reader, const cJSON *value, struct distribu
         return refuse_got(reader, value, laws[law->kind].expected);
     const cJSON *second = value->child->next;
     bool ok = bind_duration(reader, value->child, &law->a);
-    return reads_on(reader, ok) &&
+    return should_continue(reader, ok) &&
            (laws[law->kind].shape == TWO_TIMES ? bind_duration : bind_factor)(reader, second,
                                                                               &law->b) &&
            ok;

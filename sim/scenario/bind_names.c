@@ -72,7 +72,7 @@ static void add_name_hint(const struct reader *reader, const char *name, bool wi
                           struct text *hint)
 {
     const struct scenario *scenario = reader->scenario;
-    struct suggestion suggestion = {.word = name, .by_words = true};
+    struct suggestion suggestion = {.word = name};
     suggest_nodes(scenario, &suggestion);
     for (size_t i = 0; with_words && i < countof(words); i++)
         suggest_try(&suggestion, words[i].word);
@@ -80,6 +80,7 @@ static void add_name_hint(const struct reader *reader, const char *name, bool wi
     bool numbered = name[0] == 'n' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1);
     bool earlier =
         is_word_of(name, "old-leader previous-leader former-leader crashed previous same last");
+    bool likely = suggestion.is_synonym || suggest_is_spelling(&suggestion);
     if (find_zone(scenario, name)) {
         text_add(hint, "; did you mean \"%s%s\"?", zone_prefix, name);
     } else if (with_words && earlier) {
@@ -87,7 +88,7 @@ static void add_name_hint(const struct reader *reader, const char *name, bool wi
             hint,
             "; for the nodes that an earlier item hit, give that item an \"id\" and write \"%sID\"",
             same_prefix);
-    } else if (suggest_nearest(&suggestion) && !numbered && (with_words || !find_word(name))) {
+    } else if (likely && !numbered && (with_words || !find_word(name))) {
         text_add(hint, "%s", suggest_hint(&suggestion).text);
     } else if (starts_with(name, zone_prefix)) {
         text_add(hint, "; declare the zone in \"cluster\", as in \"zones\": {\"%s\": [\"%s\"]}",
@@ -112,8 +113,8 @@ static bool refuse_name(const struct reader *reader, const cJSON *value, const c
                         bool with_words)
 {
     struct text hint = {0};
-    if (!nodes_are_read(reader) ||
-        (starts_with(name, zone_prefix) && !is_read(reader, NULL, "cluster.zones")))
+    if (!nodes_are_usable(reader) ||
+        (starts_with(name, zone_prefix) && !is_usable(reader, NULL, "cluster.zones")))
         return false;
     add_name_hint(reader, name, with_words, &hint);
     bool is_text = cJSON_IsString(value) && strcmp(value->valuestring, name) == 0;
@@ -129,7 +130,7 @@ static bool name_find(const struct scenario *scenario, const char *name, struct 
     const struct zone *zone = NULL;
     if (starts_with(name, zone_prefix))
         zone = find_zone(scenario, name + strlen(zone_prefix));
-    if (zone && !raft_set_count(&zone->nodes)) /* its nodes were refused */
+    if (zone && !raft_set_count(&zone->nodes)) /* The zone's nodes were refused. */
         return false;
     if (zone)
         *nodes = zone->nodes;
@@ -176,7 +177,7 @@ bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *memb
     if (!bind_list(reader, value, 0, &count))
         return false;
     bool ok = true;
-    for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+    for (const cJSON *name = value->child; name && should_continue(reader, ok); name = name->next)
         ok &= add_named(reader, name, member);
     return ok;
 }
@@ -197,7 +198,7 @@ static bool add_word(struct reader *reader, const cJSON *value, const struct tar
                      struct targets *targets)
 {
     if (word->kind == TARGET_LEADER_ZONE && !reader->scenario->zone_count)
-        return is_read(reader, NULL, "cluster.zones") &&
+        return is_usable(reader, NULL, "cluster.zones") &&
                refuse_value(reader, value, "%s needs cluster.zones", json_shown(value).text);
     for (uint32_t i = 0; i < targets->count; i++)
         if (targets->items[i].kind == word->kind)
@@ -240,9 +241,9 @@ static bool add_each(struct reader *reader, const cJSON *value, struct targets *
         return refuse_value(reader, value, "%s can be used only as the whole value of \"node\"",
                             json_shown(value).text);
     if (only_brokers && !scenario->layout.partition_count)
-        return topics_are_read(reader) &&
+        return topics_are_usable(reader) &&
                refuse_value(reader, value, "%s needs \"topics\"", json_shown(value).text);
-    if (!members_are_read(reader) || !is_read(reader, NULL, "cluster.overrides"))
+    if (!members_are_usable(reader) || !is_usable(reader, NULL, "cluster.overrides"))
         return false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].start == NODE_STARTS &&
@@ -271,19 +272,23 @@ static bool add_same_as(struct reader *reader, const cJSON *value, const char *i
     const struct item *items = reader->scenario->items;
     struct suggestion suggestion = {.word = id};
     const cJSON *earlier = json_member(reader->json->root, "timeline")->child;
-    bool all_ids = true;
-    for (uint32_t i = 0; &items[i] < current_item(reader); i++, earlier = earlier->next) {
-        all_ids = all_ids && is_read(reader, earlier, "id");
-        suggest_try(&suggestion, items[i].id);
+    uint32_t count = reader->scenario->item_count - 1;
+    for (uint32_t i = 0; i < count; i++, earlier = earlier->next) {
         if (strcmp(items[i].id, id) != 0)
             continue;
         targets->items[targets->count++] = (struct target){.kind = TARGET_SAME_AS, .item = i};
         return has_any_target(&items[i]) ||
-               (is_read(reader, earlier, "do node from to") &&
+               (is_usable(reader, earlier, "do node from to") &&
                 refuse_value(reader, value, "the item %s has no target", text_shown(id).text));
     }
-    return all_ids && refuse_value(reader, value, "no earlier item has the id %s%s",
-                                   text_shown(id).text, suggest_hint(&suggestion).text);
+    earlier = json_member(reader->json->root, "timeline")->child;
+    for (uint32_t i = 0; i < count; i++, earlier = earlier->next)
+        if (!is_usable(reader, earlier, "id"))
+            return false;
+    for (uint32_t i = 0; i < count; i++)
+        suggest_try(&suggestion, items[i].id);
+    return refuse_value(reader, value, "no earlier item has the id %s%s", text_shown(id).text,
+                        suggest_hint(&suggestion).text);
 }
 
 static bool add_target(struct reader *reader, const cJSON *value, struct targets *targets)
@@ -320,7 +325,8 @@ bool bind_targets(struct reader *reader, const cJSON *value, struct targets *mem
     if (!cJSON_IsArray(value))
         return add_target(reader, value, member);
     bool ok = true;
-    for (const cJSON *target = value->child; target && reads_on(reader, ok); target = target->next)
+    for (const cJSON *target = value->child; target && should_continue(reader, ok);
+         target = target->next)
         ok &= add_target(reader, target, member);
     return ok;
 }
@@ -335,7 +341,7 @@ bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
     must(member->items == NULL);
     member->items = allocate(count, sizeof *member->items);
     bool ok = true;
-    for (const cJSON *side = value->child; side && reads_on(reader, ok); side = side->next)
+    for (const cJSON *side = value->child; side && should_continue(reader, ok); side = side->next)
         ok &= bind_targets(reader, side, &member->items[member->count++]);
     return ok;
 }
@@ -360,7 +366,7 @@ static bool add_kind(struct reader *reader, const cJSON *value, uint64_t *kinds)
         if (strcmp(name, suggestion.word) != 0)
             continue;
         if (raft_message_of_brokers((uint8_t)kind) && !reader->scenario->layout.partition_count)
-            return topics_are_read(reader) &&
+            return topics_are_usable(reader) &&
                    refuse_value(reader, value,
                                 "%s is a broker message, but the scenario has no \"topics\"",
                                 text_shown(name).text);
@@ -382,7 +388,7 @@ bool bind_kinds(struct reader *reader, const cJSON *value, uint64_t *member)
     if (!bind_list(reader, value, 0, &count))
         return false;
     bool ok = true;
-    for (const cJSON *kind = value->child; kind && reads_on(reader, ok); kind = kind->next)
+    for (const cJSON *kind = value->child; kind && should_continue(reader, ok); kind = kind->next)
         ok &= add_kind(reader, kind, member);
     return ok;
 }
@@ -395,7 +401,7 @@ static bool refuse_topic(const struct reader *reader, const cJSON *value, const 
     struct suggestion suggestion = {.word = name};
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++)
         suggest_try(&suggestion, scenario->topic_names[i]);
-    return topics_are_read(reader) &&
+    return topics_are_usable(reader) &&
            refuse_value(reader, value, "unknown topic %s%s", text_shown(name).text,
                         suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text
                                                      : "; declare it in the top-level \"topics\"");
@@ -448,7 +454,7 @@ bool bind_has_topics(const struct reader *reader, const cJSON *item)
 {
     const cJSON *what = json_member(item, "do");
     return reader->scenario->layout.partition_count ||
-           (topics_are_read(reader) &&
+           (topics_are_usable(reader) &&
             refuse_value(reader, what, "%s acts on partitions, but the scenario has no \"topics\"",
                          json_shown(what).text));
 }
@@ -456,7 +462,7 @@ bool bind_has_topics(const struct reader *reader, const cJSON *item)
 bool bind_has_epochs(const struct reader *reader, const cJSON *value)
 {
     const struct elector_rules *rules = reader->scenario->elector;
-    if (!is_read(reader, NULL, "cluster.raft elector.rules"))
+    if (!is_usable(reader, NULL, "cluster.raft elector.rules"))
         return false;
     return !rules || rules->epochs ||
            refuse_value(reader, value,
@@ -476,7 +482,7 @@ static bool add_brokers(struct reader *reader, const cJSON *value, struct raft_s
         return false;
     for (uint32_t id = raft_set_next(&more, 0); id; id = raft_set_next(&more, id)) {
         if (!raft_set_has(&scenario->brokers, id))
-            return members_are_read(reader) &&
+            return members_are_usable(reader) &&
                    refuse_value(reader, value, "node %s is not a broker", scenario->nodes[id].name);
         list->items[list->count++] = (uint16_t)id;
     }
@@ -492,7 +498,7 @@ bool bind_brokers(struct reader *reader, const cJSON *value, void *member)
     if (!bind_list(reader, value, 0, &count))
         return false;
     bool ok = true;
-    for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+    for (const cJSON *name = value->child; name && should_continue(reader, ok); name = name->next)
         ok &= add_brokers(reader, name, &listed, member);
     return ok;
 }

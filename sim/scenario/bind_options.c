@@ -98,20 +98,23 @@ static bool bind_option(struct reader *reader, const cJSON *object, const struct
     return ok;
 }
 
-static bool bind_preset(struct reader *reader, const cJSON *value, struct option_changes *changes)
+bool refuse_preset(const struct reader *reader, const cJSON *value)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
-                                    .by_words = true};
-    const struct preset *preset = preset_find(suggestion.word);
-    if (preset) {
-        preset_changes(preset, changes);
-        return true;
-    }
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     preset_suggest(&suggestion);
     return refuse_value(
         reader, value, "unknown preset %s (see raftsim list presets)%s", json_shown(value).text,
         suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text
                                      : "; common ones are paper, etcd, consul and kafka");
+}
+
+static bool bind_preset(struct reader *reader, const cJSON *value, struct option_changes *changes)
+{
+    const struct preset *preset = cJSON_IsString(value) ? preset_find(value->valuestring) : NULL;
+    if (!preset)
+        return refuse_preset(reader, value);
+    preset_changes(preset, changes);
+    return true;
 }
 
 bool bind_changes(struct reader *reader, const cJSON *object, const struct field *others,
@@ -123,9 +126,9 @@ bool bind_changes(struct reader *reader, const cJSON *object, const struct field
         changes->items = allocate(2 * (option_count() + SNAPSHOT_KEYS), sizeof *changes->items);
     bool ok = bind_keys(reader, object, &(struct keys){.tables = {others}, .options = true});
     const cJSON *preset = json_member(object, "preset");
-    if (preset && reads_on(reader, ok))
+    if (preset && should_continue(reader, ok))
         ok &= bind_preset(reader, preset, changes);
-    for (size_t i = 0; i < option_count() && reads_on(reader, ok); i++)
+    for (size_t i = 0; i < option_count() && should_continue(reader, ok); i++)
         ok &= bind_option(reader, object, option_at(i), changes);
     return ok;
 }

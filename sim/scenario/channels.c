@@ -65,7 +65,7 @@ bool bind_has_tcp(const struct reader *reader, const cJSON *value)
 {
     if (reader->scenario->tcp)
         return true;
-    return is_read(reader, NULL, "network.transport cluster.backend") &&
+    return is_usable(reader, NULL, "network.transport cluster.backend") &&
            refuse_value(reader, value,
                         "this works only over TCP; add \"transport\": \"tcp\" to \"network\"");
 }

@@ -261,8 +261,8 @@ static bool override_options(struct reader *reader, const cJSON *value,
                              const struct option_changes *changes, struct node_plan *node)
 {
     struct node_options options = node_options_of(node);
-    if (changes->count &&
-        (!is_read(reader, NULL, "cluster.raft") || !bind_applied(reader, value, changes, &options)))
+    if (changes->count && (!is_usable(reader, NULL, "cluster.raft") ||
+                           !bind_applied(reader, value, changes, &options)))
         return false;
     keep_options(node, &options);
     node->overridden |= changes->count > 0;
@@ -293,7 +293,7 @@ static bool read_overrides(struct reader *reader, const cJSON *value, void *memb
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object {node: Raft options}");
     bool ok = true;
-    for (const cJSON *override = value->child; override && reads_on(reader, ok);
+    for (const cJSON *override = value->child; override && should_continue(reader, ok);
          override = override->next)
         ok &= read_override(reader, override);
     return ok;
@@ -417,8 +417,8 @@ bool read_cluster(struct reader *reader, const cJSON *value, void *member)
             scenario->nodes[id].host.sync_blocks = SYNC_BLOCKS_NODE;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         options_fit_backend(&scenario->nodes[id].host, &scenario->nodes[id].backend);
-    reader->lacks_members = !nodes_are_read(reader) ||
-                            !is_read(reader, value, "voters controllers learners brokers") ||
+    reader->lacks_members = !nodes_are_usable(reader) ||
+                            !is_usable(reader, value, "voters controllers learners brokers") ||
                             !complete_members(reader, value);
     return ok && !reader->lacks_members;
 }

@@ -395,6 +395,14 @@ static bool read_file(struct deployment *deployment, struct deployed_file *found
     return ok;
 }
 
+bool deployed_check_preset(const struct json *json, struct error *error)
+{
+    const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
+    const cJSON *preset = json_member(raft, "preset");
+    return !preset || (cJSON_IsString(preset) && preset_find(preset->valuestring)) ||
+           refuse_preset(&(struct reader){.json = json, .error = error}, preset);
+}
+
 bool deployed_read(struct json *json, struct deployed_file *found, struct error *error)
 {
     return deployed_read_values(json, NULL, found, error);
@@ -413,9 +421,10 @@ bool deployed_read_values(struct json *json, struct system_value values[SYSTEM_S
     const struct preset *system =
         preset && cJSON_IsString(preset) ? preset_find(preset->valuestring) : NULL;
     if (!system)
-        return refuse_value(
-            &reader, settings,
-            "\"settings\" requires a \"preset\", which says what system the file is for");
+        return deployed_check_preset(json, error) &&
+               refuse_value(
+                   &reader, settings,
+                   "\"settings\" requires a \"preset\", which says what system the file is for");
     char *path = path_given(json, settings);
     struct deployment *deployment = allocate(1, sizeof *deployment);
     *deployment = (struct deployment){.json = json,

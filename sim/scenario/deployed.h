@@ -44,4 +44,7 @@ struct scenario;
 /* False: its settings file has no known setting, so a gate would test only the defaults. */
 bool deployed_check_found(const struct scenario *scenario, struct error *error);
 
+/* Refuses an unknown preset, without which a system's settings cannot be interpreted. */
+bool deployed_check_preset(const struct json *json, struct error *error);
+
 #endif

@@ -1,7 +1,7 @@
-/* Keys that belong in another part of the scenario. */
+/* Finds the part of the scenario in which a misplaced key belongs. */
 #include "sim/scenario/read.h"
 
-/* The parts of which a scenario has one, so that a path without numbers leads there. */
+/* A scenario has each of these parts at most once, so a fixed path leads there. */
 static const struct part {
     const char *path;
     struct keys keys;
@@ -17,7 +17,7 @@ static const struct part {
     {"topics[0]", {.tables = {topic_fields}}},
 };
 
-/* The first part that has this key, or NULL. */
+/* Returns the first part that has this key, or NULL. */
 static const struct part *part_with(const char *key)
 {
     for (size_t i = 0; i < countof(parts); i++)
@@ -52,13 +52,38 @@ bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text 
     return true;
 }
 
+/* Returns the part's value, or NULL. `outer` gets the last value on the way there. */
+static cJSON *find_part(const struct json *json, const struct part *part, const cJSON **outer)
+{
+    cJSON *value = json->root;
+    for (const char *path = part->path; value && *path; path += *path == '.') {
+        *outer = value;
+        value = json_step(value, &path);
+    }
+    return value;
+}
+
+void bind_keys_of_parts(struct reader *reader)
+{
+    for (size_t i = 0; i < countof(parts); i++) {
+        const cJSON *outer, *object = find_part(reader->json, &parts[i], &outer);
+        const struct field *field = field_find(scenario_fields, parts[i].path);
+        reader->example = field && field->example ? field : NULL;
+        if (cJSON_IsObject(object))
+            bind_keys(reader, object, &parts[i].keys);
+    }
+    reader->example = NULL;
+}
+
 /* The value keeps its mark, and with it the path that the user wrote. */
 bool key_move(const struct reader *reader, cJSON *value)
 {
-    const struct part *part = part_with(value->string);
-    cJSON *from = json_parent(reader->json, value), *to = reader->json->root;
-    for (const char *path = part->path; to && *path; path += *path == '.')
-        to = json_step(to, &path);
+    const cJSON *outer = reader->json->root;
+    cJSON *from = json_parent(reader->json, value);
+    cJSON *to = find_part(reader->json, part_with(value->string), &outer);
+    /* The user meant to give the absent part, so checks must not rely on its defaults. */
+    if (!to)
+        reader->json->marks[outer->valueint].has_unknown_key = true;
     if (!cJSON_IsObject(to) || !from || json_member(to, value->string) ||
         json_member(from, value->string) != value || json_contains(reader->json, value, to))
         return false;

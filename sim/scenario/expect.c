@@ -50,7 +50,8 @@ bool read_windows(struct reader *reader, const cJSON *value, void *member)
         return refuse_value(reader, value, "expected at most %d windows", WINDOWS_MAX);
     scenario->windows = allocate((size_t)cJSON_GetArraySize(value), sizeof *scenario->windows);
     bool ok = true;
-    for (const cJSON *window = value->child; window && reads_on(reader, ok); window = window->next)
+    for (const cJSON *window = value->child; window && should_continue(reader, ok);
+         window = window->next)
         ok &= read_window(reader, window, &scenario->windows[scenario->window_count++]);
     return ok;
 }
@@ -131,7 +132,7 @@ static bool read_word(struct reader *reader, const cJSON *value, struct expectat
     bool linearizable = strcmp(expectation->text, "linearizable") == 0;
     bool known = strcmp(word, "holds") == 0;
     if (linearizable && !reader->scenario->any_reads)
-        return is_read(reader, NULL, "clients") &&
+        return is_usable(reader, NULL, "clients") &&
                refuse_key(reader, value, "this key requires a client with \"read\"");
     if (linearizable)
         known = known || strcmp(word, "broken") == 0;
@@ -177,7 +178,7 @@ static bool find_window(struct reader *reader, const cJSON *value, const char *n
     if (expectation->window)
         return true;
     /* A window keeps its name even if its times are refused. */
-    return (scenario->window_count || is_read(reader, NULL, "windows")) &&
+    return (scenario->window_count || is_usable(reader, NULL, "windows")) &&
            refuse_key(reader, value, "unknown window %s%s", text_shown(name).text,
                       suggest_hint(&suggestion).text);
 }
@@ -199,8 +200,8 @@ static bool split_name(struct reader *reader, const cJSON *value, struct expecta
     return *metric || refuse_key(reader, value, "expected the name of a metric");
 }
 
-/* The key of a check that takes a word instead of a bound, or NULL. A near key counts if the value
- * is no bound. */
+/* Returns the key of a check that takes a word instead of a bound, or NULL. A similar key counts
+ * if the value is not a bound. */
 static const char *word_key(const struct reader *reader, const cJSON *value)
 {
     static const char *const keys[] = {"safety", "liveness", "linearizable"};
@@ -227,8 +228,8 @@ static void expectation_close(struct expectation *expectation)
     *expectation = (struct expectation){0};
 }
 
-/* Adds it to the list if its key is valid, so that its metric is looked up even if its bounds are
- * refused. */
+/* Adds the expectation to the list if its key is valid, so that its metric is looked up even if
+ * its bounds are refused. */
 static bool read_expectation(struct reader *reader, const cJSON *value, struct expectations *list)
 {
     struct expectation *expectation = &list->items[list->count];
@@ -256,7 +257,8 @@ bool read_expect(struct reader *reader, const cJSON *value, void *member)
         return refuse_got(reader, value, "an object {metric: bound}");
     expectations->items = allocate((size_t)cJSON_GetArraySize(value), sizeof *expectations->items);
     bool ok = true;
-    for (const cJSON *child = value->child; child && reads_on(reader, ok); child = child->next)
+    for (const cJSON *child = value->child; child && should_continue(reader, ok);
+         child = child->next)
         ok &= read_expectation(reader, child, expectations);
     return ok;
 }

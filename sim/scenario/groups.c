@@ -115,7 +115,7 @@ bool groups_complete(const struct reader *reader, const cJSON *clients)
     if (!scenario->consumer_count)
         return true;
     uint32_t topic = scenario_topic(scenario, OFFSETS_TOPIC);
-    if (topic == scenario->layout.topic_count) /* it was refused, or a key was misspelt */
+    if (topic == scenario->layout.topic_count) /* The topic was refused or misspelt. */
         return false;
     const struct metadata_topic *offsets = &scenario->topics[topic];
     scenario->offsets = offsets;

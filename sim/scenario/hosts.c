@@ -65,7 +65,8 @@ bool read_clock(struct reader *reader, const cJSON *value, void *member)
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object {node: drift_ppm and offset}");
     bool ok = true;
-    for (const cJSON *clock = value->child; clock && reads_on(reader, ok); clock = clock->next) {
+    for (const cJSON *clock = value->child; clock && should_continue(reader, ok);
+         clock = clock->next) {
         struct node_plan unnamed = {0};
         if (field_find(clock_fields, clock->string) &&
             !scenario_node(reader->scenario, clock->string)) {
@@ -247,14 +248,14 @@ static bool check_times(const struct reader *reader, const cJSON *value,
                         const struct distribution *every, uint64_t from_ns, uint64_t until_ns)
 {
     const struct scenario *scenario = reader->scenario;
-    if (!is_read(reader, value, "from until"))
+    if (!is_usable(reader, value, "from until"))
         return false;
     if (from_ns >= until_ns)
         return refuse_value(reader, value, "\"from\" must be earlier than \"until\"");
     if (scenario->duration_given && from_ns >= scenario->duration_ns)
         return refuse_value(reader, json_member(value, "from"),
                             "this time must be before the run ends (see \"duration\")");
-    if (every && (!json_member(value, "every") || !is_read(reader, value, "every")))
+    if (every && (!json_member(value, "every") || !is_usable(reader, value, "every")))
         return false;
     return !every || distribution_high(every) > 0 ||
            refuse_value(reader, json_member(value, "every"), "expected a time above 0");
@@ -330,7 +331,7 @@ static bool check_has_topics(struct reader *reader, const cJSON *value)
 {
     if (reader->scenario->layout.partition_count)
         return true;
-    if (topics_are_read(reader))
+    if (topics_are_usable(reader))
         refuse_key(reader, value,
                    "\"%s\" requires \"topics\" in the scenario; example: \"topics\": %s",
                    value->string, field_find(scenario_fields, "topics")->example);
@@ -348,9 +349,10 @@ static bool read_produce(struct reader *reader, const cJSON *value, void *member
     client->give_up_ns = 120 * NS_PER_S;
     client->buffer_bytes = 32 << 20;
     ok &= bind_fields(reader, value, produce_fields, client);
-    ok &= is_read(reader, value, "size buffer") && check_buffer(reader, value, client);
+    ok &= is_usable(reader, value, "size buffer") && check_buffer(reader, value, client);
     ok &= check_commands(reader, value, client);
-    return is_read(reader, value, "timeout give_up") && check_patience(reader, value, client) && ok;
+    return is_usable(reader, value, "timeout give_up") && check_patience(reader, value, client) &&
+           ok;
 }
 
 static bool read_consume(struct reader *reader, const cJSON *value, void *member)
@@ -361,7 +363,7 @@ static bool read_consume(struct reader *reader, const cJSON *value, void *member
     client->timeout_ns = 30 * NS_PER_S; /* request.timeout.ms */
     reader->scenario->consumer_count++;
     ok &= bind_fields(reader, value, consume_fields, client);
-    ok &= is_read(reader, value, "timeout") &&
+    ok &= is_usable(reader, value, "timeout") &&
           (client->timeout_ns ||
            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0"));
     ok &= client->group && check_kafka_name(reader, json_member(value, "group"), client->group);
@@ -431,7 +433,8 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
         return false;
     scenario->clients = allocate(count, sizeof *scenario->clients);
     bool ok = true;
-    for (const cJSON *client = value->child; client && reads_on(reader, ok); client = client->next)
+    for (const cJSON *client = value->child; client && should_continue(reader, ok);
+         client = client->next)
         ok &= read_client(reader, client, &scenario->clients[scenario->client_count++]);
     return ok && check_keys(reader, value) && groups_complete(reader, value);
 }

@@ -105,8 +105,7 @@ const struct field condition_fields[] = {
 
 static bool read_record(struct reader *reader, const cJSON *value, void *member)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
-                                    .by_words = true};
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     enum record_kind kind = record_find(suggestion.word);
     /* The record of the end comes when nothing can follow. */
     if (kind != RECORD_KINDS && kind != RECORD_END) {
@@ -139,7 +138,7 @@ bool read_condition(struct reader *reader, const cJSON *value, void *member)
     condition->count = 1;
     condition->given = true;
     const struct action *action = reader->action;
-    reader->action = NULL; /* its example has no condition */
+    reader->action = NULL; /* The action's example shows no condition. */
     bool ok = bind_fields(reader, value, condition_fields, condition);
     reader->action = action;
     return ok;
@@ -174,7 +173,7 @@ bool read_until(struct reader *reader, const cJSON *value, void *member)
 
 /* ---- actions ---- */
 
-/* Stands in for an action that is missing or unknown, so that the item's other keys are checked. */
+/* This stands in for a missing or unknown action, so that the item's other keys are checked. */
 static const struct field unknown_fields[] = {
     {.name = "node", .kind = FIELD_TARGETS},
     {.name = "from", .kind = FIELD_TARGETS, .offset = sizeof(struct targets)},
@@ -182,11 +181,10 @@ static const struct field unknown_fields[] = {
 static const struct action unknown_action = {
     .name = "", .fields = unknown_fields, .params_size = 2 * sizeof(struct targets)};
 
-/* An unknown action is refused, and then read as the nearest one if there is one. */
+/* An unknown action is refused, and then read as the nearest one if it is only misspelt. */
 static const struct action *find_action(const struct reader *reader, const cJSON *value)
 {
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : "",
-                                    .by_words = true};
+    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     const struct action *action = action_find(suggestion.word);
     if (action)
         return action;
@@ -195,10 +193,11 @@ static const struct action *find_action(const struct reader *reader, const cJSON
     const char *nearest = suggest_nearest(&suggestion);
     refuse_value(reader, value, "unknown action %s (see raftsim list actions)%s",
                  json_shown(value).text,
-                 nearest ? suggest_hint(&suggestion).text
+                 nearest ? suggest_hint_with_help(&suggestion, action_find(nearest)->help).text
                          : "; common ones are crash, restart, pause, isolate, partition, cut, "
                            "loss, delay, disk-slow and heal");
-    return nearest && reads_on(reader, false) ? action_find(nearest) : &unknown_action;
+    return suggest_is_spelling(&suggestion) && should_continue(reader, false) ? action_find(nearest)
+                                                                              : &unknown_action;
 }
 
 /* bind_item has read the value already, because it selects the item's other keys. */
@@ -224,11 +223,14 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
     if (!cJSON_IsObject(value))
         return refuse_got(reader, value, "an object");
     reader->action = item->action;
+    size_t errors_before = reader->errors->count;
     if (!json_member(value, "do"))
         bind_keys(reader, value, &(struct keys){.tables = {do_fields}, .open = true});
+    /* That check did not know the item's other keys. */
+    reader->json->marks[value->valueint].has_unknown_key = false;
     if (json_member(value, "do"))
         reader->action = item->action = find_action(reader, json_member(value, "do"));
-    else
+    else if (reader->errors->count == errors_before) /* No other key was taken for "do". */
         refuse_value(reader, value, "missing key \"do\" (the action to perform)%s",
                      example_hint(reader).text);
     item->params = allocate(1, item->action->params_size);
@@ -237,7 +239,9 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
     if (item->action != &unknown_action)
         return bind_object(reader, value, bindings, countof(bindings));
     bind_keys(reader, value, &(struct keys){.tables = {fields}, .open = true});
-    bindings[0].fields++; /* "do" has its error */
+    /* Skip the row of "do", whose error has been reported. */
+    must(fields[0].read == read_do);
+    bindings[0].fields++;
     bind_members(reader, value, bindings, countof(bindings));
     return false;
 }
@@ -337,7 +341,7 @@ static bool check_params(const struct reader *reader, const cJSON *value, const 
 {
     const struct action *action = item->action;
     for (const struct field *field = action->fields; field && field->name; field++)
-        if (!is_read(reader, value, field->name) ||
+        if (!is_usable(reader, value, field->name) ||
             (field->required && !json_member(value, field->name)))
             return false;
     return check_link(reader, value, item) && check_others(reader, value, item) &&
@@ -353,8 +357,8 @@ static bool check_changes(struct reader *reader, const cJSON *value, const struc
         const cJSON *set = json_member(value, field->name);
         if (field->kind != FIELD_OPTIONS || !set)
             continue;
-        if (!is_read(reader, value, field->name) ||
-            !is_read(reader, NULL, "cluster.raft cluster.overrides"))
+        if (!is_usable(reader, value, field->name) ||
+            !is_usable(reader, NULL, "cluster.raft cluster.overrides"))
             return false;
         const void *member = (const char *)item->params + field->offset;
         const struct option_changes *changes = *(struct option_changes *const *)member;
@@ -397,9 +401,9 @@ static bool check_begin(const struct reader *reader, const cJSON *value, const s
     if (at && when)
         return refuse_value(reader, value, "expected \"at\" or \"when\", got both");
     if (!at && !when && json_member(value, "every") && !item->turns)
-        return false; /* check_each refers to "chaos" */
+        return false; /* check_each reports this and points to "chaos". */
     if (!at && !when)
-        return is_read(reader, value, "at") &&
+        return is_usable(reader, value, "at") &&
                refuse_value(reader, value,
                             "expected \"at\" or \"when\", got neither; example: \"at\": \"5s\"");
     if (after && !when)
@@ -433,7 +437,7 @@ static bool check_turns(const struct reader *reader, const cJSON *value, const s
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *until = json_member(value, "until");
-    if (!json_member(value, "every") || !is_read(reader, value, "every from until"))
+    if (!json_member(value, "every") || !is_usable(reader, value, "every from until"))
         return false;
     if (distribution_high(&item->every) == 0)
         return refuse_value(reader, json_member(value, "every"), "expected a time above 0");
@@ -451,7 +455,7 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
 {
     const struct scenario *scenario = reader->scenario;
     const cJSON *every = json_member(value, "every"), *node = json_member(value, "node");
-    if (node && !is_read(reader, value, "node"))
+    if (node && !is_usable(reader, value, "node"))
         return false;
     if (!item->turns)
         return item->chaos || !every ||
@@ -459,7 +463,7 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
                           "\"every\" requires a target such as \"each:node\"; to repeat an "
                           "action, move it to \"chaos\", a top-level list like \"timeline\" whose "
                           "items have no \"at\"");
-    if (!is_read(reader, value, "every at after for"))
+    if (!is_usable(reader, value, "every at after for"))
         return false;
     if (!every)
         return refuse_value(reader, node, "%s requires \"every\", the time between turns",
@@ -498,7 +502,7 @@ static bool read_item(struct reader *reader, const cJSON *value, const struct fi
     json_place(reader->json, value, false, &item->place);
     item->until_ns = NS_MAX;
     bool ok = bind_item(reader, value, fields, item);
-    if (cJSON_IsObject(value) && reads_on(reader, ok)) {
+    if (cJSON_IsObject(value) && should_continue(reader, ok)) {
         ok &= item->chaos ? check_turns(reader, value, item) : check_begin(reader, value, item);
         ok &= check_length(reader, value, item);
         ok &= check_each(reader, value, item);
@@ -524,7 +528,7 @@ static bool read_items(struct reader *reader, const cJSON *value, const struct f
         map_put(&named, scenario->items[i].key, 0, 0);
     scenario->items =
         make_room(scenario->items, &room, scenario->item_count + count, sizeof *scenario->items);
-    for (const cJSON *child = value->child; child && reads_on(reader, ok);
+    for (const cJSON *child = value->child; child && should_continue(reader, ok);
          child = child->next, position++) {
         struct item *item = &scenario->items[scenario->item_count++];
         *item = (struct item){.chaos = chaos};

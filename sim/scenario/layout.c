@@ -44,8 +44,8 @@ static bool move(const struct reader *reader, const struct item *item, uint32_t 
     for (uint32_t i = 0; i < to->count; i++) {
         uint8_t position = position_of(positions + (size_t)partition * ROOM, to->items[i]);
         if (!position)
-            return refuse_placed(
-                reader, &item->place,
+            return refuse_item(
+                reader, item,
                 "a partition can use at most %d different brokers across all reassignments", ROOM);
         scenario->targets[row * ROOM + i] = position;
     }
@@ -82,16 +82,16 @@ static bool reassign(const struct reader *reader, const struct item *item, uint1
     const struct metadata_topic *topic = &scenario->topics[reassignment->partitions.topic];
     uint32_t count = reassignment->to.count;
     if (!reassignment->partitions.number_given && count < topic->replication_factor)
-        return refuse_placed(
-            reader, &item->place,
+        return refuse_item(
+            reader, item,
             "\"to\" needs at least %u brokers (the replication factor of topic %s), but has %u",
             topic->replication_factor, scenario->topic_names[reassignment->partitions.topic],
             count);
     if (!reassignment->partitions.number_given)
         return spread(reader, item, positions);
     if (count > ROOM)
-        return refuse_placed(reader, &item->place, "\"to\" can have at most %d brokers, but has %u",
-                             ROOM, count);
+        return refuse_item(reader, item, "\"to\" can have at most %d brokers, but has %u", ROOM,
+                           count);
     return move(reader, item, topic->first + (uint32_t)reassignment->partitions.number,
                 &reassignment->to, positions);
 }
@@ -105,8 +105,8 @@ static bool reassign_all(const struct reader *reader, uint16_t *positions)
         if (!action_does(item->action, EFFECT(REASSIGNS)))
             continue;
         if (count == METADATA_REASSIGNMENTS_MAX)
-            return refuse_placed(reader, &item->place, "expected at most %d reassignments",
-                                 METADATA_REASSIGNMENTS_MAX);
+            return refuse_item(reader, item, "expected at most %d reassignments",
+                               METADATA_REASSIGNMENTS_MAX);
         ((struct reassignment *)item->params)->number = ++count;
     }
     if (count > 0)

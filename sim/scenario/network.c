@@ -102,7 +102,7 @@ static bool read_interfaces(struct reader *reader, const cJSON *value, void *mem
     if (!bind_any_list(reader, value, LINKS_MAX, &count))
         return false;
     bool ok = true;
-    for (const cJSON *item = value->child; item && reads_on(reader, ok); item = item->next) {
+    for (const cJSON *item = value->child; item && should_continue(reader, ok); item = item->next) {
         struct rule rule = {.both = false};
         ok &= bind_fields(reader, item, interface_fields, &rule);
         for (uint32_t id = 1; ok && id <= reader->scenario->node_count; id++)
@@ -266,7 +266,7 @@ static bool make_link(struct reader *reader, const cJSON *value, struct making *
     making->first = count;
     making->made = make_room(making->made, &making->made_room, count, sizeof *making->made);
     memset(making->made, 0, count * sizeof *making->made);
-    if (nodes_are_read(reader) && is_read(reader, value, "from to") && !apply_rule(making) &&
+    if (nodes_are_usable(reader) && is_usable(reader, value, "from to") && !apply_rule(making) &&
         !is_inside_zone(value))
         ok = refuse_value(
             reader, value,
@@ -285,7 +285,7 @@ static bool make_links(struct reader *reader, const cJSON *links, struct making 
     const struct field *outer = reader->example;
     reader->example = field_find(network_fields, "links");
     for (const cJSON *link = links ? links->child : NULL;
-         link && reads_on(reader, ok) && making->scenario->class_count <= CLASSES_MAX;
+         link && should_continue(reader, ok) && making->scenario->class_count <= CLASSES_MAX;
          link = link->next)
         ok &= make_link(reader, link, making);
     reader->example = outer;
@@ -314,7 +314,7 @@ bool read_network(struct reader *reader, const cJSON *value, void *member)
     class.latency = copy_law(&rule.class.latency);
     add_class(&making, class);
     distribution_close(&rule.class.latency);
-    return reads_on(reader, ok) && is_read(reader, value, "links") &&
+    return should_continue(reader, ok) && is_usable(reader, value, "links") &&
            make_links(reader, json_member(value, "links"), &making) && ok;
 }
 

@@ -83,7 +83,8 @@ bool read_nodes(struct reader *reader, const cJSON *value, void *member)
             return false;
         make_nodes(scenario, listed);
         bool ok = true;
-        for (const cJSON *name = value->child; name && reads_on(reader, ok); name = name->next)
+        for (const cJSON *name = value->child; name && should_continue(reader, ok);
+             name = name->next)
             ok &= name_node(reader, name);
         return ok;
     }
@@ -128,7 +129,7 @@ static bool read_zone_names(struct reader *reader, const cJSON *list)
     if (!bind_list(reader, list, RAFT_NODES_MAX, &count))
         return false;
     if (count > scenario->node_count)
-        return nodes_are_read(reader) &&
+        return nodes_are_usable(reader) &&
                refuse_value(reader, list, "%u zones need at least %u nodes, but the cluster has %u",
                             count, count, scenario->node_count);
     scenario->zones = allocate(count, sizeof *scenario->zones);
@@ -162,7 +163,8 @@ bool read_zones(struct reader *reader, const cJSON *value, void *member)
     scenario->zones = allocate((size_t)cJSON_GetArraySize(value), sizeof *scenario->zones);
     bool ok = true;
     for (const cJSON *zone = value->child;
-         zone && reads_on(reader, ok) && scenario->zone_count <= RAFT_NODES_MAX; zone = zone->next)
+         zone && should_continue(reader, ok) && scenario->zone_count <= RAFT_NODES_MAX;
+         zone = zone->next)
         ok &= read_zone(reader, zone, &scenario->zones[scenario->zone_count],
                         scenario->zone_count + 1);
     return ok;
@@ -178,7 +180,7 @@ static bool read_set(struct reader *reader, const cJSON *value, struct raft_set 
     uint64_t count;
     if (!json_number(value))
         return bind_nodes(reader, value, set);
-    if (!nodes_are_read(reader))
+    if (!nodes_are_usable(reader))
         return false;
     int64_t given;
     if (whole_parse(json_number(value), &given) && given > reader->scenario->node_count)
@@ -246,8 +248,8 @@ bool read_learners(struct reader *reader, const cJSON *value, void *member)
     struct scenario *scenario = reader->scenario;
     struct raft_members *members = &scenario->members;
     if (json_number(value))
-        return nodes_are_read(reader) &&
-               is_read(reader, NULL, "cluster.voters cluster.controllers") &&
+        return nodes_are_usable(reader) &&
+               is_usable(reader, NULL, "cluster.voters cluster.controllers") &&
                count_learners(reader, value);
     if (cJSON_IsArray(value) && !value->child)
         return true;

@@ -32,7 +32,7 @@ static bool read_names(struct reader *reader, const cJSON *value, void *member)
     const cJSON *name = cJSON_IsArray(value) ? value->child : value;
     names->items = allocate((size_t)cJSON_GetArraySize(value) + 1, sizeof *names->items);
     bool ok = true;
-    for (; name && reads_on(reader, ok); name = cJSON_IsArray(value) ? name->next : NULL) {
+    for (; name && should_continue(reader, ok); name = cJSON_IsArray(value) ? name->next : NULL) {
         struct given_name *given = &names->items[names->count];
         json_place(reader->json, name, false, &given->place);
         ok &= bind_text(reader, name, &given->name);
@@ -295,19 +295,20 @@ static bool bind_scenario(struct scenario *scenario, struct json *json, struct e
     scenario->seed = 1;
     scenario->text = portable_text(json->root);
     scenario->digest = XXH3_64bits(scenario->text, strlen(scenario->text));
+    bind_keys_of_parts(&reader);
     bool ok = bind_fields(&reader, json->root, scenario_fields, scenario);
     const cJSON *cluster = json_member(json->root, "cluster");
     bool has_cluster =
-        cluster && is_read(&reader, NULL, "cluster") && check_backends(&reader, cluster);
-    bool has_items = is_read(&reader, NULL, "timeline chaos");
-    ok &= is_read(&reader, NULL, "elector") && check_elector(&reader);
+        cluster && is_usable(&reader, NULL, "cluster") && check_backends(&reader, cluster);
+    bool has_items = is_usable(&reader, NULL, "timeline chaos");
+    ok &= is_usable(&reader, NULL, "elector") && check_elector(&reader);
     ok &= has_cluster && has_items && choose_protocol(&reader, cluster);
     if (scenario->errors.count) {
-        if (has_cluster && has_items && is_read(&reader, NULL, "topics elector"))
+        if (has_cluster && has_items && is_usable(&reader, NULL, "topics elector"))
             lay_out(&reader);
         return false;
     }
-    must(ok); /* only an earlier error makes a check fail without a message */
+    must(ok); /* Only an earlier error makes a check fail without a message. */
     complete_times(&reader, cluster);
     if (scenario->strict)
         expect_no_harm(&reader, json_member(json->root, STRICT_KEY));

@@ -279,7 +279,7 @@ struct scenario {
     uint32_t window_count;
     struct window *windows;
     struct expectations expect, sweep_expect, objectives;
-    struct error_list errors; /* of one that is refused: all its errors */
+    struct error_list errors; /* This is empty unless the scenario was refused. */
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
     struct ignored_options ignored;
     struct given_names continue_after, accept, expected_harms;

@@ -4,11 +4,7 @@
 
 #include <stdbool.h>
 
-/* Does any system have a setting of this name? SETTING_NAME_HINT, with the key for its %s, says
- * where to give it. */
+/* Does any system have a setting of this name? */
 bool is_setting_name(const char *key);
-#define SETTING_NAME_HINT                                                                          \
-    "this is a real system's setting, so choose that system's preset and use --set %s=VALUE, or "  \
-    "put it in the cluster.raft.settings file"
 
 #endif

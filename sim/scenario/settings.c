@@ -416,7 +416,8 @@ static bool apply_all(struct json *json, const struct settings *settings,
             continue;
         }
         if (count && (!item || meets_settings(item))) {
-            ok = deployed_read(json, deployed, error) && deployed_set(json, waiting, count, error);
+            ok = deployed_check_preset(json, error) && deployed_read(json, deployed, error) &&
+                 deployed_set(json, waiting, count, error);
             count = 0;
         }
         ok = ok && (!item || apply_any(&(struct change){json, i, item, error}));

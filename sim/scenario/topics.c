@@ -105,7 +105,7 @@ static bool check_topic(const struct reader *reader, const cJSON *value, const s
 {
     const struct scenario *scenario = reader->scenario;
     uint32_t before = scenario->layout.partition_count;
-    uint32_t brokers = members_are_read(reader) ? raft_set_count(&scenario->brokers) : UINT32_MAX;
+    uint32_t brokers = members_are_usable(reader) ? raft_set_count(&scenario->brokers) : UINT32_MAX;
     if (topic->replication_factor > brokers && topic->name &&
         strcmp(topic->name, OFFSETS_TOPIC) == 0)
         return refuse_value(
@@ -167,7 +167,8 @@ bool read_topics(struct reader *reader, const cJSON *value, void *member)
     scenario->topics = allocate(count, sizeof *scenario->topics);
     scenario->topic_names = allocate(count, sizeof *scenario->topic_names);
     bool ok = true;
-    for (const cJSON *topic = value->child; topic && reads_on(reader, ok); topic = topic->next)
+    for (const cJSON *topic = value->child; topic && should_continue(reader, ok);
+         topic = topic->next)
         ok &= read_topic(reader, topic);
     return ok;
 }
@@ -325,7 +326,7 @@ bool read_elector(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct scenario *scenario = reader->scenario;
     bool ok = scenario->layout.partition_count ||
-              (topics_are_read(reader) &&
+              (topics_are_usable(reader) &&
                refuse_key(reader, value,
                           "\"elector\" requires \"topics\", because it elects partition leaders"));
     elector_default(scenario);

@@ -1,5 +1,6 @@
-/* What an unknown key was meant to be. If that is clear, the key is corrected in the tree: its
- * value is then checked in the same round, and the correct key is not reported as missing. */
+/* Refuses unknown keys with a hint. A misspelt or misplaced key is also corrected in the tree: its
+ * value is then checked in the same round, and the correct key is not reported as missing. The
+ * value of any other unknown key is left unread, because the hint may be wrong. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,7 +9,7 @@
 #include "sim/scenario/read.h"
 #include "sim/scenario/setting_names.h"
 
-/* Keys for things that a scenario expresses in another way. */
+/* A scenario expresses these things in another way. */
 static const struct {
     const char *keys, *advice;
 } other_ways[] = {
@@ -29,7 +30,14 @@ static const struct {
      "to repeat an action, put it in \"chaos\" with \"every\" and, to stop it, \"until\""},
     {"zone rack region datacenter",
      "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
-     "as \"zone:east\""},
+     "as in \"node\": \"zone:east\""},
+    {"intra-zone inter-zone cross-zone",
+     "set this in network.links, as in [{\"from\": \"zone:east\", \"to\": \"zone:west\", \"both\": "
+     "true, \"latency\": \"30ms\"}]"},
+    {"vary matrix", "to try several values, use raftsim compare FILE --matrix PATH=A,B"},
+    {"partition partitions",
+     "to split the network, put {\"at\": \"5s\", \"do\": \"partition\", \"sides\": [\"n1\", "
+     "\"others\"]} in \"timeline\"; a topic's partitions are set in topics[0].partitions"},
     {"kafka", "Kafka needs \"preset\": \"kafka\" in cluster.raft, and at the top level \"topics\": "
               "[{\"name\": \"orders\", \"partitions\": 6}]"},
 };
@@ -52,13 +60,19 @@ bool keys_have(const struct keys *keys, const char *name)
     return keys->options && strcmp(name, "preset") == 0;
 }
 
+/* The object may be huge, so it is searched only for a name that is near the word. */
+static bool is_near_and_absent(const cJSON *object, const char *word, const char *name)
+{
+    return nearest_of(word, &name, 1) && !json_member(object, name);
+}
+
 /* Of equally near keys, one that the object lacks wins. */
 static void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest)
 {
     for (int present = 0; present < 2; present++)
         for (size_t i = 0; i < BINDINGS_MAX; i++)
             for (const struct field *field = keys->tables[i]; field && field->name; field++)
-                if (present || !json_member(object, field->name))
+                if (present || is_near_and_absent(object, nearest->word, field->name))
                     suggest_try(nearest, field->name);
     if (keys->options)
         suggest_try(nearest, "preset");
@@ -90,19 +104,19 @@ static void add_missing(struct text *text, const cJSON *object, const struct key
                 text_add(text, "; \"%s\" is required", field->name);
 }
 
-/* The nearest key, unless that is a poor guess: two edits turn a short word into any other, and a
- * key that an item has already was not meant again. */
+/* Returns the nearest key, unless that is a poor guess: two edits turn a short word into any
+ * other, and a key that an item has already was not meant again. */
 static const char *likely_key(const struct reader *reader, const cJSON *object, const cJSON *value,
                               const struct suggestion *suggestion)
 {
     const char *nearest = suggest_nearest(suggestion);
     if (!nearest || reader->json->marks[value->valueint].setting)
         return nearest;
-    bool far = suggestion->distance > 1 && strlen(value->string) < 6 && !suggestion->part[0];
+    bool far = suggestion->distance > 1 && strlen(value->string) < 6;
     return far || (reader->action && json_member(object, nearest)) ? NULL : nearest;
 }
 
-/* The row of a client whose value takes this key, or NULL. */
+/* Returns the client's operation that takes this key, or NULL. */
 static const struct field *operation_with(const char *key)
 {
     const char *name = field_find(propose_fields, key)   ? "propose"
@@ -121,34 +135,42 @@ static bool is_action_key(const char *key)
     return field_find(timeline_fields, key) != NULL;
 }
 
-/* Returns true if the key was corrected. */
-static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *value,
-                           const struct keys *keys)
+static void add_setting_hint(struct text *text, const struct reader *reader, const char *key)
+{
+    const cJSON *raft = json_member(json_member(reader->json->root, "cluster"), "raft");
+    text_add(text,
+             "; this is a real system's setting, so %suse --set %s=VALUE, or put it in the "
+             "cluster.raft.settings file",
+             json_member(raft, "preset") ? "" : "choose that system's preset and ", key);
+}
+
+/* Reports an unknown key. Returns true if the key could also be corrected. */
+static bool report_and_correct(struct reader *reader, const cJSON *object, cJSON *value,
+                               const struct keys *keys)
 {
     const char *key = value->string, *advice = other_way(key);
-    struct suggestion suggestion = {.word = key, .by_words = true};
+    struct suggestion suggestion = {.word = key};
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
     const char *nearest = likely_key(reader, object, value, &suggestion), *meant = NULL;
     bool moved = false;
     bool close = nearest && suggestion.distance <= 1;
     const struct field *inner = keys->tables[0] == client_fields ? operation_with(key) : NULL;
-    /* A setting takes the same value as the nearest option only if that is a switch or has a unit.
-     */
+    /* A setting and the nearest option take the same value only if it is a switch or has a unit. */
     bool setting = is_setting_name(key) &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
                         (suggestion.distance == 0 || !is_action_key(key))))
-        return false;
+        return note_usable(reader, value, false);
     if (yaml_lacks_blank(key))
         text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
-    else if (!close && key_elsewhere(reader, value, &rest))
+    else if (!close && !advice && key_elsewhere(reader, value, &rest))
         moved = true;
     else if (inner)
         text_add(&rest, " here; put it inside the client's operation, as in {\"%s\": %s}",
                  inner->name, inner->example);
     else if (setting)
-        text_add(&rest, "; " SETTING_NAME_HINT, key);
+        add_setting_hint(&rest, reader, key);
     else if (advice && !close)
         text_add(&rest, "; %s", advice);
     else if ((meant = nearest))
@@ -157,12 +179,12 @@ static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *va
         add_keys(&rest, reader, keys);
     if (!meant && !moved)
         add_missing(&rest, object, keys);
-    refuse_key(reader, value, "unknown %s %s%s", keys->options ? "Raft option" : "key",
+    refuse_key(reader, value, "unknown %s %s%s", keys->options && !moved ? "Raft option" : "key",
                text_shown(key).text, text_of(&rest));
     text_close(&rest);
-    if (!reads_on(reader, false))
+    if (!should_continue(reader, false))
         return false;
-    if (!meant || json_member(object, meant))
+    if (!meant || !suggest_is_spelling(&suggestion) || json_member(object, meant))
         return moved && key_move(reader, value);
     json_rename(value, meant);
     return true;
@@ -170,12 +192,16 @@ static bool refuse_unknown(struct reader *reader, const cJSON *object, cJSON *va
 
 bool bind_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
 {
+    struct json_mark *mark = &reader->json->marks[object->valueint];
     bool ok = true;
-    for (cJSON *value = object->child, *next; value && reads_on(reader, ok); value = next) {
+    if (mark->keys_checked)
+        return !mark->has_unknown_key;
+    for (cJSON *value = object->child, *next; value && should_continue(reader, ok); value = next) {
         next = value->next;
         if (!keys_have(keys, value->string))
-            ok &= refuse_unknown(reader, object, value, keys);
+            ok &= report_and_correct(reader, object, value, keys);
     }
-    reader->json->marks[object->valueint].has_unknown_key = !ok;
+    mark->keys_checked = !keys->open;
+    mark->has_unknown_key |= !ok;
     return ok;
 }

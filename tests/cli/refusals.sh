@@ -1,4 +1,4 @@
-# What a person may get wrong in a scenario: a line for each error, exit status 2.
+# A wrong scenario gets a line for each error, and exit status 2.
 . tests/cli/lib/claims.sh
 
 not_run() # name, what the sentence holds; the plan on standard input
@@ -36,7 +36,7 @@ with '' ', "expect": {"failover.totl_ms.max": "<= 1s"}' |
 refused "a raft option without its place" "did you mean cluster.raft.pre_vote?" \
     run scenarios/leader-crash.json --set raft.pre_vote=true
 refused "a misspelt preset" 'did you mean "etcd"?' new --preset etdc
-refused "a misspelt metric that ends like a statistic" '"leader.count"; did you mean "leaders.count"?' \
+refused "a misspelt metric that ends like a statistic" '"leader.count" (see raftsim list metrics); did you mean "leaders.count"?' \
     run leader-crash --set 'expect={"leader.count": "< 3"}'
 refused "a matrix without values" "--matrix: expected PATH=VALUES" compare leader-crash --matrix network.loss
 refused "a table that is none" "expected one of scenarios, actions, metrics, " list foo
@@ -56,7 +56,7 @@ places() # the arguments of a command; prints its status and the lines of its er
     sed -n 's/^ *[^ ]*three.scenario.yaml:\([0-9]*\):[0-9]*: .*/ \1/p' "$folder/all" | tr -d '\n'
 }
 three=$folder/three.scenario.yaml
-for command in run sweep explain plot tune test "baseline save" "compare --set seed=2" \
+for command in run sweep explore explain plot tune test "baseline save" "compare --set seed=2" \
     "report --out $folder/report" "report --matrix seed=1,2 --out $folder/report" \
     "shrink --out $folder/min.json"; do
     # shellcheck disable=SC2086
@@ -64,4 +64,11 @@ for command in run sweep explain plot tune test "baseline save" "compare --set s
 done
 holds "so does the second file of a comparison" \
     test "$(places compare leader-crash --with "$three")" = "2 1 2 3"
+printf '{"duration": "9s", "cluster": {"nodes": 3}, "expect": {"nosuch": "< 1"}}' >"$folder/metric.json"
+refused "explore checks the names of metrics" 'unknown metric "nosuch"' explore "$folder/metric.json"
+with ', "raft": {"preset": "consull", "settings": "absent.hcl"}' '' |
+    not_run "settings for an unknown preset" 'did you mean "consul"?'
+with ', "raft": {"preset": "ectd"}' '' >"$folder/preset.json"
+refused "a system's setting for an unknown preset" 'unknown preset "ectd"' \
+    run "$folder/preset.json" --set election-timeout=2000
 holds "nothing is written" test ! -e "$folder/report" -a ! -e "$folder/min.json"

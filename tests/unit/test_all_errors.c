@@ -10,7 +10,7 @@
 #include "tests/unit/quoted.h"
 #include "tests/unit/unit.h"
 
-/* The lines that a command prints for this scenario. */
+/* Returns the lines that a command prints for this scenario. */
 static struct text errors_of(const char *text)
 {
     struct scenario scenario;
@@ -23,7 +23,8 @@ static struct text errors_of(const char *text)
     return lines;
 }
 
-/* `said` has a part of each expected line, with "|" between them. */
+/* `said` has a part of each expected line, with "|" between them. A part that ends with a
+ * newline must end its line. */
 static void expect_errors(const char *members, const char *said)
 {
     struct text plan = {0};
@@ -36,8 +37,8 @@ static void expect_errors(const char *members, const char *said)
         if ((next = strchr(part, '|')))
             *next++ = '\0';
         ck_assert_msg(end, "%s\nlacks %s in\n%s", text, part, text_of(&lines));
-        *end = '\0';
-        ck_assert_msg(strstr(at, part), "%s\nlacks %s in\n%s", text, part, text_of(&lines));
+        const char *found = strstr(at, part);
+        ck_assert_msg(found && found < end, "%s\nlacks %s in\n%s", text, part, text_of(&lines));
         at = end + 1;
     }
     ck_assert_msg(!*at, "%s\nalso gets\n%s", text, at);
@@ -56,8 +57,7 @@ START_TEST(errors_of_all_parts_and_phases_come_in_file_order)
     expect_errors("'expect': {'nosuch': 0}, 'timeline': [{'at': '40s', 'do': 'kill', 'node': 'n9', "
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
                   "bound|unknown metric|before the run ends|'crash'|'n9'|unit|'pre_vote'|true");
-    expect_errors(ITEM("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"),
-                  "'at'|unit|'do'|list actions|'n7'");
+    expect_errors(ITEM("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"), "'at'|'do'|'n7'");
     expect_errors(THREE "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
                         "'replication_factor': 4}]",
                   "'fsync'|partitions|at most 3");
@@ -102,12 +102,88 @@ START_TEST(an_error_names_the_fix_or_shows_an_example)
 }
 END_TEST
 
+#define RAFT(keys) "'cluster': {'nodes': 3, 'raft': {'preset': 'etcd', " keys "}}"
+
+START_TEST(a_name_inside_a_longer_word_is_not_suggested)
+{
+    expect_errors(ITEM("'at': '1s', 'do': 'crash', 'node': ['non-leader', 'not_leader']"),
+                  "other targets|other targets");
+    expect_errors(ITEM("'at': '1s', 'do': 'end-partition'"), "common ones");
+    expect_errors(ITEM("'when': {'record': 'leader_lost'}, 'do': 'heal'"), "list records)\n");
+    expect_errors(RAFT("'disable_pre_vote': true, 'rpc_timeout': '1s'"),
+                  "list options|list options");
+    expect_errors("'cluster': {'nodes': 3, 'raft': {'preset': 'acme-raft'}}", "common ones");
+    expect_errors(THREE "'expect': {'max_leaders_per_term': '< 1'}", "common ones");
+}
+END_TEST
+
+START_TEST(a_guessed_action_or_metric_comes_with_its_help)
+{
+    expect_errors(ITEM("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
+    expect_errors(ITEM("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
+    expect_errors(ITEM("'at': '1s', 'do': 'stall_disk'"), "'disk-stall'? (the node");
+    expect_errors(ITEM("'at': '1s', 'do': 'crsh'"), "'node'|'crash'?\n");
+    expect_errors(
+        THREE "'expect': {'unclean_elections': '< 1', 'messages_dropped': '< 1', "
+              "'commit_latency_ms': '< 1', 'commit_latency_ms.p99': '< 1', 'latency_p95': '< 1'}",
+        "'partition.unclean'? (|'messages.lost'? (|'command.latency_ms'? (mean|"
+        "client.slowest_ms|client.slowest_ms");
+}
+END_TEST
+
+START_TEST(the_value_of_a_guessed_key_is_not_read)
+{
+#define PAUSE(keys) ITEM("'at': '1s', 'do': 'pause', " keys)
+    expect_errors(PAUSE("'node': 'n1', 'restart_after': '2s'"), "'for'?");
+    expect_errors(PAUSE("'node': 'n1', 'interval': '2s'"), "unknown key");
+    expect_errors(PAUSE("'zone': 'west'"), "'node': 'zone:");
+    expect_errors(ITEM("'at': '1s', 'do': 'flap', 'from': 'n1', 'period': '2s'"),
+                  "'down' is required");
+    expect_errors(ITEM("'at': '1s', 'doo': 'pause'"), "missing key 'node'|'do'?");
+    expect_errors(THREE "'network': {'partitions': [['n1'], ['n2']], 'inter_zone': {}}, "
+                        "'sweep': {'seeds': '1..9', 'vary': {}}",
+                  "'do': 'partition'|zone:east|--matrix");
+    expect_errors(RAFT("'broker.session.timeout.ms': 1"), "so use --set");
+    expect_errors(THREE "'broker.session.timeout.ms': 1", "so choose");
+}
+END_TEST
+
+START_TEST(a_misplaced_key_is_moved_before_values_are_read)
+{
+    expect_errors("'cluster': {'raft': {'nodes': 3}}", "cluster.nodes?");
+    expect_errors(THREE "'network': {'seed': 'x'}", "top level|got 'x'");
+    expect_errors("'preset': 'etcd', 'cluster': {'nodes': 3, 'overrides': {'n2': "
+                  "{'election_ticks': 20}}}",
+                  "cluster.raft.preset?");
+    expect_errors("'cluster': {'nodes': 3, 'overrides': {'n2': {'seed': 2}}}",
+                  "unknown key 'seed'");
+}
+END_TEST
+
+START_TEST(failures_without_a_message_count_towards_the_limit)
+{
+    struct text items = {0}, keys = {0};
+    text_add(&items, THREE "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
+    text_add(&keys, THREE "'timeline': [{'at': '1s', 'do': 'zzz'");
+    for (uint32_t i = 0; i < FAILURES_MAX; i++) {
+        text_add(&items, ", {'at': '1s', 'do': 'crash', 'node': 'same-as:7'}");
+        text_add(&keys, ", 'key%u': 1", i);
+    }
+    text_add(&items, "]");
+    text_add(&keys, "}]");
+    expect_errors(items.data, "id|was not checked");
+    expect_errors(keys.data, "unknown action|was not checked");
+    text_close(&items);
+    text_close(&keys);
+}
+END_TEST
+
 START_TEST(errors_after_the_twentieth_are_counted)
 {
     static const struct {
         uint32_t count;
         const char *last;
-    } rows[] = {{20, "\"zz19\""}, {21, "x.json: 1 more error\n"}, {5000, "at least 980 more"}};
+    } rows[] = {{20, "\"zz19\""}, {21, "x.json: 1 more error\n"}, {5000, "at least 80 more"}};
     for (size_t i = 0; i < countof(rows); i++) {
         struct text plan = {0};
         size_t count = 0;
@@ -138,7 +214,7 @@ static bool may_misspell(const struct json *json, const cJSON *value)
     return value->string && !has_key(json_parent(json, value), "zones windows histogram");
 }
 
-/* The part of the file that cannot be checked after a mistake in `value`. */
+/* Returns the part of the file that cannot be checked after a mistake in `value`. */
 static const cJSON *hidden_by(const struct json *json, const cJSON *value)
 {
     const cJSON *parent = json_parent(json, value);
@@ -183,7 +259,7 @@ static void plant(struct json *json, uint64_t seed)
     }
 }
 
-/* Bit 0: the line has a mistake. Bit 1: it has an error. */
+/* In `found`, bit 0 marks a line with a mistake, and bit 1 marks a line with an error. */
 static void compare_lines(const char *file, const char *text)
 {
     struct json json;
@@ -241,6 +317,11 @@ Suite *suite_all_errors(void)
     tcase_add_test(tests, errors_of_all_parts_and_phases_come_in_file_order);
     tcase_add_test(tests, one_mistake_is_one_error);
     tcase_add_test(tests, an_error_names_the_fix_or_shows_an_example);
+    tcase_add_test(tests, a_name_inside_a_longer_word_is_not_suggested);
+    tcase_add_test(tests, a_guessed_action_or_metric_comes_with_its_help);
+    tcase_add_test(tests, the_value_of_a_guessed_key_is_not_read);
+    tcase_add_test(tests, a_misplaced_key_is_moved_before_values_are_read);
+    tcase_add_test(tests, failures_without_a_message_count_towards_the_limit);
     tcase_add_test(tests, errors_after_the_twentieth_are_counted);
     tcase_add_test(tests, each_planted_mistake_is_reported_at_its_line_and_nothing_else_is);
     return suite;

@@ -67,7 +67,7 @@ bool sides_plan(struct compare_report *report, const struct sides_request *reque
 /* Reads their scenarios. */
 bool sides_read(struct compare_report *report, const struct sides_request *request,
                 struct error *error);
-/* The scenario whose errors made sides_read fail, or NULL. */
+/* Returns the scenario whose errors made sides_read fail, or NULL. */
 const struct scenario *sides_refused(const struct compare_report *report);
 /* Sets `runs`, in which the caller may ask for metrics. */
 struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last);

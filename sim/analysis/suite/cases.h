@@ -85,7 +85,7 @@ struct suite_case {
     bool sweep_dropped; /* the own seed failed without ever electing a leader */
     enum suite_kind kind;
     char *refusal;                   /* why it is refused or skipped; NULL: it was read */
-    char *errors;                    /* of a file that is refused: a line for each; else NULL */
+    char *errors;                    /* This has a line for each error in the file, or is NULL. */
     uint64_t first_job, jobs, ended; /* the own seed, then the sweep's, then the baseline's */
     uint64_t seeds;                  /* of the sweep; 0: none */
     uint64_t first_shared, shared;   /* the seeds of the sweep that serve the baseline too */

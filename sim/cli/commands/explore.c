@@ -164,8 +164,8 @@ static bool check_flags(const struct explore_flags *given, const char *file, str
 static bool read_plan(const char *file, const struct settings *settings, struct scenario *scenario,
                       struct json *json, struct error *error)
 {
-    return scenario_read(scenario, file, settings, error) &&
-           deployed_check_found(scenario, error) &&
+    bool read = scenario_read(scenario, file, settings, error);
+    return expectations_check(scenario, error) && read && deployed_check_found(scenario, error) &&
            json_open(json, file, scenario->text, strlen(scenario->text), error);
 }
 

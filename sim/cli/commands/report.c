@@ -403,8 +403,7 @@ static bool check_metrics(const struct settings_flag *names, const struct scenar
     return true;
 }
 
-/* Prints the errors before their scenario is closed, and clears `error` so that it is not repeated.
- */
+/* Prints the errors before their scenario is closed, and clears `error` to avoid a repeat. */
 static void print_refusal(const struct scenario *scenario, struct error *error)
 {
     print_errors(scenario, error);

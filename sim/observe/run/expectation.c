@@ -141,19 +141,14 @@ static bool limits_best_runs(const struct expectation *objective, const struct m
            (objective->bounds->op == BOUND_GE || objective->bounds->op == BOUND_GT);
 }
 
-static void try_name(void *nearest, const char *name, const struct metric_ref *ref)
-{
-    (void)ref;
-    suggest_try(nearest, name);
-}
-
-/* "failover[kill].total_ms" is nearer to many metrics than to the one with "crash". */
+/* The cause is checked on its own, because "failover[kill].total_ms" is nearer to many other
+ * metrics than to the one with "crash". */
 static bool check_cause(const struct scenario *scenario, const struct expectation *expectation,
                         struct error *error)
 {
     static const char prefix[] = "failover[";
     char cause[SUGGEST_MAX];
-    struct suggestion nearest = {.word = cause, .by_words = true};
+    struct suggestion nearest = {.word = cause};
     if (!starts_with(expectation->metric, prefix))
         return true;
     const char *rest = expectation->metric + strlen(prefix);
@@ -167,6 +162,29 @@ static bool check_cause(const struct scenario *scenario, const struct expectatio
                      "unknown cause \"%s\" (see raftsim list causes)%s", cause,
                      suggest_nearest(&nearest) ? suggest_hint(&nearest).text
                                                : "; for all causes, write failover.total_ms");
+}
+
+static bool is_latency_percentile(const struct expectation *expectation)
+{
+    uint64_t share, of;
+    return strstr(expectation->metric, "latency") &&
+           (strstr(expectation->metric, "p9") ||
+            (expectation->statistic && percentile_parse(expectation->statistic, &share, &of)));
+}
+
+static struct hint metric_hint(const struct expectation *expectation,
+                               const struct suggestion *nearest)
+{
+    struct metric_ref ref;
+    if (!suggest_is_spelling(nearest) && is_latency_percentile(expectation))
+        return (struct hint){"; for tail latency, use client.slowest_ms (the slowest request) or, "
+                             "with producers, produce.latency_p99_ms"};
+    if (!suggest_nearest(nearest))
+        return (struct hint){"; common ones are failover_ms, leader_changes, terms.begun, "
+                             "availability, data.lost and client.wait_ms"};
+    return metric_resolve(suggest_nearest(nearest), &ref, NULL)
+               ? suggest_hint_with_help(nearest, ref.metric->help)
+               : suggest_hint(nearest);
 }
 
 static bool check_metric(const struct scenario *scenario, const struct expectation *expectation,
@@ -188,16 +206,9 @@ static bool check_metric(const struct scenario *scenario, const struct expectati
             snprintf(name, sizeof name, "%s.%s", expectation->metric, statistic);
             metric_resolve(name, &ref, &nearest);
         }
-        if (!suggest_nearest(&nearest)) {
-            nearest = (struct suggestion){.word = name, .by_words = true};
-            metric_names(try_name, &nearest);
-        }
         return refuse_at(error, scenario, &expectation->place,
-                         "unknown metric \"%s\"%s (see raftsim list metrics)", name,
-                         suggest_nearest(&nearest)
-                             ? suggest_hint(&nearest).text
-                             : "; common ones are failover_ms, leader_changes, terms.begun, "
-                               "availability, data.lost and client.wait_ms");
+                         "unknown metric \"%s\" (see raftsim list metrics)%s", name,
+                         metric_hint(expectation, &nearest).text);
     }
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,
@@ -334,11 +345,11 @@ bool expectations_check(struct scenario *scenario, struct error *error)
     struct error_list *errors = &scenario->errors;
     struct error one;
     for (size_t k = 0; k < countof(names); k++)
-        for (uint32_t i = 0; i < names[k]->count && errors->count < ERRORS_MAX; i++)
+        for (uint32_t i = 0; i < names[k]->count && !error_list_is_full(errors); i++)
             if (!check_name(scenario, names[k], &names[k]->items[i], &one))
                 error_list_add(errors, &names[k]->items[i].place, &one, error);
     for (size_t k = 0; k < countof(lists); k++)
-        for (uint32_t i = 0; i < lists[k]->count && errors->count < ERRORS_MAX; i++)
+        for (uint32_t i = 0; i < lists[k]->count && !error_list_is_full(errors); i++)
             if (!check_expectation(scenario, lists[k], &lists[k]->items[i], &one))
                 error_list_add(errors, &lists[k]->items[i].place, &one, error);
     return errors->count == 0;
