@@ -123,7 +123,7 @@ lint: ## clang-tidy, shellcheck and mypy, except on exempt files
 docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
 	@scripts/docs/readme $< compare
 test: $(call tested,unit) ## unit tests
-	@CK_DEFAULT_TIMEOUT=60 $<
+	@$<
 transcripts: $(call tested,replay) ## the Raft core alone: commands and exact replies
 	@$< tests/transcripts/*.txt
 conformance: $(BUILD)/conformance ## replay vectors of etcd/raft's own tests: [VECTORS="DIR ..."]

@@ -74,6 +74,7 @@ BANNED = [  # words, files, where they are allowed, why
     (r"\baction_find\(\s*\"", "sim/*", "", "ask for the action's effects"),
     (r"\bplanned_end_ns\b", "sim/observe/* sim/show/* sim/analysis/explain/*", "", "a heal may end it earlier: use fault_end_ns"),
     (r"\b__builtin_prefetch\b", PRODUCT, "sim/cluster/brokers/prefetch.c", "it gained less than 5 % anywhere else"),
+    (r"\b(START_TEST|tcase_add_\w+)\b", "tests/unit/*", "tests/unit/unit.h", "use TEST, which cannot be left out of its suite"),
     (r"\b(setlocale|srand|alloca)\s*\(", "*", "sim/backends/surroundings.c", "not here"),
 ]
 UNFINISHED = re.compile(r"\b(TODO|FIXME|XXX|HACK)\b")
@@ -144,7 +145,7 @@ def function_heads(lines):
 
 def heads(path, lines, found):
     for number, head in function_heads(lines):
-        if not head.startswith("START_TEST") and parameters(head) > PARAMETERS:
+        if not head.startswith("TEST") and parameters(head) > PARAMETERS:
             found.append(f"{path}:{number}: {parameters(head)} parameters, at most {PARAMETERS}")
 
 
@@ -258,9 +259,6 @@ def tables(found):
         files = {file.stem for file in pathlib.Path(folder).glob("*.c")}
         found += [f"{table}: row {name} has no {folder}/{name}.c" for name in sorted(set(names) - files)]
         found += [f"{folder}/{name}.c: no row in {table}" for name in sorted(files - set(names))]
-    suites = {file.stem[5:] for file in pathlib.Path("tests/unit").glob("test_*.c")}
-    listed = set(rows("tests/unit/tests.def"))
-    found += [f"tests/unit/tests.def: no row for test_{name}.c" for name in sorted(suites - listed)]
 
 
 def proofs(found):

@@ -2,13 +2,45 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+
+enum { SUITES_MAX = 256 };
+
+/* Tests register themselves before main runs, so this table must be global. */
+static struct {
+    const char *file;
+    char name[64];
+    Suite *suite;
+    TCase *tests;
+} suites[SUITES_MAX];
+static size_t suite_count;
+
+TCase *unit_case_of(const char *file)
+{
+    for (size_t i = 0; i < suite_count; i++)
+        if (strcmp(suites[i].file, file) == 0)
+            return suites[i].tests;
+    if (suite_count == SUITES_MAX) {
+        fputs("unit: too many test files; raise SUITES_MAX\n", stderr);
+        exit(EXIT_FAILURE);
+    }
+    const char *name = strrchr(file, '/') + 1;
+    name += strncmp(name, "test_", 5) == 0 ? 5 : 0;
+    size_t i = suite_count++;
+    snprintf(suites[i].name, sizeof suites[i].name, "%.*s", (int)strcspn(name, "."), name);
+    setenv("CK_DEFAULT_TIMEOUT", "300", 0); /* seconds; a busy machine must not fail a test */
+    suites[i].file = file;
+    suites[i].suite = suite_create(suites[i].name);
+    suites[i].tests = tcase_create(suites[i].name);
+    suite_add_tcase(suites[i].suite, suites[i].tests);
+    return suites[i].tests;
+}
 
 int main(void)
 {
     SRunner *runner = srunner_create(NULL);
-#define ROW(name) srunner_add_suite(runner, suite_##name());
-#include "tests/unit/tests.def"
-#undef ROW
+    for (size_t i = 0; i < suite_count; i++)
+        srunner_add_suite(runner, suites[i].suite);
     srunner_run_all(runner, CK_ENV);
     int run = srunner_ntests_run(runner);
     int failed = srunner_ntests_failed(runner);

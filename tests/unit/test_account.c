@@ -254,7 +254,7 @@ static void open_case(struct stage *stage, const char *scenario)
     text_close(&text);
 }
 
-START_TEST(a_run_has_these_harms_and_this_exit_status)
+TEST_EACH(a_run_has_these_harms_and_this_exit_status, 0, countof(cases))
 {
     struct stage stage;
     struct text harms = {0}, expected = {0}, words = {0};
@@ -275,9 +275,8 @@ START_TEST(a_run_has_these_harms_and_this_exit_status)
     text_close(&words);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(running_on_changes_neither_the_hash_nor_the_metrics)
+TEST_EACH(running_on_changes_neither_the_hash_nor_the_metrics, 0, countof(cases))
 {
     struct stage stage;
     open_case(&stage, cases[_i].scenario);
@@ -291,7 +290,6 @@ START_TEST(running_on_changes_neither_the_hash_nor_the_metrics)
     ck_assert_double_eq(run_metric(stage.run, "leaderless_ms"), leaderless_ms);
     stage_close(&stage);
 }
-END_TEST
 
 static void check_listed(const char *list, const char *harm)
 {
@@ -306,7 +304,7 @@ static void check_listed(const char *list, const char *harm)
     }
 }
 
-START_TEST(a_harm_names_known_metrics_and_implies_only_lesser_harms)
+TEST_EACH(a_harm_names_known_metrics_and_implies_only_lesser_harms, 0, HARM_COUNT)
 {
     const struct harm *harm = harm_at((enum harm_id)_i);
     const struct admissions *by = &harm->admitted_by;
@@ -318,25 +316,9 @@ START_TEST(a_harm_names_known_metrics_and_implies_only_lesser_harms)
     ck_assert_int_gt(harms_gravest(harm->implies), _i);
     ck_assert_uint_eq(harms_read(harm->name), 1U << _i);
 }
-END_TEST
 
-START_TEST(every_metric_says_which_way_is_worse)
+TEST(every_metric_says_which_way_is_worse)
 {
     for (size_t i = 0; i < metric_count(); i++)
         ck_assert_msg(metric_at(i)->worse, "%s does not", metric_at(i)->name);
-}
-END_TEST
-
-Suite *suite_account(void)
-{
-    Suite *suite = suite_create("account");
-    TCase *tests = tcase_create("account");
-    tcase_add_loop_test(tests, a_run_has_these_harms_and_this_exit_status, 0, (int)countof(cases));
-    tcase_add_loop_test(tests, running_on_changes_neither_the_hash_nor_the_metrics, 0,
-                        (int)countof(cases));
-    tcase_add_loop_test(tests, a_harm_names_known_metrics_and_implies_only_lesser_harms, 0,
-                        HARM_COUNT);
-    tcase_add_test(tests, every_metric_says_which_way_is_worse);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

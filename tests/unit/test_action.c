@@ -6,7 +6,7 @@
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
-START_TEST(a_stalled_disk_gets_nothing_done)
+TEST(a_stalled_disk_gets_nothing_done)
 {
     struct rig rig;
     rig_open_led(&rig, "'disk': {'fsync': '2ms'},",
@@ -18,9 +18,8 @@ START_TEST(a_stalled_disk_gets_nothing_done)
     ck_assert_ptr_nonnull(strstr(write, "3000 durable n1\n"));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_write_that_outlasts_the_election_timeout_holds_the_node_that_waits_for_it)
+TEST(a_write_that_outlasts_the_election_timeout_holds_the_node_that_waits_for_it)
 {
     struct rig rig;
     rig_open_whole(
@@ -32,9 +31,8 @@ START_TEST(a_write_that_outlasts_the_election_timeout_holds_the_node_that_waits_
                      "2800 paused n1\n3000 resumed n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_slow_disk_takes_the_time_given)
+TEST(a_slow_disk_takes_the_time_given)
 {
     struct rig rig;
     rig_open_led(&rig, "'disk': {'fsync': '2ms'},",
@@ -46,9 +44,8 @@ START_TEST(a_slow_disk_takes_the_time_given)
     ck_assert_ptr_nonnull(strstr(write, "2900 durable n1\n"));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_full_disk_stops_the_node_until_there_is_room)
+TEST(a_full_disk_stops_the_node_until_there_is_room)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -59,9 +56,8 @@ START_TEST(a_full_disk_stops_the_node_until_there_is_room)
                      "2500 crashed n1\n3000 action_end n1\n3000 started n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_lie_is_lost_in_a_crash_and_true_at_its_end)
+TEST(a_lie_is_lost_in_a_crash_and_true_at_its_end)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -78,9 +74,8 @@ START_TEST(a_lie_is_lost_in_a_crash_and_true_at_its_end)
     ck_assert_uint_eq(rig.world->nodes[1].state.disk.durable.count, before + 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(the_last_drift_that_runs_counts)
+TEST(the_last_drift_that_runs_counts)
 {
     struct rig rig;
     rig_open_led(
@@ -99,9 +94,8 @@ START_TEST(the_last_drift_that_runs_counts)
     ck_assert_int_eq(rig.world->nodes[3].state.clock.ppm, 0);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_clock_jumps_as_far_as_told)
+TEST(a_clock_jumps_as_far_as_told)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -118,9 +112,8 @@ START_TEST(a_clock_jumps_as_far_as_told)
                       3 * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_wiped_node_has_forgotten_everything)
+TEST(a_wiped_node_has_forgotten_everything)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -135,10 +128,9 @@ START_TEST(a_wiped_node_has_forgotten_everything)
     ck_assert_uint_eq(rig.world->nodes[2].state.disk.durable.count, 0);
     rig_close(&rig);
 }
-END_TEST
 
 /* Its only replica is gone. The high watermark begins at 0 again, as it must. */
-START_TEST(a_wiped_broker_breaks_the_rule_about_lost_records)
+TEST(a_wiped_broker_breaks_the_rule_about_lost_records)
 {
     struct stage stage;
     stage_open(&stage,
@@ -151,9 +143,8 @@ START_TEST(a_wiped_broker_breaks_the_rule_about_lost_records)
     ck_assert_str_eq(stage_rule(&stage), "read-never-lost");
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(healing_forgives_a_disk_that_was_to_lose)
+TEST(healing_forgives_a_disk_that_was_to_lose)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -168,10 +159,9 @@ START_TEST(healing_forgives_a_disk_that_was_to_lose)
     ck_assert(rig.world->nodes[3].state.disk.tear);
     rig_close(&rig);
 }
-END_TEST
 
 /* etcd's follower: "tocommit is out of range". */
-START_TEST(a_process_that_ends_itself_stays_down_until_it_is_restarted)
+TEST(a_process_that_ends_itself_stays_down_until_it_is_restarted)
 {
     struct rig rig;
     rig_open_whole(&rig, "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd'}},"
@@ -187,9 +177,8 @@ START_TEST(a_process_that_ends_itself_stays_down_until_it_is_restarted)
     ck_assert(!rig.world->nodes[2].state.running); /* its disk still lacks the log */
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_transfer_makes_its_target_lead)
+TEST(a_transfer_makes_its_target_lead)
 {
     struct rig rig;
     rig_open_led(&rig, "", "{'at': '2s', 'do': 'transfer', 'to': 'n3'}");
@@ -197,9 +186,8 @@ START_TEST(a_transfer_makes_its_target_lead)
     ck_assert_ptr_nonnull(strstr(story, "became_leader n3\n"));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_timeout_is_set_in_whole_ticks)
+TEST(a_timeout_is_set_in_whole_ticks)
 {
     struct rig rig;
     rig_open_whole(&rig, "'duration': '10s', 'cluster': {'nodes': 2, 'raft': {'tick': '100ms',"
@@ -213,7 +201,6 @@ START_TEST(a_timeout_is_set_in_whole_ticks)
     ck_assert_ptr_nonnull(strstr(text_of(&rig.story), "became_candidate n2\n"));
     rig_close(&rig);
 }
-END_TEST
 
 static const char *const untellable[] = {
     "{'at': '3s', 'do': 'campaign', 'node': 'n2'}",
@@ -221,7 +208,7 @@ static const char *const untellable[] = {
     "{'at': '3s', 'do': 'set-timeout', 'node': 'n2', 'to': '1s'}",
 };
 
-START_TEST(a_node_that_does_not_run_can_be_told_nothing)
+TEST_EACH(a_node_that_does_not_run_can_be_told_nothing, 0, countof(untellable))
 {
     struct rig rig;
     struct text plan = {0};
@@ -232,9 +219,8 @@ START_TEST(a_node_that_does_not_run_can_be_told_nothing)
     text_close(&plan);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(proposals_go_to_the_leader)
+TEST(proposals_go_to_the_leader)
 {
     struct rig rig;
     rig_open_led(&rig, "", "{'at': '2s', 'do': 'propose', 'count': 3}");
@@ -242,9 +228,8 @@ START_TEST(proposals_go_to_the_leader)
                      "2000 proposed n1\n2000 proposed n1\n2000 proposed n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_comes_back_with_what_was_set)
+TEST(a_node_comes_back_with_what_was_set)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -260,9 +245,8 @@ START_TEST(a_node_comes_back_with_what_was_set)
               !rig.world->nodes[1].state.options.pre_vote);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_slow_node_answers_late)
+TEST(a_slow_node_answers_late)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -272,10 +256,9 @@ START_TEST(a_slow_node_answers_late)
     ck_assert_uint_ge(strtoull(story, NULL, 10), 2300);
     rig_close(&rig);
 }
-END_TEST
 
 /* Ten commands, of 300 ms each, and a second later one is no longer slow. */
-START_TEST(what_waits_for_a_slow_node_happens_when_it_is_slow_no_longer)
+TEST(what_waits_for_a_slow_node_happens_when_it_is_slow_no_longer)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -287,9 +270,8 @@ START_TEST(what_waits_for_a_slow_node_happens_when_it_is_slow_no_longer)
     ck_assert_str_eq(story + strlen(story) - strlen(last), last);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_stays_slow_while_another_action_slows_it)
+TEST(a_node_stays_slow_while_another_action_slows_it)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -301,9 +283,8 @@ START_TEST(a_node_stays_slow_while_another_action_slows_it)
     ck_assert_ptr_null(strstr(story, "3000 proposed n1\n"));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_that_panics_while_it_stops_starts_when_the_stop_ends)
+TEST(a_node_that_panics_while_it_stops_starts_when_the_stop_ends)
 {
     struct rig rig;
     rig_open_whole(&rig, "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
@@ -320,9 +301,8 @@ START_TEST(a_node_that_panics_while_it_stops_starts_when_the_stop_ends)
     ck_assert(node->state.running);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_added_again_while_its_process_starts_starts_once)
+TEST(a_node_added_again_while_its_process_starts_starts_once)
 {
     struct rig rig;
     rig_open_whole(&rig, "'duration': '20s', 'cluster': {'nodes': 4, 'startup': '2s', 'raft': "
@@ -333,9 +313,8 @@ START_TEST(a_node_added_again_while_its_process_starts_starts_once)
     ck_assert_uint_eq(rig.world->nodes[4].state.incarnation, 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(two_nodes_replaced_at_once_are_replaced_by_two)
+TEST(two_nodes_replaced_at_once_are_replaced_by_two)
 {
     struct rig rig;
     rig_open_whole(&rig, "'cluster': {'nodes': 6, 'voters': 3, 'raft': {'preset': 'etcd-3.5'}}, "
@@ -346,9 +325,8 @@ START_TEST(two_nodes_replaced_at_once_are_replaced_by_two)
     ck_assert_uint_eq(rig.world->state.members.voters.bits[0], 1 << 3 | 1 << 4 | 1 << 5);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_voter_and_a_learner_swap_places_in_one_change)
+TEST(a_voter_and_a_learner_swap_places_in_one_change)
 {
     struct rig rig;
     rig_open_whole(&rig, "'cluster': {'nodes': 4, 'learners': 1}, 'duration': '3s', 'timeline': ["
@@ -358,9 +336,8 @@ START_TEST(a_voter_and_a_learner_swap_places_in_one_change)
     ck_assert_uint_eq(rig.world->state.members.learners.bits[0], 1 << 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(healing_forgets_no_change_of_members)
+TEST(healing_forgets_no_change_of_members)
 {
     struct rig rig;
     rig_open_whole(&rig, "'cluster': {'nodes': 4, 'raft': {'preset': 'etcd-3.5'}}, "
@@ -370,39 +347,4 @@ START_TEST(healing_forgets_no_change_of_members)
     rig_run(&rig, 1, 0);
     ck_assert_uint_eq(raft_set_count(&rig.world->state.members.voters), 3);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_action(void)
-{
-    Suite *suite = suite_create("action");
-    TCase *each = tcase_create("nodes");
-    tcase_add_test(each, a_stalled_disk_gets_nothing_done);
-    tcase_add_test(each,
-                   a_write_that_outlasts_the_election_timeout_holds_the_node_that_waits_for_it);
-    tcase_add_test(each, a_slow_disk_takes_the_time_given);
-    tcase_add_test(each, a_full_disk_stops_the_node_until_there_is_room);
-    tcase_add_test(each, a_lie_is_lost_in_a_crash_and_true_at_its_end);
-    tcase_add_test(each, the_last_drift_that_runs_counts);
-    tcase_add_test(each, a_clock_jumps_as_far_as_told);
-    tcase_add_test(each, a_wiped_node_has_forgotten_everything);
-    tcase_add_test(each, a_wiped_broker_breaks_the_rule_about_lost_records);
-    tcase_add_test(each, a_process_that_ends_itself_stays_down_until_it_is_restarted);
-    tcase_add_test(each, healing_forgives_a_disk_that_was_to_lose);
-    tcase_add_test(each, a_transfer_makes_its_target_lead);
-    tcase_add_test(each, a_timeout_is_set_in_whole_ticks);
-    tcase_add_loop_test(each, a_node_that_does_not_run_can_be_told_nothing, 0,
-                        (int)countof(untellable));
-    tcase_add_test(each, proposals_go_to_the_leader);
-    tcase_add_test(each, a_node_comes_back_with_what_was_set);
-    tcase_add_test(each, a_slow_node_answers_late);
-    tcase_add_test(each, what_waits_for_a_slow_node_happens_when_it_is_slow_no_longer);
-    tcase_add_test(each, a_node_stays_slow_while_another_action_slows_it);
-    tcase_add_test(each, a_node_that_panics_while_it_stops_starts_when_the_stop_ends);
-    tcase_add_test(each, a_node_added_again_while_its_process_starts_starts_once);
-    tcase_add_test(each, two_nodes_replaced_at_once_are_replaced_by_two);
-    tcase_add_test(each, healing_forgets_no_change_of_members);
-    tcase_add_test(each, a_voter_and_a_learner_swap_places_in_one_change);
-    suite_add_tcase(suite, each);
-    return suite;
 }

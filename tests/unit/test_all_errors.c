@@ -52,7 +52,7 @@ static void expect_errors(const char *members, const char *said)
 #define THREE "'cluster': {'nodes': 3}, "
 #define ITEM(keys) THREE "'timeline': [{" keys "}]"
 
-START_TEST(errors_of_all_parts_and_phases_come_in_file_order)
+TEST(errors_of_all_parts_and_phases_come_in_file_order)
 {
     expect_errors("'expect': {'nosuch': 0}, 'timeline': [{'at': '40s', 'do': 'kill', 'node': 'n9', "
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
@@ -62,9 +62,8 @@ START_TEST(errors_of_all_parts_and_phases_come_in_file_order)
                         "'replication_factor': 4}]",
                   "'fsync'|partitions|at most 3");
 }
-END_TEST
 
-START_TEST(one_mistake_is_one_error)
+TEST(one_mistake_is_one_error)
 {
 #define CRASH ", 'timeline': [{'at': '1s', 'do': 'crash', 'node': ['n2', 'zone:a']}]"
     expect_errors("'cluster': {'nodes': '3', 'zones': ['a'], 'voters': 2}" CRASH, "without quotes");
@@ -81,9 +80,8 @@ START_TEST(one_mistake_is_one_error)
                   "unit");
     expect_errors(THREE "'clock': 1 'disk': 1", "invalid JSON");
 }
-END_TEST
 
-START_TEST(an_error_names_the_fix_or_shows_an_example)
+TEST(an_error_names_the_fix_or_shows_an_example)
 {
     expect_errors("'cluster': {'nodes': 3, 'topics': [{'name': 'a', 'partitions': '1'}]}",
                   "top level|without quotes");
@@ -100,11 +98,10 @@ START_TEST(an_error_names_the_fix_or_shows_an_example)
     expect_errors(THREE "'expect': {'term_churn': '< 3', 'lost_writes': '< 1', 'zzz': '< 1'}",
                   "terms.begun|data.lost|list metrics");
 }
-END_TEST
 
 #define RAFT(keys) "'cluster': {'nodes': 3, 'raft': {'preset': 'etcd', " keys "}}"
 
-START_TEST(a_name_inside_a_longer_word_is_not_suggested)
+TEST(a_name_inside_a_longer_word_is_not_suggested)
 {
     expect_errors(ITEM("'at': '1s', 'do': 'crash', 'node': ['non-leader', 'not_leader']"),
                   "other targets|other targets");
@@ -115,9 +112,8 @@ START_TEST(a_name_inside_a_longer_word_is_not_suggested)
     expect_errors("'cluster': {'nodes': 3, 'raft': {'preset': 'acme-raft'}}", "common ones");
     expect_errors(THREE "'expect': {'max_leaders_per_term': '< 1'}", "common ones");
 }
-END_TEST
 
-START_TEST(a_guessed_action_or_metric_comes_with_its_help)
+TEST(a_guessed_action_or_metric_comes_with_its_help)
 {
     expect_errors(ITEM("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
     expect_errors(ITEM("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
@@ -129,9 +125,8 @@ START_TEST(a_guessed_action_or_metric_comes_with_its_help)
         "'partition.unclean'? (|'messages.lost'? (|'command.latency_ms'? (mean|"
         "client.slowest_ms|client.slowest_ms");
 }
-END_TEST
 
-START_TEST(the_value_of_a_guessed_key_is_not_read)
+TEST(the_value_of_a_guessed_key_is_not_read)
 {
 #define PAUSE(keys) ITEM("'at': '1s', 'do': 'pause', " keys)
     expect_errors(PAUSE("'node': 'n1', 'restart_after': '2s'"), "'for'?");
@@ -146,9 +141,8 @@ START_TEST(the_value_of_a_guessed_key_is_not_read)
     expect_errors(RAFT("'broker.session.timeout.ms': 1"), "so use --set");
     expect_errors(THREE "'broker.session.timeout.ms': 1", "so choose");
 }
-END_TEST
 
-START_TEST(a_misplaced_key_is_moved_before_values_are_read)
+TEST(a_misplaced_key_is_moved_before_values_are_read)
 {
     expect_errors("'cluster': {'raft': {'nodes': 3}}", "cluster.nodes?");
     expect_errors(THREE "'network': {'seed': 'x'}", "top level|got 'x'");
@@ -158,9 +152,8 @@ START_TEST(a_misplaced_key_is_moved_before_values_are_read)
     expect_errors("'cluster': {'nodes': 3, 'overrides': {'n2': {'seed': 2}}}",
                   "unknown key 'seed'");
 }
-END_TEST
 
-START_TEST(failures_without_a_message_count_towards_the_limit)
+TEST(failures_without_a_message_count_towards_the_limit)
 {
     struct text items = {0}, keys = {0};
     text_add(&items, THREE "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
@@ -176,9 +169,8 @@ START_TEST(failures_without_a_message_count_towards_the_limit)
     text_close(&items);
     text_close(&keys);
 }
-END_TEST
 
-START_TEST(errors_after_the_twentieth_are_counted)
+TEST(errors_after_the_twentieth_are_counted)
 {
     static const struct {
         uint32_t count;
@@ -200,7 +192,6 @@ START_TEST(errors_after_the_twentieth_are_counted)
         text_close(&plan);
     }
 }
-END_TEST
 
 /* ---- planted mistakes: null in place of a value, or a Z after a key ---- */
 
@@ -284,7 +275,7 @@ static void compare_lines(const char *file, const char *text)
     json_close(&json);
 }
 
-START_TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
+TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
 {
     enum { ROUNDS = 3 };
     struct paths files = {0};
@@ -305,24 +296,4 @@ START_TEST(each_planted_mistake_is_reported_at_its_line_and_nothing_else_is)
         scenario_close(&scenario);
     }
     paths_close(&files);
-}
-END_TEST
-
-Suite *suite_all_errors(void)
-{
-    Suite *suite = suite_create("all_errors");
-    TCase *tests = tcase_create("all_errors");
-    suite_add_tcase(suite, tests);
-    tcase_set_timeout(tests, 60);
-    tcase_add_test(tests, errors_of_all_parts_and_phases_come_in_file_order);
-    tcase_add_test(tests, one_mistake_is_one_error);
-    tcase_add_test(tests, an_error_names_the_fix_or_shows_an_example);
-    tcase_add_test(tests, a_name_inside_a_longer_word_is_not_suggested);
-    tcase_add_test(tests, a_guessed_action_or_metric_comes_with_its_help);
-    tcase_add_test(tests, the_value_of_a_guessed_key_is_not_read);
-    tcase_add_test(tests, a_misplaced_key_is_moved_before_values_are_read);
-    tcase_add_test(tests, failures_without_a_message_count_towards_the_limit);
-    tcase_add_test(tests, errors_after_the_twentieth_are_counted);
-    tcase_add_test(tests, each_planted_mistake_is_reported_at_its_line_and_nothing_else_is);
-    return suite;
 }

@@ -76,7 +76,7 @@ static const struct {
     {5, REMOVES, AT_2S("crash", "'node': ['n3', 'n4', 'n5']"), ""},
 };
 
-START_TEST(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot)
+TEST_EACH(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0, countof(stories))
 {
     struct rig rig;
     struct changes changes = {0};
@@ -89,9 +89,8 @@ START_TEST(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot)
     text_close(&changes.text);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
+TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
 {
     struct rig rig;
     open_led(&rig, 3, LEAVES,
@@ -101,10 +100,9 @@ START_TEST(a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds)
                      "2100 crashed n3\n15000 crashed n2\n");
     rig_close(&rig);
 }
-END_TEST
 
 /* n3 restarts, hears nobody for 20 s, and has no pre-vote. */
-START_TEST(a_node_that_left_does_not_raise_the_term_when_it_returns)
+TEST_EACH(a_node_that_left_does_not_raise_the_term_when_it_returns, 0, 2)
 {
     struct rig rig;
     struct text plan = {0};
@@ -120,17 +118,4 @@ START_TEST(a_node_that_left_does_not_raise_the_term_when_it_returns)
     ck_assert_uint_ne(rig.world->nodes[3].lead, RAFT_NONE);
     text_close(&plan);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_autopilot(void)
-{
-    Suite *suite = suite_create("autopilot");
-    TCase *tests = tcase_create("autopilot");
-    suite_add_tcase(suite, tests);
-    tcase_add_loop_test(tests, members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0,
-                        (int)countof(stories));
-    tcase_add_test(tests, a_node_that_leaves_exits_once_it_is_removed_or_after_five_seconds);
-    tcase_add_loop_test(tests, a_node_that_left_does_not_raise_the_term_when_it_returns, 0, 2);
-    return suite;
 }

@@ -62,7 +62,7 @@ static bool load(const char *path, struct baseline *baseline, struct runs *runs)
     return baseline_read(baseline, path, runs, &error);
 }
 
-START_TEST(what_is_read_is_what_was_saved)
+TEST(what_is_read_is_what_was_saved)
 {
     struct fixture fixture;
     struct baseline baseline;
@@ -92,7 +92,6 @@ START_TEST(what_is_read_is_what_was_saved)
     baseline_close(&baseline);
     drop(&fixture);
 }
-END_TEST
 
 static size_t read_bytes(const char *path, unsigned char *bytes, size_t room)
 {
@@ -111,7 +110,7 @@ static void write_bytes(const char *path, const unsigned char *bytes, size_t siz
     fclose(stream);
 }
 
-START_TEST(a_damaged_file_is_refused_wherever_the_damage_is)
+TEST(a_damaged_file_is_refused_wherever_the_damage_is)
 {
     enum { ROOM = 1 << 14 };
     struct fixture fixture;
@@ -145,7 +144,6 @@ START_TEST(a_damaged_file_is_refused_wherever_the_damage_is)
     free(bytes);
     drop(&fixture);
 }
-END_TEST
 
 /* ---- what chance alone brings about ---- */
 
@@ -175,7 +173,7 @@ static void drop_samples(struct sample samples[2])
     free(samples[1].items);
 }
 
-START_TEST(what_has_not_changed_is_taken_for_a_change_as_rarely_as_was_said)
+TEST(what_has_not_changed_is_taken_for_a_change_as_rarely_as_was_said)
 {
     enum { SETS = 4000, CLUSTERS = 60 };
     static const struct rarity one_in_50 = {.tail = .01, .errors = 2.74};
@@ -193,9 +191,8 @@ START_TEST(what_has_not_changed_is_taken_for_a_change_as_rarely_as_was_said)
         ck_assert_msg(wrong[i] <= 100, "test %d: %d of %d", i, wrong[i], SETS);
     ck_assert_int_gt(wrong[0], 0);
 }
-END_TEST
 
-START_TEST(what_has_changed_is_seen_whichever_way)
+TEST(what_has_changed_is_seen_whichever_way)
 {
     enum { CLUSTERS = 1000 };
     static const struct rarity rare = {.tail = 2e-6, .errors = 4.85};
@@ -209,9 +206,8 @@ START_TEST(what_has_changed_is_seen_whichever_way)
         drop_samples(samples);
     }
 }
-END_TEST
 
-START_TEST(values_that_are_all_the_same_are_told_apart)
+TEST(values_that_are_all_the_same_are_told_apart)
 {
     enum { CLUSTERS = 20 };
     static const struct rarity rare = {.tail = 2e-6, .errors = 4.4};
@@ -226,9 +222,8 @@ START_TEST(values_that_are_all_the_same_are_told_apart)
         ck_assert_int_eq(swap_quantile(samples, CLUSTERS, &quantiles[i], &rare), 1);
     ck_assert_int_eq(swap_mean(samples, CLUSTERS, &rare), 1);
 }
-END_TEST
 
-START_TEST(a_baseline_is_beside_its_scenario)
+TEST(a_baseline_is_beside_its_scenario)
 {
     static const char *const cases[][2] = {{"scenarios/a.json", "scenarios/a.baseline"},
                                            {"a.json.json", "a.json.baseline"},
@@ -239,20 +234,4 @@ START_TEST(a_baseline_is_beside_its_scenario)
         ck_assert_str_eq(path, cases[i][1]);
         free(path);
     }
-}
-END_TEST
-
-Suite *suite_baseline(void)
-{
-    Suite *suite = suite_create("baseline");
-    TCase *each = tcase_create("files");
-    tcase_set_timeout(each, 60); /* samples by the thousand, on a busy machine */
-    tcase_add_test(each, what_is_read_is_what_was_saved);
-    tcase_add_test(each, a_damaged_file_is_refused_wherever_the_damage_is);
-    tcase_add_test(each, a_baseline_is_beside_its_scenario);
-    tcase_add_test(each, what_has_not_changed_is_taken_for_a_change_as_rarely_as_was_said);
-    tcase_add_test(each, what_has_changed_is_seen_whichever_way);
-    tcase_add_test(each, values_that_are_all_the_same_are_told_apart);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -32,24 +32,22 @@ static void expect_values(const char *more, const char *timeline, const char *co
     "'clients': [{'propose': {'every': '1s', 'from': '2s', 'until': '6500ms'}, "                   \
     "'read': {'every': '1s', 'from': '2500ms', 'until': '7s'}}],"
 
-START_TEST(a_read_and_a_command_cost_a_way_there_and_back_and_a_round_trip_to_a_quorum)
+TEST(a_read_and_a_command_cost_a_way_there_and_back_and_a_round_trip_to_a_quorum)
 {
     static const char *const known[] = {
         "read.count",   "4", "read.latency_ms", "4", "read.slowest_ms",    "4", "read.stale", "0",
         "read.refused", "0", "command.acked",   "4", "command.latency_ms", "4", NULL};
     expect_values(CALLS, "", known);
 }
-END_TEST
 
-START_TEST(what_a_leader_alone_is_asked_stays_unknown_and_is_no_fault)
+TEST(what_a_leader_alone_is_asked_stays_unknown_and_is_no_fault)
 {
     static const char *const known[] = {
         "read.count", "1", "read.unknown", "3", "command.acked", "1", "command.unknown", "3", NULL};
     expect_values(CALLS, "{'at': '3600ms', 'do': 'isolate', 'node': 'n1'}", known);
 }
-END_TEST
 
-START_TEST(who_knows_no_leader_refuses)
+TEST(who_knows_no_leader_refuses)
 {
     static const char *const known[] = {
         "read.count", "0", "read.refused", "4", "command.acked", "0", "command.refused", "4", NULL};
@@ -59,9 +57,8 @@ START_TEST(who_knows_no_leader_refuses)
                        "'200ms'}, 'read': {'every': '200ms'}}]");
     expect_of(&stage, known);
 }
-END_TEST
 
-START_TEST(whoever_reads_adds_no_draw_to_the_others)
+TEST(whoever_reads_adds_no_draw_to_the_others)
 {
     static const char *const plans[] = {
         "'clients': [{'propose': {'every': {'exponential': '100ms'}}}],",
@@ -78,7 +75,6 @@ START_TEST(whoever_reads_adds_no_draw_to_the_others)
     ck_assert_uint_gt(commits[0], 50);
     ck_assert_uint_eq(commits[0], commits[1]);
 }
-END_TEST
 
 /* ---- clients that listen ---- */
 
@@ -87,31 +83,28 @@ END_TEST
     "'clients': [{'propose': {'every': '1s', 'from': '2s', 'until': '6500ms'}, 'at': 'n2'}],"
 
 /* The paper's follower hears with the next heartbeat that the first one is committed. */
-START_TEST(a_client_beside_a_follower_is_answered_when_that_has_applied_its_command)
+TEST(a_client_beside_a_follower_is_answered_when_that_has_applied_its_command)
 {
     static const char *const known[] = {
         "command.acked", "4", "command.latency_ms", "29", "client.outage_ms", "104", NULL};
     expect_values(BESIDE_N2, "", known);
 }
-END_TEST
 
-START_TEST(a_client_cannot_reach_a_leader_through_a_cut)
+TEST(a_client_cannot_reach_a_leader_through_a_cut)
 {
     static const char *const known[] = {
         "command.acked", "1", "command.unknown", "3", "client.outage_ms", "3000", NULL};
     expect_values(BESIDE_N2, "{'at': '3600ms', 'do': 'isolate', 'node': 'n1'}", known);
 }
-END_TEST
 
-START_TEST(after_a_timeout_a_client_asks_another_node)
+TEST(after_a_timeout_a_client_asks_another_node)
 {
     static const char *const known[] = {"command.acked", "3", "command.unknown", "1", NULL};
     expect_values(BESIDE_N2, "{'at': '3600ms', 'for': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1'}",
                   known);
 }
-END_TEST
 
-START_TEST(an_answer_that_is_lost_leaves_a_command_unknown)
+TEST(an_answer_that_is_lost_leaves_a_command_unknown)
 {
     static const char *const known[] = {"command.acked", "3", "command.unknown", "1", NULL};
     expect_values(
@@ -119,38 +112,34 @@ START_TEST(an_answer_that_is_lost_leaves_a_command_unknown)
         "{'at': '3600ms', 'for': '1s', 'do': 'drop', 'from': 'n1', 'kinds': ['call_reply']}",
         known);
 }
-END_TEST
 
-START_TEST(a_machine_without_its_node_refuses_at_once)
+TEST(a_machine_without_its_node_refuses_at_once)
 {
     static const char *const known[] = {"command.acked", "3", "command.refused", "1", NULL};
     expect_values("'clients': [{'propose': {'every': '1s', 'from': '2s', 'until': '6500ms', "
                   "'ask': 'same'}, 'at': 'n2'}],",
                   "{'at': '3600ms', 'do': 'crash', 'node': 'n2'}", known);
 }
-END_TEST
 
-START_TEST(a_client_notices_that_its_node_has_stopped)
+TEST(a_client_notices_that_its_node_has_stopped)
 {
     static const char *const known[] = {"command.acked", "0", "command.unknown", "1", NULL};
     expect_values("'clients': [{'propose': {'every': '1s', 'from': '2s', 'one_at_a_time': true}, "
                   "'timeout': '60s'}],",
                   "{'at': '3002ms', 'do': 'crash', 'node': 'n1'}", known);
 }
-END_TEST
 
 /* 4 ms for the answer, 1 ms to the next command. */
-START_TEST(a_client_may_send_one_command_at_a_time)
+TEST(a_client_may_send_one_command_at_a_time)
 {
     static const char *const known[] = {"command.acked", "20", "command.latency_ms", "4", NULL};
     expect_values("'clients': [{'propose': {'every': '1ms', 'from': '2s', 'until': '2100ms', "
                   "'one_at_a_time': true}}],",
                   "", known);
 }
-END_TEST
 
 /* Five commands wait for a leader. n1 has become it when its disk turns out to be full. */
-START_TEST(a_node_that_stops_at_a_command_takes_none_of_those_behind_it)
+TEST(a_node_that_stops_at_a_command_takes_none_of_those_behind_it)
 {
     struct stage stage;
     stage_open(&stage,
@@ -163,26 +152,4 @@ START_TEST(a_node_that_stops_at_a_command_takes_none_of_those_behind_it)
     stage_run(&stage);
     ck_assert_uint_eq(stage.run->cluster->nodes[1]->incarnation, 2);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_call(void)
-{
-    Suite *suite = suite_create("call");
-    TCase *tests = tcase_create("call");
-    tcase_add_test(tests,
-                   a_read_and_a_command_cost_a_way_there_and_back_and_a_round_trip_to_a_quorum);
-    tcase_add_test(tests, what_a_leader_alone_is_asked_stays_unknown_and_is_no_fault);
-    tcase_add_test(tests, who_knows_no_leader_refuses);
-    tcase_add_test(tests, whoever_reads_adds_no_draw_to_the_others);
-    tcase_add_test(tests, a_client_beside_a_follower_is_answered_when_that_has_applied_its_command);
-    tcase_add_test(tests, a_client_cannot_reach_a_leader_through_a_cut);
-    tcase_add_test(tests, after_a_timeout_a_client_asks_another_node);
-    tcase_add_test(tests, an_answer_that_is_lost_leaves_a_command_unknown);
-    tcase_add_test(tests, a_machine_without_its_node_refuses_at_once);
-    tcase_add_test(tests, a_client_notices_that_its_node_has_stopped);
-    tcase_add_test(tests, a_client_may_send_one_command_at_a_time);
-    tcase_add_test(tests, a_node_that_stops_at_a_command_takes_none_of_those_behind_it);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -30,7 +30,7 @@ static uint32_t votes_of(const struct campaign *campaign)
     return raft_set_count(&campaign->votes);
 }
 
-START_TEST(a_campaign_knows_its_votes)
+TEST(a_campaign_knows_its_votes)
 {
     struct stage stage;
     stage_open_led(&stage, "", "{'at': '9s', 'do': 'propose', 'node': 'n1'}");
@@ -44,7 +44,6 @@ START_TEST(a_campaign_knows_its_votes)
     ck_assert_uint_eq(campaign->episode, 0);
     stage_close(&stage);
 }
-END_TEST
 
 /* What happens from 2 s on, when n1 leads term 1, and how n2's last campaign came out. */
 static const struct {
@@ -81,7 +80,7 @@ static const struct {
      FAILURE_ANOTHER, 0},
 };
 
-START_TEST(a_term_that_elects_nobody_says_why)
+TEST_EACH(a_term_that_elects_nobody_says_why, 0, countof(failures))
 {
     struct stage stage;
     stage_open_led(&stage, "", failures[_i].timeline);
@@ -100,14 +99,13 @@ START_TEST(a_term_that_elects_nobody_says_why)
     }
     stage_close(&stage);
 }
-END_TEST
 
 #define FIVE                                                                                       \
     "'duration': '10s', 'cluster': {'nodes': 5, 'raft': {'flavor': 'etcd', 'election_timeout': "   \
     "['50s', '90s'], 'heartbeat': '100ms', 'check_quorum': true, 'pre_vote': true}}, "             \
     "'timeline': [{'at': '1s', 'do': 'campaign', 'node': 'n1'}, "
 
-START_TEST(voters_in_lease_refuse_a_pre_vote)
+TEST(voters_in_lease_refuse_a_pre_vote)
 {
     struct stage stage;
     stage_open(&stage, FIVE "{'at': '3s', 'do': 'campaign', 'node': 'n2'},"
@@ -125,10 +123,9 @@ START_TEST(voters_in_lease_refuse_a_pre_vote)
     ck_assert_uint_ge(seen, 1);
     stage_close(&stage);
 }
-END_TEST
 
 /* A term that somebody won has not failed, whatever became of the others. */
-START_TEST(who_lost_to_the_winner_did_not_fail_the_term)
+TEST(who_lost_to_the_winner_did_not_fail_the_term)
 {
     struct stage stage;
     stage_open_led(&stage, "",
@@ -143,10 +140,9 @@ START_TEST(who_lost_to_the_winner_did_not_fail_the_term)
     ck_assert_int_eq(last_of(&stage, 3, false)->failure, FAILURE_ANOTHER);
     stage_close(&stage);
 }
-END_TEST
 
 /* n3 has lost to n1 and n2 when the vote that elects n2 still is on its way. */
-START_TEST(who_lost_before_the_winner_won_did_not_fail_the_term)
+TEST(who_lost_before_the_winner_won_did_not_fail_the_term)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'flavor': 'etcd', "
@@ -163,7 +159,6 @@ START_TEST(who_lost_before_the_winner_won_did_not_fail_the_term)
     ck_assert(!term_failed(term));
     stage_close(&stage);
 }
-END_TEST
 
 /* Timeouts of 1 to 2 s; something happens at 4 s, and the first campaign from then on is looked
  * at. */
@@ -182,7 +177,7 @@ static const struct {
      "{'at': '4s', 'do': 'pause', 'node': 'follower', 'for': '3s'}", TRIGGER_REJOINED},
 };
 
-START_TEST(a_campaign_knows_why_it_began)
+TEST_EACH(a_campaign_knows_why_it_began, 0, countof(triggers))
 {
     struct stage stage;
     struct text plan = {0};
@@ -203,9 +198,8 @@ START_TEST(a_campaign_knows_why_it_began)
     text_close(&plan);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(after_a_failed_term_the_next_says_so)
+TEST(after_a_failed_term_the_next_says_so)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '9s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
@@ -220,22 +214,4 @@ START_TEST(after_a_failed_term_the_next_says_so)
     ck_assert_int_eq(campaigns[0].failure, FAILURE_UNREACHABLE);
     ck_assert(!campaigns[0].reached);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_campaign(void)
-{
-    TCase *campaigns = tcase_create("campaigns");
-    tcase_add_test(campaigns, a_campaign_knows_its_votes);
-    tcase_add_loop_test(campaigns, a_campaign_knows_why_it_began, 0, (int)countof(triggers));
-    tcase_add_test(campaigns, after_a_failed_term_the_next_says_so);
-    TCase *terms = tcase_create("terms");
-    tcase_add_loop_test(terms, a_term_that_elects_nobody_says_why, 0, (int)countof(failures));
-    tcase_add_test(terms, voters_in_lease_refuse_a_pre_vote);
-    tcase_add_test(terms, who_lost_to_the_winner_did_not_fail_the_term);
-    tcase_add_test(terms, who_lost_before_the_winner_won_did_not_fail_the_term);
-    Suite *suite = suite_create("campaign");
-    suite_add_tcase(suite, campaigns);
-    suite_add_tcase(suite, terms);
-    return suite;
 }

@@ -57,7 +57,7 @@ static void expect_whole(const struct world *world)
         world->state.sender_count + world->state.writer_count + world->state.stepper_count, 0);
 }
 
-START_TEST(healing_everything_leaves_nothing_broken)
+TEST_EACH(healing_everything_leaves_nothing_broken, 0, 20)
 {
     struct rig rig;
     rig_open(&rig, FAULTS("{'at': '20s', 'do': 'heal'}"));
@@ -69,9 +69,8 @@ START_TEST(healing_everything_leaves_nothing_broken)
     ck_assert_int_eq(rig.end, RUN_DURATION);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(healing_some_and_then_all_leaves_nothing_broken)
+TEST_EACH(healing_some_and_then_all_leaves_nothing_broken, 0, 20)
 {
     struct rig rig;
     rig_open(&rig, FAULTS("{'at': '5s', 'do': 'heal', 'node': 'majority'},"
@@ -83,9 +82,8 @@ START_TEST(healing_some_and_then_all_leaves_nothing_broken)
     expect_whole(rig.world);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_healed_core_is_whole_among_itself)
+TEST_EACH(a_healed_core_is_whole_among_itself, 0, 20)
 {
     struct rig rig;
     rig_open(&rig, FAULTS("{'at': '19s', 'do': 'heal', 'node': ['n1', 'n3', 'n5']}"));
@@ -100,7 +98,6 @@ START_TEST(a_healed_core_is_whole_among_itself)
     }
     rig_close(&rig);
 }
-END_TEST
 
 /* How many nodes were down at most, and how often something was skipped. */
 struct toll {
@@ -132,7 +129,7 @@ static struct toll toll_of(const char *plan, uint64_t seed)
     return toll;
 }
 
-START_TEST(never_are_more_nodes_down_than_allowed)
+TEST_EACH(never_are_more_nodes_down_than_allowed, 0, 10)
 {
     struct toll toll =
         toll_of("'duration': '60s', 'chaos': [{'every': {'exponential': '500ms'}, 'max_down': 2,"
@@ -142,9 +139,8 @@ START_TEST(never_are_more_nodes_down_than_allowed)
     ck_assert_uint_gt(toll.begun, 20);
     ck_assert_uint_gt(toll.skipped, 20);
 }
-END_TEST
 
-START_TEST(a_node_cut_off_counts_as_down)
+TEST(a_node_cut_off_counts_as_down)
 {
     struct toll toll =
         toll_of("'duration': '9500ms', 'timeline': [{'at': '0s', 'do': 'isolate', 'node': 'n1'}],"
@@ -153,9 +149,8 @@ START_TEST(a_node_cut_off_counts_as_down)
     ck_assert_uint_eq(toll.most, 0);
     ck_assert_uint_eq(toll.skipped, 9);
 }
-END_TEST
 
-START_TEST(a_partition_cuts_off_its_smaller_side)
+TEST(a_partition_cuts_off_its_smaller_side)
 {
     const char *plan = "'duration': '3s', 'chaos': [{'every': '2s', 'max_down': %d, 'do': "
                        "'partition', 'sides': [['n1', 'n2'], ['n3', 'n4', 'n5']]}]";
@@ -169,9 +164,8 @@ START_TEST(a_partition_cuts_off_its_smaller_side)
     }
     text_close(&text);
 }
-END_TEST
 
-START_TEST(chaos_comes_every_so_often_between_from_and_until)
+TEST(chaos_comes_every_so_often_between_from_and_until)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '9s', 'chaos': [{'every': '1s', 'from': '2s', 'until': '6s',"
@@ -180,9 +174,8 @@ START_TEST(chaos_comes_every_so_often_between_from_and_until)
                      "3000 action_begin n1\n4000 action_begin n1\n5000 action_begin n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_miss_in_the_timeline_ends_the_run)
+TEST(a_miss_in_the_timeline_ends_the_run)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '9s', 'timeline': [{'at': '5s', 'do': 'disk-lose', 'node': 'n1'},"
@@ -195,9 +188,8 @@ START_TEST(a_miss_in_the_timeline_ends_the_run)
     ck_assert_uint_eq(rig.world->state.missed_item, 2);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(until_ends_the_run)
+TEST(until_ends_the_run)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '9s', 'until': {'record': 'became_leader'}");
@@ -205,23 +197,4 @@ START_TEST(until_ends_the_run)
     ck_assert_int_eq(rig.end, RUN_UNTIL);
     ck_assert_uint_lt(rig.world->state.now_ns, 4 * NS_PER_S);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_chaos(void)
-{
-    Suite *suite = suite_create("chaos");
-    TCase *each = tcase_create("chaos");
-    tcase_set_timeout(each, 60);
-    tcase_add_loop_test(each, healing_everything_leaves_nothing_broken, 0, 20);
-    tcase_add_loop_test(each, healing_some_and_then_all_leaves_nothing_broken, 0, 20);
-    tcase_add_loop_test(each, a_healed_core_is_whole_among_itself, 0, 20);
-    tcase_add_loop_test(each, never_are_more_nodes_down_than_allowed, 0, 10);
-    tcase_add_test(each, a_node_cut_off_counts_as_down);
-    tcase_add_test(each, a_partition_cuts_off_its_smaller_side);
-    tcase_add_test(each, chaos_comes_every_so_often_between_from_and_until);
-    tcase_add_test(each, a_miss_in_the_timeline_ends_the_run);
-    tcase_add_test(each, until_ends_the_run);
-    suite_add_tcase(suite, each);
-    return suite;
 }

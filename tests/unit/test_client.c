@@ -67,7 +67,7 @@ static uint32_t most(const struct tally *tally)
     return best;
 }
 
-START_TEST(commands_find_the_leader_and_stay_with_it)
+TEST(commands_find_the_leader_and_stay_with_it)
 {
     struct tally tally =
         tallied("'nodes': 5,", "'clients': [{'propose': {'every': '10ms', 'from': '1s'}}]");
@@ -76,9 +76,8 @@ START_TEST(commands_find_the_leader_and_stay_with_it)
     ck_assert_uint_ge(most(&tally), 1897);
     ck_assert_uint_ge(tally.committed + tally.dropped, 1899);
 }
-END_TEST
 
-START_TEST(a_client_looks_for_the_next_leader)
+TEST(a_client_looks_for_the_next_leader)
 {
     struct tally tally =
         tallied("'nodes': 5,", "'clients': [{'propose': {'every': '10ms', 'from': '1s'}}],"
@@ -90,9 +89,8 @@ START_TEST(a_client_looks_for_the_next_leader)
     ck_assert_uint_eq(served, 3);
     ck_assert_uint_gt(tally.committed, 1700);
 }
-END_TEST
 
-START_TEST(each_client_has_its_own_times)
+TEST(each_client_has_its_own_times)
 {
     struct tally tally = tallied("'nodes': 3,", "'clients': [{'propose': {'every': '1s'}},"
                                                 "{'propose': {'every': '100ms',"
@@ -100,9 +98,8 @@ START_TEST(each_client_has_its_own_times)
     ck_assert_uint_eq(tally.clients, 6);
     ck_assert(all(&tally) > 110 && all(&tally) < 120);
 }
-END_TEST
 
-START_TEST(a_client_in_a_zone_asks_there_first_and_is_as_far_as_the_zone)
+TEST(a_client_in_a_zone_asks_there_first_and_is_as_far_as_the_zone)
 {
     struct tally tally =
         tallied("'nodes': 4, 'zones': {'a': ['n1', 'n2'], 'b': ['n3', 'n4']},",
@@ -110,7 +107,6 @@ START_TEST(a_client_in_a_zone_asks_there_first_and_is_as_far_as_the_zone)
     ck_assert_uint_eq(tally.proposed[3], 1);
     ck_assert_uint_eq(all(&tally), 1);
 }
-END_TEST
 
 /* ---- a client's place in the network ---- */
 
@@ -152,7 +148,7 @@ static struct produced_tally produced(const char *client, const char *timeline)
     return tally;
 }
 
-START_TEST(a_producer_cannot_write_through_a_cut_and_finds_the_next_leader)
+TEST(a_producer_cannot_write_through_a_cut_and_finds_the_next_leader)
 {
     struct produced_tally tally =
         produced(", 'at': 'zone:b'", "{'at': '10s', 'do': 'isolate', 'node': 'zone:a'}");
@@ -160,36 +156,18 @@ START_TEST(a_producer_cannot_write_through_a_cut_and_finds_the_next_leader)
     ck_assert_uint_lt(tally.acked_by[1], 110);
     ck_assert_uint_gt(tally.acked_by[2] + tally.acked_by[3], 300);
 }
-END_TEST
 
-START_TEST(a_producer_without_a_place_cannot_be_cut_off)
+TEST(a_producer_without_a_place_cannot_be_cut_off)
 {
     struct produced_tally tally = produced("", "{'at': '10s', 'do': 'isolate', 'node': 'zone:a'}");
     ck_assert_uint_eq(tally.cut + tally.dropped, 0);
 }
-END_TEST
 
-START_TEST(drops_of_a_kind_reach_the_client_too)
+TEST(drops_of_a_kind_reach_the_client_too)
 {
     struct produced_tally tally =
         produced(", 'at': 'zone:b'", "{'at': '10s', 'for': '5s', 'do': 'drop', 'to': 'n1', "
                                      "'kinds': ['produce']}");
     ck_assert_uint_eq(tally.cut, 0);
     ck_assert_uint_gt(tally.dropped, 10);
-}
-END_TEST
-
-Suite *suite_client(void)
-{
-    Suite *suite = suite_create("client");
-    TCase *each = tcase_create("client");
-    tcase_add_test(each, commands_find_the_leader_and_stay_with_it);
-    tcase_add_test(each, a_client_looks_for_the_next_leader);
-    tcase_add_test(each, each_client_has_its_own_times);
-    tcase_add_test(each, a_client_in_a_zone_asks_there_first_and_is_as_far_as_the_zone);
-    tcase_add_test(each, a_producer_cannot_write_through_a_cut_and_finds_the_next_leader);
-    tcase_add_test(each, a_producer_without_a_place_cannot_be_cut_off);
-    tcase_add_test(each, drops_of_a_kind_reach_the_client_too);
-    suite_add_tcase(suite, each);
-    return suite;
 }

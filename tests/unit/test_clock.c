@@ -32,7 +32,7 @@ static const struct {
     uint64_t own_ms; /* shown after 1000 s */
 } drifts[] = {{0, 1000000}, {200, 1000200}, {-200, 999800}, {9000000, 10000000}, {-916000, 84000}};
 
-START_TEST(a_clock_that_drifts_gains_or_loses_its_share)
+TEST_EACH(a_clock_that_drifts_gains_or_loses_its_share, 0, countof(drifts))
 {
     struct rig rig;
     struct node *node = begin(&rig, "");
@@ -40,10 +40,9 @@ START_TEST(a_clock_that_drifts_gains_or_loses_its_share)
     ck_assert_uint_eq(own_after(&rig, node, 1000000), drifts[_i].own_ms * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
 /* The first instant at which the clock shows a time, and not a nanosecond sooner. */
-START_TEST(a_deadline_comes_when_the_own_clock_shows_it)
+TEST_EACH(a_deadline_comes_when_the_own_clock_shows_it, 0, countof(drifts))
 {
     struct rig rig;
     struct node *node = begin(&rig, "");
@@ -56,9 +55,8 @@ START_TEST(a_deadline_comes_when_the_own_clock_shows_it)
     ck_assert_uint_ge(clock_own(rig.world, node), wanted);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_clock_set_back_stands_still_until_it_has_caught_up)
+TEST(a_clock_set_back_stands_still_until_it_has_caught_up)
 {
     struct rig rig;
     struct node *node = begin(&rig, "");
@@ -68,7 +66,6 @@ START_TEST(a_clock_set_back_stands_still_until_it_has_caught_up)
     ck_assert_uint_eq(own_after(&rig, node, 1400), 100 * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
 /* 9 s forward: all ticks of them at once, the one that a ticker keeps, or none. */
 static const struct {
@@ -77,7 +74,7 @@ static const struct {
     uint64_t own_ms;
 } leaps[] = {{true, false, 1, 9000}, {false, false, 0, 100}, {false, true, 0, 0}};
 
-START_TEST(a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up)
+TEST_EACH(a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up, 0, countof(leaps))
 {
     struct rig rig;
     struct node *node = begin(&rig, "");
@@ -94,10 +91,9 @@ START_TEST(a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up)
     ck_assert_uint_eq(probe->heard[RAFT_TIMEOUT], leaps[_i].fired);
     rig_close(&rig);
 }
-END_TEST
 
 /* The farthest that a plan can say, twice, and back. */
-START_TEST(a_clock_set_as_far_as_can_be_runs_on)
+TEST(a_clock_set_as_far_as_can_be_runs_on)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '5s'");
@@ -113,10 +109,9 @@ START_TEST(a_clock_set_as_far_as_can_be_runs_on)
     }
     rig_close(&rig);
 }
-END_TEST
 
 /* etcd's leader would make up for 46 thousand million ticks. */
-START_TEST(a_leader_makes_up_for_a_century_in_no_time)
+TEST(a_leader_makes_up_for_a_century_in_no_time)
 {
     struct rig rig;
     rig_open_whole(&rig, "'duration': '5s', 'cluster': {'nodes': 1, 'raft': {'preset': 'etcd', "
@@ -126,7 +121,6 @@ START_TEST(a_leader_makes_up_for_a_century_in_no_time)
     ck_assert_int_eq(rig.end, RUN_DURATION);
     rig_close(&rig);
 }
-END_TEST
 
 /* A pause from 1.05 s to 3.05 s misses 20 ticks; the one that a ticker keeps is still delivered. */
 static const struct {
@@ -134,7 +128,7 @@ static const struct {
     uint64_t own_ms;
 } pauses[] = {{"skip", 100}, {"burst", 2000}};
 
-START_TEST(ticks_missed_in_a_pause_never_happened_or_are_made_up)
+TEST_EACH(ticks_missed_in_a_pause_never_happened_or_are_made_up, 0, countof(pauses))
 {
     struct rig rig;
     struct node *node = begin(&rig, "");
@@ -147,9 +141,8 @@ START_TEST(ticks_missed_in_a_pause_never_happened_or_are_made_up)
     ck_assert_uint_eq(clock_own(rig.world, node) - from, pauses[_i].own_ms * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(an_offset_shows_from_the_start)
+TEST(an_offset_shows_from_the_start)
 {
     struct rig rig, other;
     struct node *node = begin(&rig, ", 'clock': {'n1': {'offset': '-3ms'}}");
@@ -157,25 +150,4 @@ START_TEST(an_offset_shows_from_the_start)
     ck_assert_uint_eq(clock_own(other.world, plain) - clock_own(rig.world, node), 3 * NS_PER_MS);
     rig_close(&rig);
     rig_close(&other);
-}
-END_TEST
-
-Suite *suite_clock(void)
-{
-    Suite *suite = suite_create("clock");
-    TCase *tests = tcase_create("clock");
-    tcase_add_loop_test(tests, a_clock_that_drifts_gains_or_loses_its_share, 0,
-                        (int)countof(drifts));
-    tcase_add_loop_test(tests, a_deadline_comes_when_the_own_clock_shows_it, 0,
-                        (int)countof(drifts));
-    tcase_add_test(tests, a_clock_set_back_stands_still_until_it_has_caught_up);
-    tcase_add_loop_test(tests, a_clock_set_forward_brings_the_deadline_nearer_if_ticks_are_made_up,
-                        0, (int)countof(leaps));
-    tcase_add_loop_test(tests, ticks_missed_in_a_pause_never_happened_or_are_made_up, 0,
-                        (int)countof(pauses));
-    tcase_add_test(tests, a_clock_set_as_far_as_can_be_runs_on);
-    tcase_add_test(tests, a_leader_makes_up_for_a_century_in_no_time);
-    tcase_add_test(tests, an_offset_shows_from_the_start);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -112,17 +112,16 @@ static double measure(const struct form *form)
     return sum / (double)form->seeds;
 }
 
-START_TEST(the_simulator_agrees_with_what_can_be_calculated)
+TEST_EACH(the_simulator_agrees_with_what_can_be_calculated, 0, countof(forms))
 {
     const struct form *form = &forms[_i];
     double got = measure(form);
     ck_assert_msg(fabs(got - form->wanted) <= form->tolerance, "%s: wanted %.4f +- %.4f, got %.4f",
                   form->name, form->wanted, form->tolerance, got);
 }
-END_TEST
 
 /* P(tie for the first) = 1 - (s / m) sum over j = 1..m of ((m - j) / m) ^ (s - 1). */
-START_TEST(ties_of_the_first_tick_come_as_often_as_calculated)
+TEST(ties_of_the_first_tick_come_as_often_as_calculated)
 {
     static const struct form form = {
         .name = "ties", .plan = TICKS LATENCY("1ms") ONCE, .metric = "startup.campaigns"};
@@ -142,10 +141,9 @@ START_TEST(ties_of_the_first_tick_come_as_often_as_calculated)
     run_free(run);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* 9. Constant latency of R or more: every node campaigns before it hears of another. */
-START_TEST(a_latency_of_the_whole_range_never_elects)
+TEST(a_latency_of_the_whole_range_never_elects)
 {
     static const struct form form = {.name = "never",
                                      .plan = PAPER FIVE LATENCY("150ms") "'duration': '60s'"};
@@ -161,18 +159,4 @@ START_TEST(a_latency_of_the_whole_range_never_elects)
     }
     run_free(run);
     scenario_close(&scenario);
-}
-END_TEST
-
-Suite *suite_closed_forms(void)
-{
-    Suite *suite = suite_create("closed_forms");
-    TCase *tests = tcase_create("closed_forms");
-    tcase_set_timeout(tests, 300);
-    tcase_add_loop_test(tests, the_simulator_agrees_with_what_can_be_calculated, 0,
-                        (int)countof(forms));
-    tcase_add_test(tests, ties_of_the_first_tick_come_as_often_as_calculated);
-    tcase_add_test(tests, a_latency_of_the_whole_range_never_elects);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -44,7 +44,7 @@ static void close_samples(struct sample samples[2])
     free(samples[1].items);
 }
 
-START_TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
+TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
 {
     enum { SETS = 150, CLUSTERS = 400, MANY = 400000 };
     struct quantile_gap gaps[] = {{.share = 50, .of = 100}, {.share = 90, .of = 100}};
@@ -73,9 +73,8 @@ START_TEST(an_interval_of_a_change_holds_it_in_95_of_100_samples)
     ck_assert_int_lt(missed[1], 15);
     ck_assert_int_lt(missed_apart, 8);
 }
-END_TEST
 
-START_TEST(workers_change_no_interval)
+TEST(workers_change_no_interval)
 {
     enum { CLUSTERS = 5001 };
     struct quantile_gap gaps[] = {{.share = 90, .of = 100}, {.share = 90, .of = 100}};
@@ -88,9 +87,8 @@ START_TEST(workers_change_no_interval)
     ck_assert_mem_eq(&gaps[0].apart, &gaps[1].apart, sizeof gaps[0].apart);
     close_samples(samples);
 }
-END_TEST
 
-START_TEST(too_few_samples_have_no_interval)
+TEST(too_few_samples_have_no_interval)
 {
     static const struct {
         uint32_t clusters;
@@ -107,9 +105,8 @@ START_TEST(too_few_samples_have_no_interval)
         close_samples(samples);
     }
 }
-END_TEST
 
-START_TEST(what_has_no_end_in_the_interval_has_no_interval)
+TEST(what_has_no_end_in_the_interval_has_no_interval)
 {
     struct quantile_gap gaps[] = {{.share = 50, .of = 100}, {.share = 90, .of = 100}};
     struct sample samples[2];
@@ -122,7 +119,6 @@ START_TEST(what_has_no_end_in_the_interval_has_no_interval)
     ck_assert(!gaps[1].bounded);
     close_samples(samples);
 }
-END_TEST
 
 /* ---- runs made by hand ---- */
 
@@ -200,7 +196,7 @@ static void make(struct runs *runs, const struct seed_values *seeds, size_t coun
     }
 }
 
-START_TEST(episodes_are_pairs_by_their_order_within_a_seed)
+TEST(episodes_are_pairs_by_their_order_within_a_seed)
 {
     static const struct seed_values seeds[] = {
         {.a = {100, 200}, .b = {110, 180}, .b_terms = 2}, /* changes by +10 and -20 */
@@ -233,7 +229,6 @@ START_TEST(episodes_are_pairs_by_their_order_within_a_seed)
     close_made(runs);
     free(runs);
 }
-END_TEST
 
 /* 400 seeds: of ten, so many are `other`, the rest `one`. */
 static const struct {
@@ -302,7 +297,7 @@ static const struct {
      "B IS WORSE: no leader is elected in 40 of 400 runs (0 under A)."},
 };
 
-START_TEST(a_verdict_is_what_an_operator_would_say)
+TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
 {
     struct runs *runs = allocate(1, sizeof *runs);
     struct text sentence = {0};
@@ -325,9 +320,8 @@ START_TEST(a_verdict_is_what_an_operator_would_say)
     close_made(runs);
     free(runs);
 }
-END_TEST
 
-START_TEST(pairs_find_what_samples_of_their_own_would_not)
+TEST(pairs_find_what_samples_of_their_own_would_not)
 {
     static const struct seed_values seeds[] = {{.a = {500}, .b = {501}}};
     struct runs *runs = allocate(1, sizeof *runs);
@@ -345,7 +339,6 @@ START_TEST(pairs_find_what_samples_of_their_own_would_not)
     close_made(runs);
     free(runs);
 }
-END_TEST
 
 /* ---- several criteria ---- */
 
@@ -395,7 +388,7 @@ static const struct {
      {WORTH_UNSAFE, 1, NO_MOVE}},
 };
 
-START_TEST(the_first_criterion_that_changed_decides)
+TEST_EACH(the_first_criterion_that_changed_decides, 0, countof(rankings))
 {
     struct ranked got = ranking_decide(rankings[_i].moves, 3);
     const struct ranked *wanted = &rankings[_i].wanted;
@@ -404,7 +397,6 @@ START_TEST(the_first_criterion_that_changed_decides)
                   "%s: %s by %d against %d", rankings[_i].name, worth_name(got.worth), got.decider,
                   got.against);
 }
-END_TEST
 
 /* ---- harms that advice adds ---- */
 
@@ -423,13 +415,12 @@ static const struct {
     {"twice as many", 20, {.runs = {8, 16}, .against = {0, 8}}, HARM_data_lost, true},
 };
 
-START_TEST(advice_adds_a_harm_that_is_new_or_clearly_more_frequent)
+TEST_EACH(advice_adds_a_harm_that_is_new_or_clearly_more_frequent, 0, countof(additions))
 {
     ck_assert_msg(harm_is_added(&additions[_i].change, additions[_i].id, additions[_i].seeds) ==
                       additions[_i].added,
                   "%s", additions[_i].name);
 }
-END_TEST
 
 /* ---- real runs ---- */
 
@@ -437,7 +428,7 @@ static const char plan_text[] =
     "{\"duration\": \"4s\", \"cluster\": {\"nodes\": 3}, \"timeline\": [{\"at\": \"2s\", \"do\": "
     "\"crash\", \"node\": \"leader\"}]}";
 
-START_TEST(runs_are_the_same_however_many_workers_there_are)
+TEST(runs_are_the_same_however_many_workers_there_are)
 {
     enum { SEEDS = 40 };
     struct scenario plan;
@@ -470,25 +461,4 @@ START_TEST(runs_are_the_same_however_many_workers_there_are)
         free(runs);
     }
     scenario_close(&plan);
-}
-END_TEST
-
-Suite *suite_compare(void)
-{
-    Suite *suite = suite_create("compare");
-    TCase *each = tcase_create("compare");
-    tcase_set_timeout(each, 60); /* samples by the thousand, on a busy machine */
-    tcase_add_test(each, an_interval_of_a_change_holds_it_in_95_of_100_samples);
-    tcase_add_test(each, too_few_samples_have_no_interval);
-    tcase_add_test(each, workers_change_no_interval);
-    tcase_add_test(each, what_has_no_end_in_the_interval_has_no_interval);
-    tcase_add_test(each, episodes_are_pairs_by_their_order_within_a_seed);
-    tcase_add_loop_test(each, a_verdict_is_what_an_operator_would_say, 0, countof(verdicts));
-    tcase_add_loop_test(each, the_first_criterion_that_changed_decides, 0, countof(rankings));
-    tcase_add_loop_test(each, advice_adds_a_harm_that_is_new_or_clearly_more_frequent, 0,
-                        countof(additions));
-    tcase_add_test(each, pairs_find_what_samples_of_their_own_would_not);
-    tcase_add_test(each, runs_are_the_same_however_many_workers_there_are);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -96,7 +96,7 @@ static const char *const transports[] = {"messages", "tcp"};
 #define ASSERT_WITHIN(ms, low, high)                                                               \
     ck_assert_msg((ms) >= (low) && (ms) <= (high), #ms " is %u", (unsigned)(ms))
 
-START_TEST(a_consumer_joins_after_the_rebalance_delay_and_then_long_polls)
+TEST_EACH(a_consumer_joins_after_the_rebalance_delay_and_then_long_polls, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "");
     ASSERT_WITHIN(seen.partitions[1].first_ms, 13000, 13100);
@@ -104,50 +104,44 @@ START_TEST(a_consumer_joins_after_the_rebalance_delay_and_then_long_polls)
     ASSERT_WITHIN(seen.idle_fetches, 3 * 7, 3 * 8);
     ck_assert_uint_eq(seen.news_ms[COORDINATOR_LOST], 0);
 }
-END_TEST
 
-START_TEST(without_a_coordinator_only_the_partitions_that_moved_stop)
+TEST_EACH(without_a_coordinator_only_the_partitions_that_moved_stop, 0, countof(transports))
 {
     struct seen seen = RUN(ONE, KILL);
     ASSERT_WITHIN(seen.partitions[1].last_ms, 19700, 20010);
     ck_assert(has_read_all(&seen, 0) && has_read_all(&seen, 2));
     ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], seen.news_ms[COORDINATOR_UNBLOCKS]);
 }
-END_TEST
 
-START_TEST(a_coordinator_that_returns_still_knows_the_member)
+TEST_EACH(a_coordinator_that_returns_still_knows_the_member, 0, countof(transports))
 {
     struct seen seen = RUN(ONE, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
     ck_assert(has_read_all(&seen, 1));
     ck_assert_uint_eq(seen.news_ms[COORDINATOR_UNBLOCKS], seen.news_ms[COORDINATOR_FOUND]);
 }
-END_TEST
 
-START_TEST(with_three_offsets_replicas_a_kill_costs_one_failover)
+TEST_EACH(with_three_offsets_replicas_a_kill_costs_one_failover, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, KILL);
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 7000, 12500);
     ck_assert(has_read_all(&seen, 1));
 }
-END_TEST
 
-START_TEST(a_paused_leader_holds_the_consumer_until_its_timeout)
+TEST_EACH(a_paused_leader_holds_the_consumer_until_its_timeout, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "{'at': '20s', 'do': 'pause', 'node': 'n2'}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 30000, 32000);
     ASSERT_WITHIN(seen.partitions[0].gap_ms, 7000, 13000);
 }
-END_TEST
 
-START_TEST(a_group_cannot_form_while_its_offsets_partition_lacks_replicas)
+TEST_EACH(a_group_cannot_form_while_its_offsets_partition_lacks_replicas, 0, countof(transports))
 {
     struct seen seen = RUN(THREE ", 'min_insync_replicas': 3",
                            "{'at': '8s', 'for': '32s', 'do': 'crash', 'node': 'n3'}");
     ASSERT_WITHIN(seen.partitions[1].first_ms, 40000, 50000);
 }
-END_TEST
 
-START_TEST(a_member_whose_session_expired_joins_again)
+TEST_EACH(a_member_whose_session_expired_joins_again, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "{'at': '20s', 'for': '50s', 'do': 'drop', 'kinds': ['group']}");
     ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], 70000);
@@ -155,9 +149,8 @@ START_TEST(a_member_whose_session_expired_joins_again)
                   3100);
     ck_assert(has_read_all(&seen, 1));
 }
-END_TEST
 
-START_TEST(a_consumer_continues_at_the_end_of_a_log_that_lost_records)
+TEST_EACH(a_consumer_continues_at_the_end_of_a_log_that_lost_records, 0, countof(transports))
 {
     struct seen seen =
         RUN(THREE, "{'at': '15s', 'for': '35s', 'do': 'crash', 'node': ['n1', 'n3']},"
@@ -166,34 +159,11 @@ START_TEST(a_consumer_continues_at_the_end_of_a_log_that_lost_records)
                    "{'at': '60s', 'do': 'elect', 'topic': '__consumer_offsets'}");
     ck_assert(has_read_all(&seen, 1));
 }
-END_TEST
 
-START_TEST(lost_messages_cost_no_timeout)
+TEST_EACH(lost_messages_cost_no_timeout, 0, countof(transports))
 {
     struct seen seen = RUN(THREE, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
                                   "%', 'kinds': ['consume', 'consume_reply']}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 400, 5000);
     ck_assert(has_read_all(&seen, 1));
-}
-END_TEST
-
-Suite *suite_consumer(void)
-{
-    Suite *suite = suite_create("consumer");
-    TCase *tests = tcase_create("consumer");
-    const TTest *each[] = {
-        a_consumer_joins_after_the_rebalance_delay_and_then_long_polls,
-        without_a_coordinator_only_the_partitions_that_moved_stop,
-        a_coordinator_that_returns_still_knows_the_member,
-        with_three_offsets_replicas_a_kill_costs_one_failover,
-        a_paused_leader_holds_the_consumer_until_its_timeout,
-        a_group_cannot_form_while_its_offsets_partition_lacks_replicas,
-        a_member_whose_session_expired_joins_again,
-        a_consumer_continues_at_the_end_of_a_log_that_lost_records,
-        lost_messages_cost_no_timeout,
-    };
-    for (size_t i = 0; i < countof(each); i++)
-        tcase_add_loop_test(tests, each[i], 0, countof(transports));
-    suite_add_tcase(suite, tests);
-    return suite;
 }

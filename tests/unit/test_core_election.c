@@ -2,7 +2,7 @@
 #include "tests/unit/cluster.h"
 #include "tests/unit/unit.h"
 
-START_TEST(a_node_starts_as_a_follower_of_nobody)
+TEST(a_node_starts_as_a_follower_of_nobody)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     const struct raft_view *view = c->node[1].view;
@@ -13,9 +13,8 @@ START_TEST(a_node_starts_as_a_follower_of_nobody)
     ck_assert_uint_eq(view->last, 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_candidate_votes_for_itself_in_a_new_term_and_asks_all_others)
+TEST(a_candidate_votes_for_itself_in_a_new_term_and_asks_all_others)
 {
     struct cluster *c = cluster_of(5, etcd_options());
     campaign(c, 2);
@@ -30,7 +29,6 @@ START_TEST(a_candidate_votes_for_itself_in_a_new_term_and_asks_all_others)
     ck_assert(said(c, RAFT_NOTE_CAMPAIGN_FORCED));
     cluster_free(c);
 }
-END_TEST
 
 /* Paper section 5.2 in one round: votes granted and refused among `size` nodes. */
 static const struct round {
@@ -43,7 +41,8 @@ static const struct round {
     {3, 0, 0, RAFT_CANDIDATE}, {5, 1, 0, RAFT_CANDIDATE}, {5, 1, 2, RAFT_CANDIDATE},
 };
 
-START_TEST(a_majority_wins_a_refusal_by_one_loses_and_less_decides_nothing)
+TEST_EACH(a_majority_wins_a_refusal_by_one_loses_and_less_decides_nothing, 0,
+          sizeof rounds / sizeof *rounds)
 {
     const struct round *round = &rounds[_i];
     struct cluster *c = cluster_of(round->size, etcd_options());
@@ -61,9 +60,8 @@ START_TEST(a_majority_wins_a_refusal_by_one_loses_and_less_decides_nothing)
     ck_assert_uint_eq(c->node[1].view->term, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_vote_counts_once_and_only_from_a_member)
+TEST(a_vote_counts_once_and_only_from_a_member)
 {
     struct cluster *c = cluster_of(5, etcd_options());
     campaign(c, 1);
@@ -82,9 +80,8 @@ START_TEST(a_vote_counts_once_and_only_from_a_member)
     ck_assert_int_eq(c->node[1].view->role, RAFT_LEADER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_new_leader_appends_an_entry_of_its_term_and_sends_it_at_once)
+TEST(a_new_leader_appends_an_entry_of_its_term_and_sends_it_at_once)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     campaign(c, 1);
@@ -103,9 +100,8 @@ START_TEST(a_new_leader_appends_an_entry_of_its_term_and_sends_it_at_once)
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(every_node_can_win_in_turn)
+TEST_EACH(every_node_can_win_in_turn, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.pre_vote = _i;
@@ -118,9 +114,8 @@ START_TEST(every_node_can_win_in_turn)
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_told_to_campaign_stays_and_says_that_it_refused)
+TEST(a_leader_told_to_campaign_stays_and_says_that_it_refused)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -130,10 +125,9 @@ START_TEST(a_leader_told_to_campaign_stays_and_says_that_it_refused)
     ck_assert(said(c, RAFT_NOTE_INPUT_REFUSED));
     cluster_free(c);
 }
-END_TEST
 
 /* What each kind of message of term 3 makes of a node in each role at term 1 or 2. */
-START_TEST(whoever_sees_a_higher_term_follows_it_and_only_a_leaders_message_names_the_leader)
+TEST_EACH(whoever_sees_a_higher_term_follows_it_and_only_a_leaders_message_names_the_leader, 0, 12)
 {
     static const uint8_t kinds[] = {RAFT_MSG_VOTE, RAFT_MSG_APPEND, RAFT_MSG_HEARTBEAT};
     enum raft_role role = (enum raft_role)(_i / 3);
@@ -156,9 +150,8 @@ START_TEST(whoever_sees_a_higher_term_follows_it_and_only_a_leaders_message_name
     ck_assert_uint_eq(c->node[1].view->vote, kind == RAFT_MSG_VOTE ? 2 : 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_candidate_gives_way_to_a_leader_of_its_own_term)
+TEST_EACH(a_candidate_gives_way_to_a_leader_of_its_own_term, 0, 2)
 {
     static const uint8_t kinds[] = {RAFT_MSG_APPEND, RAFT_MSG_HEARTBEAT};
     struct cluster *c = cluster_of(3, etcd_options());
@@ -169,9 +162,8 @@ START_TEST(a_candidate_gives_way_to_a_leader_of_its_own_term)
     ck_assert_uint_eq(c->node[1].view->vote, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(messages_of_an_older_term_change_nothing)
+TEST(messages_of_an_older_term_change_nothing)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -194,9 +186,8 @@ START_TEST(messages_of_an_older_term_change_nothing)
     ck_assert_uint_eq(c->network.count, 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(two_candidates_split_the_vote_and_the_next_term_decides)
+TEST(two_candidates_split_the_vote_and_the_next_term_decides)
 {
     struct cluster *c = cluster_of(4, etcd_options());
     c->cut[1][4] = c->cut[2][3] = true;
@@ -210,9 +201,8 @@ START_TEST(two_candidates_split_the_vote_and_the_next_term_decides)
     ck_assert_uint_eq(c->node[2].view->term, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_isolated_candidate_disrupts_when_it_comes_back)
+TEST(an_isolated_candidate_disrupts_when_it_comes_back)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -227,9 +217,8 @@ START_TEST(an_isolated_candidate_disrupts_when_it_comes_back)
     ck_assert_uint_eq(leader_of(c), 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_whose_log_was_behind_in_term_order_overwrites_newer_entries)
+TEST(a_leader_whose_log_was_behind_in_term_order_overwrites_newer_entries)
 {
     /* Node 1 won term 1, node 3 term 2 unheard; paper section 5.4.1 allows 1 to win again. */
     struct cluster *c = cluster_new(5, etcd_options());
@@ -248,9 +237,8 @@ START_TEST(a_leader_whose_log_was_behind_in_term_order_overwrites_newer_entries)
         ck_assert_str_eq(log_text(c, id, text, sizeof text), "1 3");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_group_without_a_majority_elects_nobody)
+TEST(a_group_without_a_majority_elects_nobody)
 {
     struct cluster *c = cluster_of(5, etcd_options());
     isolate(c, 3);
@@ -262,30 +250,4 @@ START_TEST(a_group_without_a_majority_elects_nobody)
     pass(c, 20000000000);
     ck_assert_uint_ne(leader_of(c), 0);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_election(void)
-{
-    Suite *suite = suite_create("core_election");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_node_starts_as_a_follower_of_nobody);
-    tcase_add_test(tests, a_candidate_votes_for_itself_in_a_new_term_and_asks_all_others);
-    tcase_add_loop_test(tests, a_majority_wins_a_refusal_by_one_loses_and_less_decides_nothing, 0,
-                        sizeof rounds / sizeof *rounds);
-    tcase_add_test(tests, a_vote_counts_once_and_only_from_a_member);
-    tcase_add_test(tests, a_new_leader_appends_an_entry_of_its_term_and_sends_it_at_once);
-    tcase_add_loop_test(tests, every_node_can_win_in_turn, 0, 2);
-    tcase_add_test(tests, a_leader_told_to_campaign_stays_and_says_that_it_refused);
-    tcase_add_loop_test(
-        tests, whoever_sees_a_higher_term_follows_it_and_only_a_leaders_message_names_the_leader, 0,
-        12);
-    tcase_add_loop_test(tests, a_candidate_gives_way_to_a_leader_of_its_own_term, 0, 2);
-    tcase_add_test(tests, messages_of_an_older_term_change_nothing);
-    tcase_add_test(tests, two_candidates_split_the_vote_and_the_next_term_decides);
-    tcase_add_test(tests, an_isolated_candidate_disrupts_when_it_comes_back);
-    tcase_add_test(tests, a_leader_whose_log_was_behind_in_term_order_overwrites_newer_entries);
-    tcase_add_test(tests, a_group_without_a_majority_elects_nobody);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -19,7 +19,7 @@ static struct raft_message vote_for(uint32_t from, uint32_t to, uint64_t term, u
         .kind = RAFT_MSG_VOTE, .from = from, .to = to, .term = term, .log_term = log_term};
 }
 
-START_TEST(a_refused_request_of_a_higher_term_restarts_the_timer_but_not_in_the_paper)
+TEST_EACH(a_refused_request_of_a_higher_term_restarts_the_timer_but_not_in_the_paper, 0, 3)
 {
     enum raft_flavor flavor = (enum raft_flavor)_i;
     struct cluster *c = cluster_new(3, flavored(flavor));
@@ -36,9 +36,8 @@ START_TEST(a_refused_request_of_a_higher_term_restarts_the_timer_but_not_in_the_
         ck_assert_uint_eq(c->node[1].deadline_ns, 500 * MS + c->node[1].view->timeout * 100 * MS);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(requests_of_an_older_term_are_answered_in_the_paper_and_not_by_the_libraries)
+TEST_EACH(requests_of_an_older_term_are_answered_in_the_paper_and_not_by_the_libraries, 0, 2)
 {
     static const uint8_t kinds[] = {RAFT_MSG_VOTE, RAFT_MSG_APPEND};
     for (int flavor = RAFT_ETCD; flavor <= RAFT_PAPER; flavor++) {
@@ -54,9 +53,8 @@ START_TEST(requests_of_an_older_term_are_answered_in_the_paper_and_not_by_the_li
         cluster_free(c);
     }
 }
-END_TEST
 
-START_TEST(the_papers_heartbeat_is_an_empty_append_that_also_finds_lost_ones)
+TEST(the_papers_heartbeat_is_an_empty_append_that_also_finds_lost_ones)
 {
     struct cluster *c = cluster_of(3, paper_options());
     elect(c, 1);
@@ -76,9 +74,8 @@ START_TEST(the_papers_heartbeat_is_an_empty_append_that_also_finds_lost_ones)
     ck_assert_uint_eq(c->node[3].view->commit, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(in_the_paper_every_heartbeat_draws_a_timeout_and_a_lost_vote_waits_it_out)
+TEST(in_the_paper_every_heartbeat_draws_a_timeout_and_a_lost_vote_waits_it_out)
 {
     struct cluster *c = cluster_of(3, paper_options());
     elect(c, 1);
@@ -97,9 +94,8 @@ START_TEST(in_the_paper_every_heartbeat_draws_a_timeout_and_a_lost_vote_waits_it
     ck_assert_int_eq(c->node[3].view->role, RAFT_CANDIDATE);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_papers_pre_vote_is_refused_by_whoever_heard_a_leader_of_late)
+TEST(the_papers_pre_vote_is_refused_by_whoever_heard_a_leader_of_late)
 {
     struct raft_options options = paper_options();
     options.pre_vote = true;
@@ -115,9 +111,8 @@ START_TEST(the_papers_pre_vote_is_refused_by_whoever_heard_a_leader_of_late)
     ck_assert_uint_ne(leader_of(c), 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_deposed_leader_of_the_paper_hears_of_it_from_any_follower)
+TEST(a_deposed_leader_of_the_paper_hears_of_it_from_any_follower)
 {
     struct cluster *c = cluster_of(3, paper_options());
     elect(c, 1);
@@ -130,10 +125,9 @@ START_TEST(a_deposed_leader_of_the_paper_hears_of_it_from_any_follower)
     ck_assert_uint_ne(c->node[1].deadline_ns, UINT64_MAX);
     cluster_free(c);
 }
-END_TEST
 
 /* raft-rs: index and priority of the candidate against a voter with index 2 and priority 5. */
-START_TEST(raft_rs_refuses_a_candidate_of_lower_priority_unless_its_log_is_longer)
+TEST_EACH(raft_rs_refuses_a_candidate_of_lower_priority_unless_its_log_is_longer, 0, 7)
 {
     static const struct {
         uint64_t index, log_term;
@@ -158,9 +152,8 @@ START_TEST(raft_rs_refuses_a_candidate_of_lower_priority_unless_its_log_is_longe
     ck_assert_int_eq(said(c, RAFT_NOTE_REFUSED_PRIORITY), !rows[_i].granted && !log_behind);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(raft_rs_candidates_state_their_priority)
+TEST(raft_rs_candidates_state_their_priority)
 {
     struct raft_options options = flavored(RAFT_RAFT_RS);
     options.priority = 2;
@@ -170,9 +163,8 @@ START_TEST(raft_rs_candidates_state_their_priority)
     ck_assert_uint_eq(leader_of(c), 1); /* equal priorities do not hinder */
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(raft_rs_commits_what_a_vote_request_or_its_refusal_shows_to_be_committed)
+TEST(raft_rs_commits_what_a_vote_request_or_its_refusal_shows_to_be_committed)
 {
     struct cluster *c = cluster_new(3, flavored(RAFT_RAFT_RS));
     cluster_load(c, 1, (struct raft_durable){.term = 1, .commit = 1}, "1 1 1");
@@ -189,9 +181,8 @@ START_TEST(raft_rs_commits_what_a_vote_request_or_its_refusal_shows_to_be_commit
     ck_assert_uint_eq(c->node[1].view->commit, 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(raft_rs_lets_a_learner_campaign_when_told_to_by_hand_but_not_by_time)
+TEST(raft_rs_lets_a_learner_campaign_when_told_to_by_hand_but_not_by_time)
 {
     struct cluster *c = cluster_new(3, flavored(RAFT_RAFT_RS));
     raft_set_remove(&c->members.voters, 3);
@@ -205,9 +196,8 @@ START_TEST(raft_rs_lets_a_learner_campaign_when_told_to_by_hand_but_not_by_time)
     ck_assert_uint_eq(c->node[3].view->term, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(flavors_that_differ_in_one_cluster_understand_each_other)
+TEST(flavors_that_differ_in_one_cluster_understand_each_other)
 {
     struct cluster *c = cluster_new(3, etcd_options());
     cluster_start(c);
@@ -224,28 +214,4 @@ START_TEST(flavors_that_differ_in_one_cluster_understand_each_other)
             ck_assert_uint_eq(c->node[other].view->commit, 2 * id);
     }
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_flavor(void)
-{
-    Suite *suite = suite_create("core_flavor");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(
-        tests, a_refused_request_of_a_higher_term_restarts_the_timer_but_not_in_the_paper, 0, 3);
-    tcase_add_loop_test(
-        tests, requests_of_an_older_term_are_answered_in_the_paper_and_not_by_the_libraries, 0, 2);
-    tcase_add_test(tests, the_papers_heartbeat_is_an_empty_append_that_also_finds_lost_ones);
-    tcase_add_test(tests,
-                   in_the_paper_every_heartbeat_draws_a_timeout_and_a_lost_vote_waits_it_out);
-    tcase_add_test(tests, the_papers_pre_vote_is_refused_by_whoever_heard_a_leader_of_late);
-    tcase_add_test(tests, a_deposed_leader_of_the_paper_hears_of_it_from_any_follower);
-    tcase_add_loop_test(
-        tests, raft_rs_refuses_a_candidate_of_lower_priority_unless_its_log_is_longer, 0, 7);
-    tcase_add_test(tests, raft_rs_candidates_state_their_priority);
-    tcase_add_test(tests, raft_rs_commits_what_a_vote_request_or_its_refusal_shows_to_be_committed);
-    tcase_add_test(tests, raft_rs_lets_a_learner_campaign_when_told_to_by_hand_but_not_by_time);
-    tcase_add_test(tests, flavors_that_differ_in_one_cluster_understand_each_other);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

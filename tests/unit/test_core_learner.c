@@ -13,7 +13,7 @@ static struct cluster *with_learner(void)
     return c;
 }
 
-START_TEST(a_learner_never_campaigns_neither_by_time_nor_by_hand)
+TEST(a_learner_never_campaigns_neither_by_time_nor_by_hand)
 {
     struct cluster *c = with_learner();
     isolate(c, 3);
@@ -24,9 +24,8 @@ START_TEST(a_learner_never_campaigns_neither_by_time_nor_by_hand)
     ck_assert(said(c, RAFT_NOTE_INPUT_REFUSED));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_learner_is_not_asked_for_its_vote_but_receives_the_log)
+TEST(a_learner_is_not_asked_for_its_vote_but_receives_the_log)
 {
     struct cluster *c = with_learner();
     campaign(c, 1);
@@ -37,9 +36,8 @@ START_TEST(a_learner_is_not_asked_for_its_vote_but_receives_the_log)
     ck_assert_uint_eq(c->node[3].view->lead, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_learner_does_not_count_towards_a_commit_or_a_quorum)
+TEST(a_learner_does_not_count_towards_a_commit_or_a_quorum)
 {
     struct raft_options options = etcd_options();
     options.check_quorum = true;
@@ -57,9 +55,8 @@ START_TEST(a_learner_does_not_count_towards_a_commit_or_a_quorum)
     ck_assert_int_eq(c->node[1].view->role, RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_learner_keeps_its_lease)
+TEST(a_learner_keeps_its_lease)
 {
     struct raft_options options = etcd_options();
     options.check_quorum = true;
@@ -78,7 +75,6 @@ START_TEST(a_learner_keeps_its_lease)
     ck_assert_uint_eq(c->node[3].view->vote, 2);
     cluster_free(c);
 }
-END_TEST
 
 /* Voters 1 2 3 come in, 1 4 5 go out: both halves must agree. */
 static struct cluster *joint(void)
@@ -102,7 +98,7 @@ static void grant(struct cluster *c, uint32_t from, bool reject)
             NULL);
 }
 
-START_TEST(a_joint_election_needs_a_majority_of_each_half)
+TEST(a_joint_election_needs_a_majority_of_each_half)
 {
     struct cluster *c = joint();
     campaign(c, 1);
@@ -114,9 +110,8 @@ START_TEST(a_joint_election_needs_a_majority_of_each_half)
     ck_assert_int_eq(c->node[1].view->role, RAFT_LEADER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_joint_election_is_lost_with_one_half)
+TEST(a_joint_election_is_lost_with_one_half)
 {
     struct cluster *c = joint();
     campaign(c, 1);
@@ -127,9 +122,8 @@ START_TEST(a_joint_election_is_lost_with_one_half)
     ck_assert_int_eq(c->node[1].view->role, RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_joint_commit_needs_a_majority_of_each_half)
+TEST(a_joint_commit_needs_a_majority_of_each_half)
 {
     struct cluster *c = joint();
     elect(c, 1);
@@ -142,20 +136,4 @@ START_TEST(a_joint_commit_needs_a_majority_of_each_half)
     pass_for(c, 1, TICK_NS);
     ck_assert_uint_eq(c->node[1].view->commit, 2);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_learner(void)
-{
-    Suite *suite = suite_create("core_learner");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_learner_never_campaigns_neither_by_time_nor_by_hand);
-    tcase_add_test(tests, a_learner_is_not_asked_for_its_vote_but_receives_the_log);
-    tcase_add_test(tests, a_learner_does_not_count_towards_a_commit_or_a_quorum);
-    tcase_add_test(tests, a_learner_keeps_its_lease);
-    tcase_add_test(tests, a_joint_election_needs_a_majority_of_each_half);
-    tcase_add_test(tests, a_joint_election_is_lost_with_one_half);
-    tcase_add_test(tests, a_joint_commit_needs_a_majority_of_each_half);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

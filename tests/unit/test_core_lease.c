@@ -12,7 +12,7 @@ static struct cluster *watched(uint32_t count, bool pre_vote)
     return cluster_of(count, options);
 }
 
-START_TEST(a_leader_that_hears_from_a_quorum_stays)
+TEST(a_leader_that_hears_from_a_quorum_stays)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1);
@@ -24,9 +24,8 @@ START_TEST(a_leader_that_hears_from_a_quorum_stays)
     ck_assert(!said(c, RAFT_NOTE_QUORUM_LOST));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_alone_steps_down_at_the_second_check_and_keeps_its_term)
+TEST(a_leader_alone_steps_down_at_the_second_check_and_keeps_its_term)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1); /* whoever answered the first entry counts for the first check */
@@ -40,9 +39,8 @@ START_TEST(a_leader_alone_steps_down_at_the_second_check_and_keeps_its_term)
     ck_assert(said(c, RAFT_NOTE_QUORUM_LOST));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_quorum_is_checked_before_the_heartbeats_of_the_same_tick)
+TEST(the_quorum_is_checked_before_the_heartbeats_of_the_same_tick)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1);
@@ -56,9 +54,8 @@ START_TEST(the_quorum_is_checked_before_the_heartbeats_of_the_same_tick)
     ck_assert_uint_eq(c->network.count, 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(without_check_quorum_an_isolated_leader_leads_on)
+TEST(without_check_quorum_an_isolated_leader_leads_on)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -68,9 +65,8 @@ START_TEST(without_check_quorum_an_isolated_leader_leads_on)
     ck_assert_uint_ne(leader_of(c), 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_vote_request_within_the_lease_is_dropped_without_a_word)
+TEST_EACH(a_vote_request_within_the_lease_is_dropped_without_a_word, 0, 2)
 {
     static const uint8_t kinds[] = {RAFT_MSG_VOTE, RAFT_MSG_PREVOTE};
     for (uint32_t id = 1; id <= 2; id++) { /* the leader, a follower */
@@ -89,9 +85,8 @@ START_TEST(a_vote_request_within_the_lease_is_dropped_without_a_word)
         cluster_free(c);
     }
 }
-END_TEST
 
-START_TEST(a_followers_lease_ends_after_an_election_timeout_without_its_leader)
+TEST(a_followers_lease_ends_after_an_election_timeout_without_its_leader)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1);
@@ -108,9 +103,8 @@ START_TEST(a_followers_lease_ends_after_an_election_timeout_without_its_leader)
     ck_assert_uint_eq(c->node[2].view->term, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_candidate_stuck_at_a_higher_term_frees_itself_by_answering_the_leader)
+TEST(a_candidate_stuck_at_a_higher_term_frees_itself_by_answering_the_leader)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1);
@@ -126,9 +120,8 @@ START_TEST(a_candidate_stuck_at_a_higher_term_frees_itself_by_answering_the_lead
     ck_assert_uint_ne(leader_of(c), 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_follower_whose_heartbeats_are_late_deposes_the_leader_unless_it_asks_first)
+TEST_EACH(a_follower_whose_heartbeats_are_late_deposes_the_leader_unless_it_asks_first, 0, 2)
 {
     struct cluster *c = watched(3, _i);
     elect(c, 1);
@@ -139,9 +132,8 @@ START_TEST(a_follower_whose_heartbeats_are_late_deposes_the_leader_unless_it_ask
     ck_assert_int_eq(c->node[1].view->role, _i ? RAFT_LEADER : RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_steps_down_a_quorum_timeout_after_a_quorum_last_answered)
+TEST(a_leader_steps_down_a_quorum_timeout_after_a_quorum_last_answered)
 {
     struct raft_options options = etcd_options();
     options.quorum_timeout = 5;
@@ -158,9 +150,8 @@ START_TEST(a_leader_steps_down_a_quorum_timeout_after_a_quorum_last_answered)
     ck_assert(said(c, RAFT_NOTE_QUORUM_LOST));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_quorum_timeout_makes_no_voter_refuse)
+TEST(a_quorum_timeout_makes_no_voter_refuse)
 {
     struct raft_options options = etcd_options();
     options.quorum_timeout = 5;
@@ -171,9 +162,8 @@ START_TEST(a_quorum_timeout_makes_no_voter_refuse)
     ck_assert_uint_eq(leader_of(c), 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(sticky_voters_refuse_without_check_quorum)
+TEST(sticky_voters_refuse_without_check_quorum)
 {
     struct raft_options options = etcd_options();
     options.sticky = true;
@@ -191,9 +181,8 @@ START_TEST(sticky_voters_refuse_without_check_quorum)
     ck_assert_uint_ne(leader_of(c), 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_follower_that_forgets_its_leader_votes_within_the_lease)
+TEST(a_follower_that_forgets_its_leader_votes_within_the_lease)
 {
     struct cluster *c = watched(3, true);
     elect(c, 1);
@@ -207,9 +196,8 @@ START_TEST(a_follower_that_forgets_its_leader_votes_within_the_lease)
     ck_assert_uint_eq(leader_of(c), 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_next_heartbeat_names_the_forgotten_leader_again)
+TEST(the_next_heartbeat_names_the_forgotten_leader_again)
 {
     struct cluster *c = watched(3, false);
     elect(c, 1);
@@ -218,9 +206,8 @@ START_TEST(the_next_heartbeat_names_the_forgotten_leader_again)
     ck_assert_uint_eq(c->node[2].view->lead, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(nobody_forgets_itself_and_nobody_forgets_under_lease_reads)
+TEST(nobody_forgets_itself_and_nobody_forgets_under_lease_reads)
 {
     struct raft_options options = etcd_options();
     options.check_quorum = true;
@@ -234,28 +221,4 @@ START_TEST(nobody_forgets_itself_and_nobody_forgets_under_lease_reads)
         ck_assert(said(c, RAFT_NOTE_INPUT_REFUSED));
     }
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_lease(void)
-{
-    Suite *suite = suite_create("core_lease");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_leader_that_hears_from_a_quorum_stays);
-    tcase_add_test(tests, a_leader_alone_steps_down_at_the_second_check_and_keeps_its_term);
-    tcase_add_test(tests, the_quorum_is_checked_before_the_heartbeats_of_the_same_tick);
-    tcase_add_test(tests, without_check_quorum_an_isolated_leader_leads_on);
-    tcase_add_loop_test(tests, a_vote_request_within_the_lease_is_dropped_without_a_word, 0, 2);
-    tcase_add_test(tests, a_followers_lease_ends_after_an_election_timeout_without_its_leader);
-    tcase_add_test(tests, a_candidate_stuck_at_a_higher_term_frees_itself_by_answering_the_leader);
-    tcase_add_loop_test(
-        tests, a_follower_whose_heartbeats_are_late_deposes_the_leader_unless_it_asks_first, 0, 2);
-    tcase_add_test(tests, a_leader_steps_down_a_quorum_timeout_after_a_quorum_last_answered);
-    tcase_add_test(tests, a_quorum_timeout_makes_no_voter_refuse);
-    tcase_add_test(tests, sticky_voters_refuse_without_check_quorum);
-    tcase_add_test(tests, a_follower_that_forgets_its_leader_votes_within_the_lease);
-    tcase_add_test(tests, the_next_heartbeat_names_the_forgotten_leader_again);
-    tcase_add_test(tests, nobody_forgets_itself_and_nobody_forgets_under_lease_reads);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -71,7 +71,7 @@ static const struct {
     {{"v4 r1", "joint v5"}, NULL},
 };
 
-START_TEST(a_change_makes_other_members_or_is_refused)
+TEST_EACH(a_change_makes_other_members_or_is_refused, 0, sizeof changes / sizeof *changes)
 {
     struct raft_members members = {0};
     struct raft_set fresh = {{0}};
@@ -89,9 +89,8 @@ START_TEST(a_change_makes_other_members_or_is_refused)
         ck_assert_str_eq(members_text(&members, text, sizeof text), changes[_i].members);
     ck_assert_int_eq(why == NULL, changes[_i].members != NULL);
 }
-END_TEST
 
-START_TEST(no_more_may_vote_than_a_quorum_has_room_for)
+TEST(no_more_may_vote_than_a_quorum_has_room_for)
 {
     struct raft_members members = {.auto_leave = false};
     struct raft_set fresh = {{0}};
@@ -102,7 +101,6 @@ START_TEST(no_more_may_vote_than_a_quorum_has_room_for)
     ck_assert_ptr_nonnull(members_enter(&members, &more, 1, &fresh));
     ck_assert_uint_eq(raft_set_count(&members.voters), RAFT_VOTERS_MAX);
 }
-END_TEST
 
 /* ---- in a cluster ---- */
 
@@ -128,7 +126,7 @@ static const char *known_to(const struct cluster *c, uint32_t id)
     return members_text(c->node[id].view->members, text, sizeof text);
 }
 
-START_TEST(in_the_libraries_a_change_counts_when_it_is_applied)
+TEST(in_the_libraries_a_change_counts_when_it_is_applied)
 {
     struct cluster *c = with_spare(4, etcd_options());
     ask(c, 1, "v4");
@@ -139,9 +137,8 @@ START_TEST(in_the_libraries_a_change_counts_when_it_is_applied)
     ck_assert_uint_eq(c->node[4].view->last, c->node[1].view->last);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(in_the_paper_a_change_counts_while_it_is_in_the_log)
+TEST(in_the_paper_a_change_counts_while_it_is_in_the_log)
 {
     struct cluster *c = with_spare(4, paper_options());
     isolate(c, 1);
@@ -153,18 +150,16 @@ START_TEST(in_the_paper_a_change_counts_while_it_is_in_the_log)
     ck_assert_str_eq(known_to(c, 1), "1 2 3");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_change_is_sent_once)
+TEST_EACH(a_change_is_sent_once, 0, 2)
 {
     struct cluster *c = with_spare(4, _i ? paper_options() : etcd_options());
     ask(c, 1, "r3");
     ck_assert_uint_eq(flying(c, RAFT_MSG_APPEND), _i ? 1 : 2); /* the paper's has left 3 already */
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_change_that_replaces_another_in_the_log_replaces_its_members)
+TEST(a_change_that_replaces_another_in_the_log_replaces_its_members)
 {
     struct cluster *c = with_spare(5, paper_options());
     isolate(c, 1);
@@ -178,10 +173,9 @@ START_TEST(a_change_that_replaces_another_in_the_log_replaces_its_members)
     ck_assert_str_eq(known_to(c, 1), "1 2 4");
     cluster_free(c);
 }
-END_TEST
 
 /* The single-server bug of 2015: https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E */
-START_TEST(a_new_leader_changes_nothing_before_it_has_committed_an_entry)
+TEST(a_new_leader_changes_nothing_before_it_has_committed_an_entry)
 {
     struct cluster *c = with_spare(4, paper_options());
     campaign(c, 2);
@@ -197,9 +191,8 @@ START_TEST(a_new_leader_changes_nothing_before_it_has_committed_an_entry)
     ck_assert_str_eq(known_to(c, 2), "1 2 3");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_takes_one_change_at_a_time)
+TEST(a_leader_takes_one_change_at_a_time)
 {
     struct cluster *c = with_spare(5, etcd_options());
     ask(c, 1, "v5");
@@ -209,10 +202,9 @@ START_TEST(a_leader_takes_one_change_at_a_time)
     ck_assert_str_eq(known_to(c, 1), "1 2 3 4 5");
     cluster_free(c);
 }
-END_TEST
 
 /* etcd and raft-rs: "not in joint state; refusing empty conf change". */
-START_TEST(a_change_without_steps_is_taken_only_in_a_joint_configuration)
+TEST(a_change_without_steps_is_taken_only_in_a_joint_configuration)
 {
     struct cluster *c = with_spare(4, etcd_options());
     ask(c, 1, "joint");
@@ -228,9 +220,8 @@ START_TEST(a_change_without_steps_is_taken_only_in_a_joint_configuration)
     ck_assert_str_eq(known_to(c, 1), "1 2 3 4");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_joint_configuration_ends_by_itself)
+TEST_EACH(a_joint_configuration_ends_by_itself, 0, 2)
 {
     struct cluster *c = with_spare(4, _i ? paper_options() : etcd_options());
     ask(c, 1, "v4 r2");
@@ -239,10 +230,9 @@ START_TEST(a_joint_configuration_ends_by_itself)
     ck_assert_uint_eq(leader_of(c), 1);
     cluster_free(c);
 }
-END_TEST
 
 /* etcd issue 11038: unless told otherwise it goes on leading, and takes no proposal. */
-START_TEST(a_leader_that_is_removed_leads_on_or_steps_down)
+TEST_EACH(a_leader_that_is_removed_leads_on_or_steps_down, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.step_down_on_removal = _i;
@@ -255,10 +245,9 @@ START_TEST(a_leader_that_is_removed_leads_on_or_steps_down)
     ck_assert(said(c, RAFT_NOTE_PROPOSAL_DROPPED));
     cluster_free(c);
 }
-END_TEST
 
 /* A command follows the removal. Rows: the flavor, and whether the leader steps down. */
-START_TEST(only_in_raft_rs_a_removed_leader_panics_at_its_next_commit)
+TEST_EACH(only_in_raft_rs_a_removed_leader_panics_at_its_next_commit, 0, 3)
 {
     struct raft_options options = etcd_options();
     options.flavor = _i == 0 ? RAFT_ETCD : RAFT_RAFT_RS;
@@ -279,9 +268,8 @@ START_TEST(only_in_raft_rs_a_removed_leader_panics_at_its_next_commit)
     ck_assert_int_eq(c->node[1].output.end, _i == 2 ? RAFT_PANICKED : RAFT_GOES_ON);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(in_the_paper_a_removed_leader_steps_down_when_that_is_committed)
+TEST(in_the_paper_a_removed_leader_steps_down_when_that_is_committed)
 {
     struct cluster *c = cluster_of(3, paper_options());
     elect(c, 1);
@@ -291,11 +279,10 @@ START_TEST(in_the_paper_a_removed_leader_steps_down_when_that_is_committed)
     ck_assert_int_eq(c->node[1].view->role, RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
 /* Thesis section 4.2.2, figure 4.6: of two servers the leader removes itself, and only its own log
  * says so. */
-START_TEST(in_the_paper_a_removed_server_is_elected_while_its_removal_is_not_committed)
+TEST(in_the_paper_a_removed_server_is_elected_while_its_removal_is_not_committed)
 {
     struct cluster *c = cluster_of(2, paper_options());
     elect(c, 1);
@@ -312,10 +299,9 @@ START_TEST(in_the_paper_a_removed_server_is_elected_while_its_removal_is_not_com
     ck_assert_uint_eq(c->node[1].view->term, term);
     cluster_free(c);
 }
-END_TEST
 
 /* Its log does not reach back to the change: the members of a snapshot are joint. */
-START_TEST(a_joint_configuration_from_before_the_log_ends_by_itself_too)
+TEST_EACH(a_joint_configuration_from_before_the_log_ends_by_itself_too, 0, 2)
 {
     struct cluster *c = cluster_new(4, _i ? paper_options() : etcd_options());
     raft_set_remove(&c->members.voters, 2);
@@ -330,10 +316,9 @@ START_TEST(a_joint_configuration_from_before_the_log_ends_by_itself_too)
     ck_assert(!said(c, RAFT_NOTE_INPUT_REFUSED));
     cluster_free(c);
 }
-END_TEST
 
 /* The sanitizers see what is lost. */
-START_TEST(a_restart_with_fewer_members_loses_no_memory)
+TEST(a_restart_with_fewer_members_loses_no_memory)
 {
     struct raft_options options = etcd_options();
     options.inflight_max = 8;
@@ -345,31 +330,4 @@ START_TEST(a_restart_with_fewer_members_loses_no_memory)
     cluster_restart(c, 1);
     ck_assert_str_eq(known_to(c, 1), "1 2 3 4");
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_members(void)
-{
-    Suite *suite = suite_create("core_members");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(tests, a_change_makes_other_members_or_is_refused, 0,
-                        sizeof changes / sizeof *changes);
-    tcase_add_test(tests, no_more_may_vote_than_a_quorum_has_room_for);
-    tcase_add_test(tests, in_the_libraries_a_change_counts_when_it_is_applied);
-    tcase_add_test(tests, in_the_paper_a_change_counts_while_it_is_in_the_log);
-    tcase_add_loop_test(tests, a_change_is_sent_once, 0, 2);
-    tcase_add_test(tests, a_change_that_replaces_another_in_the_log_replaces_its_members);
-    tcase_add_test(tests, a_new_leader_changes_nothing_before_it_has_committed_an_entry);
-    tcase_add_test(tests, a_leader_takes_one_change_at_a_time);
-    tcase_add_test(tests, a_change_without_steps_is_taken_only_in_a_joint_configuration);
-    tcase_add_loop_test(tests, a_joint_configuration_ends_by_itself, 0, 2);
-    tcase_add_loop_test(tests, a_leader_that_is_removed_leads_on_or_steps_down, 0, 2);
-    tcase_add_loop_test(tests, only_in_raft_rs_a_removed_leader_panics_at_its_next_commit, 0, 3);
-    tcase_add_test(tests, in_the_paper_a_removed_leader_steps_down_when_that_is_committed);
-    tcase_add_test(tests,
-                   in_the_paper_a_removed_server_is_elected_while_its_removal_is_not_committed);
-    tcase_add_loop_test(tests, a_joint_configuration_from_before_the_log_ends_by_itself_too, 0, 2);
-    tcase_add_test(tests, a_restart_with_fewer_members_loses_no_memory);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -9,7 +9,7 @@ static struct cluster *pre_voters(uint32_t count)
     return cluster_of(count, options);
 }
 
-START_TEST(a_pre_candidate_keeps_its_term_and_vote_and_asks_for_the_next_term)
+TEST(a_pre_candidate_keeps_its_term_and_vote_and_asks_for_the_next_term)
 {
     struct cluster *c = pre_voters(3);
     elect(c, 2);
@@ -24,9 +24,8 @@ START_TEST(a_pre_candidate_keeps_its_term_and_vote_and_asks_for_the_next_term)
     ck_assert_uint_eq(c->network.at[0].message.term, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_pre_candidate_that_wins_becomes_a_candidate_of_the_next_term)
+TEST(a_pre_candidate_that_wins_becomes_a_candidate_of_the_next_term)
 {
     struct cluster *c = pre_voters(3);
     campaign(c, 1);
@@ -41,9 +40,8 @@ START_TEST(a_pre_candidate_that_wins_becomes_a_candidate_of_the_next_term)
     ck_assert_uint_eq(c->notes[1].prevote, false);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(answers_to_a_pre_vote_do_not_count_for_the_vote_nor_the_other_way_round)
+TEST(answers_to_a_pre_vote_do_not_count_for_the_vote_nor_the_other_way_round)
 {
     struct cluster *c = pre_voters(5);
     campaign(c, 1);
@@ -59,9 +57,8 @@ START_TEST(answers_to_a_pre_vote_do_not_count_for_the_vote_nor_the_other_way_rou
     ck_assert_int_eq(c->node[1].view->role, RAFT_CANDIDATE);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_isolated_node_does_not_raise_its_term_and_does_no_harm_when_it_returns)
+TEST(an_isolated_node_does_not_raise_its_term_and_does_no_harm_when_it_returns)
 {
     struct cluster *c = pre_voters(3);
     elect(c, 1);
@@ -82,9 +79,8 @@ START_TEST(an_isolated_node_does_not_raise_its_term_and_does_no_harm_when_it_ret
     ck_assert_int_eq(c->node[3].view->role, RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(pre_vote_alone_does_not_protect_a_leader_from_a_node_with_an_equal_log)
+TEST(pre_vote_alone_does_not_protect_a_leader_from_a_node_with_an_equal_log)
 {
     struct cluster *c = pre_voters(3);
     elect(c, 1);
@@ -94,9 +90,8 @@ START_TEST(pre_vote_alone_does_not_protect_a_leader_from_a_node_with_an_equal_lo
     ck_assert_uint_eq(c->node[3].view->term, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_pre_vote_of_an_older_term_is_answered_so_that_its_sender_catches_up)
+TEST(a_pre_vote_of_an_older_term_is_answered_so_that_its_sender_catches_up)
 {
     /* etcd#8501: nodes 2 and 3 had reached term 5 before pre-vote was switched on. */
     struct raft_options options = etcd_options();
@@ -116,9 +111,8 @@ START_TEST(a_pre_vote_of_an_older_term_is_answered_so_that_its_sender_catches_up
     ck_assert_uint_eq(c->node[1].view->term, 6);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_deposed_leader_is_told_of_the_newer_term_only_with_pre_vote_or_check_quorum)
+TEST_EACH(a_deposed_leader_is_told_of_the_newer_term_only_with_pre_vote_or_check_quorum, 0, 3)
 {
     struct raft_options options = etcd_options();
     options.pre_vote = _i == 1;
@@ -135,9 +129,8 @@ START_TEST(a_deposed_leader_is_told_of_the_newer_term_only_with_pre_vote_or_chec
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(two_pre_candidates_at_once_split_and_the_later_one_wins)
+TEST(two_pre_candidates_at_once_split_and_the_later_one_wins)
 {
     struct cluster *c = pre_voters(3);
     isolate(c, 1);
@@ -152,9 +145,8 @@ START_TEST(two_pre_candidates_at_once_split_and_the_later_one_wins)
     ck_assert_uint_eq(c->node[3].view->term, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_candidate_that_times_out_asks_again_before_it_raises_its_term_further)
+TEST(a_candidate_that_times_out_asks_again_before_it_raises_its_term_further)
 {
     struct cluster *c = pre_voters(3);
     isolate(c, 3);
@@ -169,9 +161,8 @@ START_TEST(a_candidate_that_times_out_asks_again_before_it_raises_its_term_furth
     ck_assert_uint_eq(c->node[1].view->term, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_only_voter_wins_both_rounds_alone)
+TEST(the_only_voter_wins_both_rounds_alone)
 {
     struct cluster *c = pre_voters(1);
     campaign(c, 1);
@@ -179,8 +170,7 @@ START_TEST(the_only_voter_wins_both_rounds_alone)
     ck_assert_uint_eq(c->node[1].view->commit, 1);
     cluster_free(c);
 }
-END_TEST
-START_TEST(with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_the_vote)
+TEST_EACH(with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_the_vote, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.pre_vote = true;
@@ -194,27 +184,4 @@ START_TEST(with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_th
     receive(c, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 3, .to = 2, .term = 2}, NULL);
     ck_assert(c->network.at[0].message.reject);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_prevote(void)
-{
-    Suite *suite = suite_create("core_prevote");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_pre_candidate_keeps_its_term_and_vote_and_asks_for_the_next_term);
-    tcase_add_test(tests, a_pre_candidate_that_wins_becomes_a_candidate_of_the_next_term);
-    tcase_add_test(tests, answers_to_a_pre_vote_do_not_count_for_the_vote_nor_the_other_way_round);
-    tcase_add_test(tests,
-                   an_isolated_node_does_not_raise_its_term_and_does_no_harm_when_it_returns);
-    tcase_add_test(tests, pre_vote_alone_does_not_protect_a_leader_from_a_node_with_an_equal_log);
-    tcase_add_test(tests, a_pre_vote_of_an_older_term_is_answered_so_that_its_sender_catches_up);
-    tcase_add_loop_test(
-        tests, a_deposed_leader_is_told_of_the_newer_term_only_with_pre_vote_or_check_quorum, 0, 3);
-    tcase_add_test(tests, two_pre_candidates_at_once_split_and_the_later_one_wins);
-    tcase_add_test(tests, a_candidate_that_times_out_asks_again_before_it_raises_its_term_further);
-    tcase_add_test(tests, the_only_voter_wins_both_rounds_alone);
-    tcase_add_loop_test(
-        tests, with_pre_vote_ignores_log_an_older_log_wins_the_pre_vote_and_loses_the_vote, 0, 2);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

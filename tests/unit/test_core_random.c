@@ -112,7 +112,7 @@ static void disturb(struct cluster *c, uint64_t bits, uint64_t n)
     }
 }
 
-START_TEST(raft_keeps_its_promises_whatever_happens_and_recovers)
+TEST_EACH(raft_keeps_its_promises_whatever_happens_and_recovers, 0, 60)
 {
     uint64_t key = chance_draw(4711, (uint64_t)_i);
     struct cluster *c = cluster_of(NODES, any_options(key));
@@ -142,14 +142,4 @@ START_TEST(raft_keeps_its_promises_whatever_happens_and_recovers)
         ck_assert_uint_eq(c->node[id].view->commit, c->node[leader].view->last);
     }
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_random(void)
-{
-    Suite *suite = suite_create("core_random");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(tests, raft_keeps_its_promises_whatever_happens_and_recovers, 0, 60);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

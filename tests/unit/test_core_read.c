@@ -19,7 +19,7 @@ static void expect(struct cluster *cluster, const char *wanted)
     ck_assert_str_eq(reads_text(cluster, text, sizeof text), wanted);
 }
 
-START_TEST(a_leader_answers_at_its_commit_index_when_a_quorum_has_answered)
+TEST_EACH(a_leader_answers_at_its_commit_index_when_a_quorum_has_answered, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -33,9 +33,8 @@ START_TEST(a_leader_answers_at_its_commit_index_when_a_quorum_has_answered)
     expect(c, "7@2");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_whom_nobody_answers_does_not_answer)
+TEST_EACH(a_leader_whom_nobody_answers_does_not_answer, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -49,9 +48,8 @@ START_TEST(a_leader_whom_nobody_answers_does_not_answer)
     expect(c, "7@1");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_answer_to_an_earlier_round_proves_nothing_for_a_later_read)
+TEST_EACH(an_answer_to_an_earlier_round_proves_nothing_for_a_later_read, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -67,9 +65,8 @@ START_TEST(an_answer_to_an_earlier_round_proves_nothing_for_a_later_read)
     expect(c, "8@1");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_later_round_answers_for_the_reads_before_it_in_their_order)
+TEST_EACH(a_later_round_answers_for_the_reads_before_it_in_their_order, 0, 3)
 {
     struct cluster *c = reading(5, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -81,9 +78,8 @@ START_TEST(a_later_round_answers_for_the_reads_before_it_in_their_order)
     expect(c, "7@1 8@1");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(before_an_entry_of_its_term_is_committed_a_leader_waits_or_as_raft_rs_drops)
+TEST_EACH(before_an_entry_of_its_term_is_committed_a_leader_waits_or_as_raft_rs_drops, 0, 3)
 {
     static const char *const now[] = {"", "7 dropped", ""}, *const later[] = {"7@1", "", "7@1"};
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
@@ -104,9 +100,8 @@ START_TEST(before_an_entry_of_its_term_is_committed_a_leader_waits_or_as_raft_rs
     expect(c, later[_i]);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lone_voter_answers_at_once)
+TEST_EACH(a_lone_voter_answers_at_once, 0, 3)
 {
     struct cluster *c = reading(1, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -114,9 +109,8 @@ START_TEST(a_lone_voter_answers_at_once)
     expect(c, "7@1");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_follower_asks_the_leader_and_answers_itself)
+TEST_EACH(a_follower_asks_the_leader_and_answers_itself, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -128,9 +122,8 @@ START_TEST(a_follower_asks_the_leader_and_answers_itself)
     ck_assert_uint_eq(c->node[2].output.read_count, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(who_knows_no_leader_drops_a_read)
+TEST_EACH(who_knows_no_leader_drops_a_read, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     read_at(c, 2, 7);
@@ -140,9 +133,8 @@ START_TEST(who_knows_no_leader_drops_a_read)
     expect(c, "8 dropped");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(who_stops_leading_drops_what_it_was_asked)
+TEST_EACH(who_stops_leading_drops_what_it_was_asked, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_INDEX);
     elect(c, 1);
@@ -158,9 +150,8 @@ START_TEST(who_stops_leading_drops_what_it_was_asked)
     expect(c, "7 dropped");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(learners_do_not_count_for_a_round)
+TEST(learners_do_not_count_for_a_round)
 {
     struct raft_options options = etcd_options();
     struct cluster *c = cluster_new(3, options);
@@ -174,9 +165,8 @@ START_TEST(learners_do_not_count_for_a_round)
     expect(c, "");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lease_without_limit_answers_as_long_as_the_leader_believes)
+TEST(a_lease_without_limit_answers_as_long_as_the_leader_believes)
 {
     struct cluster *c = reading(3, RAFT_ETCD, RAFT_READ_LEASE);
     elect(c, 1);
@@ -190,9 +180,8 @@ START_TEST(a_lease_without_limit_answers_as_long_as_the_leader_believes)
     expect(c, "7@1");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lease_with_a_limit_lasts_from_the_beginning_of_the_round)
+TEST(a_lease_with_a_limit_lasts_from_the_beginning_of_the_round)
 {
     struct raft_options options = etcd_options();
     options.read = RAFT_READ_LEASE;
@@ -215,9 +204,8 @@ START_TEST(a_lease_with_a_limit_lasts_from_the_beginning_of_the_round)
     expect(c, "");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lease_ends_while_its_process_is_paused)
+TEST(a_lease_ends_while_its_process_is_paused)
 {
     struct raft_options options = etcd_options();
     options.read = RAFT_READ_LEASE;
@@ -235,9 +223,8 @@ START_TEST(a_lease_ends_while_its_process_is_paused)
     expect(c, "");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lease_with_a_limit_ends_with_a_transfer)
+TEST(a_lease_with_a_limit_ends_with_a_transfer)
 {
     struct raft_options options = etcd_options();
     options.read = RAFT_READ_LEASE;
@@ -254,9 +241,8 @@ START_TEST(a_lease_with_a_limit_ends_with_a_transfer)
     expect(c, "");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term)
+TEST(a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term)
 {
     struct raft_options options = etcd_options();
     options.read = RAFT_READ_LEASE;
@@ -285,9 +271,8 @@ START_TEST(a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term)
     expect(c, "9@3");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_local_read_is_answered_by_anybody_from_what_it_has_applied)
+TEST_EACH(a_local_read_is_answered_by_anybody_from_what_it_has_applied, 0, 3)
 {
     struct cluster *c = reading(3, (enum raft_flavor)_i, RAFT_READ_LOCAL);
     read_at(c, 3, 6);
@@ -302,9 +287,8 @@ START_TEST(a_local_read_is_answered_by_anybody_from_what_it_has_applied)
     ck_assert_str_eq(reads_text(c, text, sizeof text), _i == RAFT_PAPER ? "7@0 8@2" : "7@1 8@2");
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(heartbeats_name_no_round_when_nobody_reads)
+TEST(heartbeats_name_no_round_when_nobody_reads)
 {
     struct cluster *c = reading(3, RAFT_ETCD, RAFT_READ_INDEX);
     elect(c, 1);
@@ -315,32 +299,4 @@ START_TEST(heartbeats_name_no_round_when_nobody_reads)
     ck_assert_uint_eq(flying(c, RAFT_MSG_HEARTBEAT), 2);
     ck_assert_uint_eq(c->network.at[0].message.index, 0);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_read(void)
-{
-    Suite *suite = suite_create("core_read");
-    TCase *tests = tcase_create("core_read");
-    tcase_add_loop_test(tests, a_leader_answers_at_its_commit_index_when_a_quorum_has_answered, 0,
-                        3);
-    tcase_add_loop_test(tests, a_leader_whom_nobody_answers_does_not_answer, 0, 3);
-    tcase_add_loop_test(tests, an_answer_to_an_earlier_round_proves_nothing_for_a_later_read, 0, 3);
-    tcase_add_loop_test(tests, a_later_round_answers_for_the_reads_before_it_in_their_order, 0, 3);
-    tcase_add_loop_test(
-        tests, before_an_entry_of_its_term_is_committed_a_leader_waits_or_as_raft_rs_drops, 0, 3);
-    tcase_add_loop_test(tests, a_lone_voter_answers_at_once, 0, 3);
-    tcase_add_loop_test(tests, a_follower_asks_the_leader_and_answers_itself, 0, 3);
-    tcase_add_loop_test(tests, who_knows_no_leader_drops_a_read, 0, 3);
-    tcase_add_loop_test(tests, who_stops_leading_drops_what_it_was_asked, 0, 3);
-    tcase_add_test(tests, learners_do_not_count_for_a_round);
-    tcase_add_test(tests, a_lease_without_limit_answers_as_long_as_the_leader_believes);
-    tcase_add_test(tests, a_lease_with_a_limit_lasts_from_the_beginning_of_the_round);
-    tcase_add_test(tests, a_lease_ends_while_its_process_is_paused);
-    tcase_add_test(tests, a_lease_with_a_limit_ends_with_a_transfer);
-    tcase_add_test(tests, a_lease_is_not_renewed_after_an_aborted_transfer_until_the_next_term);
-    tcase_add_loop_test(tests, a_local_read_is_answered_by_anybody_from_what_it_has_applied, 0, 3);
-    tcase_add_test(tests, heartbeats_name_no_round_when_nobody_reads);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

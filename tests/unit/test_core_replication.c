@@ -11,7 +11,8 @@ static const char *const figure_7[] = {
     "1 1 1 4 4 5 5 6 6 6 7 7", "1 1 1 4 4 4 4", "1 1 1 2 2 2 3 3 3 3 3",
 };
 
-START_TEST(the_leader_of_figure_7_brings_every_follower_to_its_own_log)
+TEST_EACH(the_leader_of_figure_7_brings_every_follower_to_its_own_log, 0,
+          sizeof figure_7 / sizeof *figure_7)
 {
     struct cluster *c = cluster_new(3, etcd_options());
     char text[64];
@@ -28,7 +29,6 @@ START_TEST(the_leader_of_figure_7_brings_every_follower_to_its_own_log)
     ck_assert_uint_eq(c->node[2].disk.count, 11);
     cluster_free(c);
 }
-END_TEST
 
 /* A follower with terms "1 2" receives an append; what it holds and answers. */
 static const struct received {
@@ -57,7 +57,7 @@ static uint32_t read_terms(const char *terms, struct raft_entry *entries)
     return count;
 }
 
-START_TEST(an_append_is_checked_cut_and_added_as_figure_2_says)
+TEST_EACH(an_append_is_checked_cut_and_added_as_figure_2_says, 0, sizeof appends / sizeof *appends)
 {
     const struct received *row = &appends[_i];
     struct cluster *c = cluster_new(3, etcd_options());
@@ -85,9 +85,8 @@ START_TEST(an_append_is_checked_cut_and_added_as_figure_2_says)
     ck_assert_uint_eq(c->node[1].view->lead, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_append_behind_the_commit_is_answered_with_the_commit)
+TEST(an_append_behind_the_commit_is_answered_with_the_commit)
 {
     struct cluster *c = cluster_new(3, etcd_options());
     cluster_load(c, 1, (struct raft_durable){.term = 2, .commit = 2}, "1 2 2");
@@ -97,10 +96,9 @@ START_TEST(an_append_behind_the_commit_is_answered_with_the_commit)
     ck_assert_uint_eq(c->network.at[0].message.index, 2);
     cluster_free(c);
 }
-END_TEST
 
 /* How many appends it takes until the logs agree: at most one for each term. */
-START_TEST(back_tracking_skips_whole_terms_on_both_sides)
+TEST_EACH(back_tracking_skips_whole_terms_on_both_sides, 0, 4)
 {
     static const struct {
         const char *leader, *follower;
@@ -139,9 +137,8 @@ START_TEST(back_tracking_skips_whole_terms_on_both_sides)
     ck_assert_uint_le(probes, rows[_i].probes + 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_proposal_is_committed_by_a_majority_and_told_to_all)
+TEST(a_proposal_is_committed_by_a_majority_and_told_to_all)
 {
     struct cluster *c = cluster_of(5, etcd_options());
     elect(c, 1);
@@ -164,9 +161,8 @@ START_TEST(a_proposal_is_committed_by_a_majority_and_told_to_all)
         ck_assert_uint_eq(c->node[id].view->commit, 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_proposal_elsewhere_reaches_the_leader_or_is_dropped_with_a_word)
+TEST(a_proposal_elsewhere_reaches_the_leader_or_is_dropped_with_a_word)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     propose(c, 2, 5);
@@ -182,9 +178,8 @@ START_TEST(a_proposal_elsewhere_reaches_the_leader_or_is_dropped_with_a_word)
     ck_assert(said(c, RAFT_NOTE_PROPOSAL_DROPPED));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(entries_of_older_terms_commit_only_beneath_one_of_the_leaders_own)
+TEST(entries_of_older_terms_commit_only_beneath_one_of_the_leaders_own)
 {
     /* Paper figure 8 (c): term 2's entry is on a majority, yet not safe. */
     struct cluster *c = cluster_new(3, etcd_options());
@@ -207,9 +202,8 @@ START_TEST(entries_of_older_terms_commit_only_beneath_one_of_the_leaders_own)
     ck_assert_uint_eq(c->node[1].view->commit, 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_heartbeat_commits_no_further_than_the_followers_log_is_known_to_agree)
+TEST(a_heartbeat_commits_no_further_than_the_followers_log_is_known_to_agree)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -226,9 +220,8 @@ START_TEST(a_heartbeat_commits_no_further_than_the_followers_log_is_known_to_agr
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_full_window_holds_entries_back_until_one_is_acknowledged)
+TEST(a_full_window_holds_entries_back_until_one_is_acknowledged)
 {
     struct raft_options options = etcd_options();
     options.inflight_max = 3;
@@ -242,9 +235,8 @@ START_TEST(a_full_window_holds_entries_back_until_one_is_acknowledged)
     ck_assert_uint_eq(c->node[2].view->commit, 6);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_window_lost_whole_is_found_out_by_a_heartbeat_in_every_flavor)
+TEST_EACH(a_window_lost_whole_is_found_out_by_a_heartbeat_in_every_flavor, 0, 3)
 {
     struct raft_options options = etcd_options();
     options.flavor = (enum raft_flavor)_i;
@@ -263,9 +255,8 @@ START_TEST(a_window_lost_whole_is_found_out_by_a_heartbeat_in_every_flavor)
     ck_assert_uint_eq(c->node[2].view->commit, 6);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_append_carries_no_more_entries_than_allowed)
+TEST(an_append_carries_no_more_entries_than_allowed)
 {
     struct raft_options options = etcd_options();
     options.entries_max = 2;
@@ -291,9 +282,8 @@ START_TEST(an_append_carries_no_more_entries_than_allowed)
     ck_assert_uint_eq(c->node[3].view->last, 8);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_unreachable_peer_is_probed_and_recovers_with_the_next_heartbeat)
+TEST(an_unreachable_peer_is_probed_and_recovers_with_the_next_heartbeat)
 {
     struct cluster *c = cluster_of(2, etcd_options());
     elect(c, 1);
@@ -307,9 +297,8 @@ START_TEST(an_unreachable_peer_is_probed_and_recovers_with_the_next_heartbeat)
     ck_assert_uint_eq(c->node[2].view->commit, 3);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(answers_that_are_late_or_impossible_do_no_harm)
+TEST(answers_that_are_late_or_impossible_do_no_harm)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -325,29 +314,4 @@ START_TEST(answers_that_are_late_or_impossible_do_no_harm)
     settle(c);
     ck_assert_uint_eq(c->node[2].view->commit, 3);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_replication(void)
-{
-    Suite *suite = suite_create("core_replication");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(tests, the_leader_of_figure_7_brings_every_follower_to_its_own_log, 0,
-                        sizeof figure_7 / sizeof *figure_7);
-    tcase_add_loop_test(tests, an_append_is_checked_cut_and_added_as_figure_2_says, 0,
-                        sizeof appends / sizeof *appends);
-    tcase_add_test(tests, an_append_behind_the_commit_is_answered_with_the_commit);
-    tcase_add_loop_test(tests, back_tracking_skips_whole_terms_on_both_sides, 0, 4);
-    tcase_add_test(tests, a_proposal_is_committed_by_a_majority_and_told_to_all);
-    tcase_add_test(tests, a_proposal_elsewhere_reaches_the_leader_or_is_dropped_with_a_word);
-    tcase_add_test(tests, entries_of_older_terms_commit_only_beneath_one_of_the_leaders_own);
-    tcase_add_test(tests, a_heartbeat_commits_no_further_than_the_followers_log_is_known_to_agree);
-    tcase_add_test(tests, a_full_window_holds_entries_back_until_one_is_acknowledged);
-    tcase_add_loop_test(tests, a_window_lost_whole_is_found_out_by_a_heartbeat_in_every_flavor, 0,
-                        3);
-    tcase_add_test(tests, an_append_carries_no_more_entries_than_allowed);
-    tcase_add_test(tests, an_unreachable_peer_is_probed_and_recovers_with_the_next_heartbeat);
-    tcase_add_test(tests, answers_that_are_late_or_impossible_do_no_harm);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

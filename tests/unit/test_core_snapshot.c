@@ -5,7 +5,7 @@
 
 static const uint64_t MS = 1000000;
 
-START_TEST(who_lacks_what_the_leader_has_forgotten_is_sent_a_snapshot)
+TEST(who_lacks_what_the_leader_has_forgotten_is_sent_a_snapshot)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -24,10 +24,9 @@ START_TEST(who_lacks_what_the_leader_has_forgotten_is_sent_a_snapshot)
     ck_assert_uint_eq(c->node[3].view->last, 7);
     cluster_free(c);
 }
-END_TEST
 
 /* A heartbeat of the paper is an append: its answer shows that the follower is reachable again. */
-START_TEST(in_the_paper_a_snapshot_that_was_lost_is_sent_again)
+TEST(in_the_paper_a_snapshot_that_was_lost_is_sent_again)
 {
     struct cluster *c = cluster_of(3, paper_options());
     elect(c, 1);
@@ -57,9 +56,8 @@ START_TEST(in_the_paper_a_snapshot_that_was_lost_is_sent_again)
     ck_assert_uint_eq(c->node[1].view->term, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(in_the_paper_a_snapshot_goes_to_who_has_not_been_heard_of_too)
+TEST(in_the_paper_a_snapshot_goes_to_who_has_not_been_heard_of_too)
 {
     struct cluster *c = cluster_of(3, paper_options());
     isolate(c, 3);
@@ -72,9 +70,8 @@ START_TEST(in_the_paper_a_snapshot_goes_to_who_has_not_been_heard_of_too)
     ck_assert_uint_eq(c->node[3].view->last, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(who_joins_is_sent_a_snapshot_that_does_not_know_of_it)
+TEST_EACH(who_joins_is_sent_a_snapshot_that_does_not_know_of_it, 0, 2)
 {
     const struct raft_change joins = {.count = 1, .steps = {{RAFT_ADD_VOTER, 2}}};
     struct cluster *c = cluster_new(2, _i ? paper_options() : etcd_options());
@@ -87,17 +84,4 @@ START_TEST(who_joins_is_sent_a_snapshot_that_does_not_know_of_it)
     pass(c, 140 * MS);
     ck_assert_uint_eq(c->node[2].view->commit, 3);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_snapshot(void)
-{
-    Suite *suite = suite_create("core_snapshot");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, who_lacks_what_the_leader_has_forgotten_is_sent_a_snapshot);
-    tcase_add_test(tests, in_the_paper_a_snapshot_that_was_lost_is_sent_again);
-    tcase_add_test(tests, in_the_paper_a_snapshot_goes_to_who_has_not_been_heard_of_too);
-    tcase_add_loop_test(tests, who_joins_is_sent_a_snapshot_that_does_not_know_of_it, 0, 2);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -18,7 +18,7 @@ static uint32_t waiting(const struct cluster *c, uint32_t id, enum raft_message_
     return count;
 }
 
-START_TEST(a_candidate_asks_for_votes_when_its_own_is_durable_or_at_once_if_it_is_not_counted)
+TEST_EACH(a_candidate_asks_for_votes_when_its_own_is_durable_or_at_once_if_it_is_not_counted, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.async_storage = _i;
@@ -33,9 +33,8 @@ START_TEST(a_candidate_asks_for_votes_when_its_own_is_durable_or_at_once_if_it_i
     ck_assert_uint_eq(c->node[1].disk.term, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(votes_and_acknowledgements_wait_for_the_disk_and_refusals_too)
+TEST_EACH(votes_and_acknowledgements_wait_for_the_disk_and_refusals_too, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.async_storage = _i;
@@ -61,9 +60,8 @@ START_TEST(votes_and_acknowledgements_wait_for_the_disk_and_refusals_too)
     ck_assert_uint_eq(flying(c, RAFT_MSG_APPEND_REPLY), 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_leader_sends_before_its_own_write_but_counts_itself_only_after_it)
+TEST(a_leader_sends_before_its_own_write_but_counts_itself_only_after_it)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -78,9 +76,8 @@ START_TEST(a_leader_sends_before_its_own_write_but_counts_itself_only_after_it)
     ck_assert_uint_eq(c->node[1].view->commit, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_entry_may_commit_before_the_leader_has_written_it)
+TEST(an_entry_may_commit_before_the_leader_has_written_it)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -90,9 +87,8 @@ START_TEST(an_entry_may_commit_before_the_leader_has_written_it)
     ck_assert_uint_eq(c->node[1].view->commit, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_own_vote_counts_when_durable_or_at_once_as_the_option_says)
+TEST_EACH(the_own_vote_counts_when_durable_or_at_once_as_the_option_says, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.self_vote_durable = _i;
@@ -108,9 +104,8 @@ START_TEST(the_own_vote_counts_when_durable_or_at_once_as_the_option_says)
     ck_assert_uint_eq(c->node[1].view->commit, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(an_own_vote_that_becomes_durable_too_late_counts_for_nothing)
+TEST(an_own_vote_that_becomes_durable_too_late_counts_for_nothing)
 {
     struct raft_options options = etcd_options();
     options.async_storage = true;
@@ -127,9 +122,8 @@ START_TEST(an_own_vote_that_becomes_durable_too_late_counts_for_nothing)
     ck_assert_int_eq(c->node[1].view->role, RAFT_LEADER);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(entries_overwritten_and_written_again_are_not_taken_for_durable)
+TEST_EACH(entries_overwritten_and_written_again_are_not_taken_for_durable, 0, 2)
 {
     /* Term 1's entry is written, overwritten in term 2, and written again in term 3. */
     struct raft_options options = etcd_options();
@@ -158,9 +152,8 @@ START_TEST(entries_overwritten_and_written_again_are_not_taken_for_durable)
     ck_assert_uint_eq(c->node[2].log[0].id, 7);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(what_replaces_durable_entries_is_not_durable_itself)
+TEST(what_replaces_durable_entries_is_not_durable_itself)
 {
     struct raft_options options = etcd_options();
     options.async_storage = true;
@@ -180,9 +173,8 @@ START_TEST(what_replaces_durable_entries_is_not_durable_itself)
     ck_assert_uint_eq(c->node[2].view->applied, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(what_is_committed_is_applied_at_once_or_when_durable_here_as_the_flavor_says)
+TEST_EACH(what_is_committed_is_applied_at_once_or_when_durable_here_as_the_flavor_says, 0, 3)
 {
     struct raft_options options = etcd_options();
     options.async_storage = _i == 1;
@@ -200,9 +192,8 @@ START_TEST(what_is_committed_is_applied_at_once_or_when_durable_here_as_the_flav
     ck_assert_uint_eq(c->node[2].view->applied, 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_restart_keeps_what_was_durable_and_nothing_else)
+TEST(a_restart_keeps_what_was_durable_and_nothing_else)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     char text[32];
@@ -226,9 +217,8 @@ START_TEST(a_restart_keeps_what_was_durable_and_nothing_else)
     ck_assert_uint_ne(leader_of(c), 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_node_that_voted_and_restarts_does_not_vote_again)
+TEST(a_node_that_voted_and_restarts_does_not_vote_again)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     receive(c, (struct raft_message){.kind = RAFT_MSG_VOTE, .from = 1, .to = 2, .term = 1}, NULL);
@@ -240,9 +230,8 @@ START_TEST(a_node_that_voted_and_restarts_does_not_vote_again)
     ck_assert(!c->network.at[1].message.reject);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_step_that_changes_only_the_commit_writes_nothing)
+TEST(a_step_that_changes_only_the_commit_writes_nothing)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -259,9 +248,8 @@ START_TEST(a_step_that_changes_only_the_commit_writes_nothing)
     ck_assert_uint_eq(c->node[3].write_count, 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_view_names_the_first_index_that_a_step_changed)
+TEST(the_view_names_the_first_index_that_a_step_changed)
 {
     struct cluster *c = cluster_new(3, etcd_options());
     const struct raft_entry entries[] = {{.term = 1, .id = 1}, {.term = 3, .id = 2}};
@@ -279,31 +267,4 @@ START_TEST(the_view_names_the_first_index_that_a_step_changed)
     ck_assert_uint_eq(c->node[1].output.write.entry_count, 1);
     ck_assert_uint_eq(c->node[1].output.write.last_term, 3);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_storage(void)
-{
-    Suite *suite = suite_create("core_storage");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(
-        tests, a_candidate_asks_for_votes_when_its_own_is_durable_or_at_once_if_it_is_not_counted,
-        0, 2);
-    tcase_add_loop_test(tests, votes_and_acknowledgements_wait_for_the_disk_and_refusals_too, 0, 2);
-    tcase_add_test(tests, a_leader_sends_before_its_own_write_but_counts_itself_only_after_it);
-    tcase_add_test(tests, an_entry_may_commit_before_the_leader_has_written_it);
-    tcase_add_loop_test(tests, the_own_vote_counts_when_durable_or_at_once_as_the_option_says, 0,
-                        2);
-    tcase_add_test(tests, an_own_vote_that_becomes_durable_too_late_counts_for_nothing);
-    tcase_add_loop_test(tests, entries_overwritten_and_written_again_are_not_taken_for_durable, 0,
-                        2);
-    tcase_add_test(tests, what_replaces_durable_entries_is_not_durable_itself);
-    tcase_add_loop_test(
-        tests, what_is_committed_is_applied_at_once_or_when_durable_here_as_the_flavor_says, 0, 3);
-    tcase_add_test(tests, a_restart_keeps_what_was_durable_and_nothing_else);
-    tcase_add_test(tests, a_node_that_voted_and_restarts_does_not_vote_again);
-    tcase_add_test(tests, a_step_that_changes_only_the_commit_writes_nothing);
-    tcase_add_test(tests, the_view_names_the_first_index_that_a_step_changed);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

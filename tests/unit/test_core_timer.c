@@ -138,7 +138,7 @@ static struct cluster *any_node(uint64_t key)
     return c;
 }
 
-START_TEST(any_history_of_ticks_missed_and_messages_is_that_of_counting_each_tick)
+TEST_EACH(any_history_of_ticks_missed_and_messages_is_that_of_counting_each_tick, 0, 60)
 {
     uint64_t key = chance_draw(77, (uint64_t)_i), sent = 0, ticks = 0;
     struct cluster *c = any_node(key);
@@ -167,9 +167,8 @@ START_TEST(any_history_of_ticks_missed_and_messages_is_that_of_counting_each_tic
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_deadline_is_the_tick_at_which_something_happens_and_none_before_it)
+TEST_EACH(the_deadline_is_the_tick_at_which_something_happens_and_none_before_it, 0, 10)
 {
     uint64_t key = chance_draw(78, (uint64_t)_i), ticks = 0;
     struct cluster *c = any_node(key);
@@ -194,9 +193,8 @@ START_TEST(the_deadline_is_the_tick_at_which_something_happens_and_none_before_i
     }
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(every_timeout_of_the_range_occurs_and_nothing_else)
+TEST(every_timeout_of_the_range_occurs_and_nothing_else)
 {
     struct cluster *c = cluster_of(2, etcd_options());
     unsigned seen[30] = {0};
@@ -212,9 +210,8 @@ START_TEST(every_timeout_of_the_range_occurs_and_nothing_else)
         ck_assert_uint_ge(seen[timeout], 60);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(nodes_seldom_time_out_together)
+TEST(nodes_seldom_time_out_together)
 {
     unsigned together = 0;
     for (uint64_t term = 1; term <= 1000; term++) {
@@ -232,9 +229,8 @@ START_TEST(nodes_seldom_time_out_together)
     }
     ck_assert_uint_lt(together, 350);
 }
-END_TEST
 
-START_TEST(a_timeout_set_by_hand_holds_until_the_next_is_drawn)
+TEST(a_timeout_set_by_hand_holds_until_the_next_is_drawn)
 {
     struct cluster *c = cluster_of(2, etcd_options());
     tell(c, 1, (struct raft_input){.kind = RAFT_SET_TIMEOUT, .value = 40});
@@ -248,9 +244,8 @@ START_TEST(a_timeout_set_by_hand_holds_until_the_next_is_drawn)
     ck_assert_uint_ge(c->node[1].view->timeout, 10);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_node_that_may_not_campaign_has_no_deadline)
+TEST(a_node_that_may_not_campaign_has_no_deadline)
 {
     struct cluster *c = cluster_new(2, etcd_options());
     raft_set_remove(&c->members.voters, 1);
@@ -262,7 +257,6 @@ START_TEST(a_node_that_may_not_campaign_has_no_deadline)
     ck_assert_int_eq(c->node[1].view->role, RAFT_FOLLOWER);
     cluster_free(c);
 }
-END_TEST
 
 static struct raft_options ranges(void)
 {
@@ -273,7 +267,7 @@ static struct raft_options ranges(void)
                                  .heartbeat = 50000000};
 }
 
-START_TEST(without_ticks_a_timer_is_exact_and_fires_once_however_late)
+TEST(without_ticks_a_timer_is_exact_and_fires_once_however_late)
 {
     struct cluster *c = cluster_of(3, ranges());
     uint64_t timeout = c->node[1].view->timeout;
@@ -292,9 +286,8 @@ START_TEST(without_ticks_a_timer_is_exact_and_fires_once_however_late)
     ck_assert_uint_eq(c->node[1].deadline_ns, c->now_ns + 50000000);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_timer_that_is_due_fires_before_a_message_of_the_same_instant)
+TEST_EACH(a_timer_that_is_due_fires_before_a_message_of_the_same_instant, 0, 2)
 {
     struct cluster *c = cluster_of(3, _i ? etcd_options() : ranges());
     c->now_ns = c->node[1].deadline_ns;
@@ -306,9 +299,8 @@ START_TEST(a_timer_that_is_due_fires_before_a_message_of_the_same_instant)
     ck_assert_uint_eq(c->node[1].view->lead, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(candidates_may_draw_from_a_range_of_their_own_that_doubles)
+TEST(candidates_may_draw_from_a_range_of_their_own_that_doubles)
 {
     struct raft_options options = etcd_options();
     options.candidate_min = 30;
@@ -338,9 +330,8 @@ START_TEST(candidates_may_draw_from_a_range_of_their_own_that_doubles)
         ck_assert_uint_eq(greatest[attempt], 30 + (3u << (attempt < 3 ? attempt : 3)));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(who_has_led_campaigns_as_if_for_the_first_time)
+TEST(who_has_led_campaigns_as_if_for_the_first_time)
 {
     struct raft_options options = etcd_options();
     options.candidate_min = 30;
@@ -359,9 +350,8 @@ START_TEST(who_has_led_campaigns_as_if_for_the_first_time)
     ck_assert_uint_le(c->node[1].view->timeout, 31);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(the_same_term_gives_a_node_the_same_timeouts_whatever_else_happened)
+TEST(the_same_term_gives_a_node_the_same_timeouts_whatever_else_happened)
 {
     struct cluster *c = cluster_of(3, etcd_options()), *d = cluster_of(3, etcd_options());
     pass(c, 700000000);
@@ -375,10 +365,9 @@ START_TEST(the_same_term_gives_a_node_the_same_timeouts_whatever_else_happened)
     cluster_free(c);
     cluster_free(d);
 }
-END_TEST
 
 /* The leader was heard 3 ticks after the timeout of 14 began, so it was silent for 11. */
-START_TEST(a_polled_timer_asks_for_the_least_timeout_of_silence_or_for_the_whole)
+TEST_EACH(a_polled_timer_asks_for_the_least_timeout_of_silence_or_for_the_whole, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.election_timer = _i ? RAFT_TIMER_POLL_WHOLE : RAFT_TIMER_POLL;
@@ -395,9 +384,8 @@ START_TEST(a_polled_timer_asks_for_the_least_timeout_of_silence_or_for_the_whole
     ck_assert_int_eq(said(c, RAFT_NOTE_CAMPAIGN_TIMEOUT), !_i);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_polled_timer_lets_a_learner_forget_its_leader)
+TEST(a_polled_timer_lets_a_learner_forget_its_leader)
 {
     struct raft_options options = etcd_options();
     options.election_timer = RAFT_TIMER_POLL;
@@ -412,30 +400,4 @@ START_TEST(a_polled_timer_lets_a_learner_forget_its_leader)
     ck_assert_uint_eq(c->node[3].view->lead, RAFT_NONE);
     ck_assert_int_eq(c->node[3].view->role, RAFT_FOLLOWER);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_timer(void)
-{
-    Suite *suite = suite_create("core_timer");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(
-        tests, any_history_of_ticks_missed_and_messages_is_that_of_counting_each_tick, 0, 60);
-    tcase_add_loop_test(
-        tests, the_deadline_is_the_tick_at_which_something_happens_and_none_before_it, 0, 10);
-    tcase_add_test(tests, every_timeout_of_the_range_occurs_and_nothing_else);
-    tcase_add_test(tests, nodes_seldom_time_out_together);
-    tcase_add_test(tests, a_timeout_set_by_hand_holds_until_the_next_is_drawn);
-    tcase_add_test(tests, a_node_that_may_not_campaign_has_no_deadline);
-    tcase_add_test(tests, without_ticks_a_timer_is_exact_and_fires_once_however_late);
-    tcase_add_loop_test(tests, a_timer_that_is_due_fires_before_a_message_of_the_same_instant, 0,
-                        2);
-    tcase_add_test(tests, candidates_may_draw_from_a_range_of_their_own_that_doubles);
-    tcase_add_test(tests, who_has_led_campaigns_as_if_for_the_first_time);
-    tcase_add_test(tests, the_same_term_gives_a_node_the_same_timeouts_whatever_else_happened);
-    tcase_add_loop_test(
-        tests, a_polled_timer_asks_for_the_least_timeout_of_silence_or_for_the_whole, 0, 2);
-    tcase_add_test(tests, a_polled_timer_lets_a_learner_forget_its_leader);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -4,7 +4,7 @@
 
 static const uint64_t TICK_NS = 100000000;
 
-START_TEST(an_up_to_date_follower_takes_over_at_once_without_pre_vote_and_within_the_lease)
+TEST_EACH(an_up_to_date_follower_takes_over_at_once_without_pre_vote_and_within_the_lease, 0, 2)
 {
     struct raft_options options = etcd_options();
     options.check_quorum = options.pre_vote = _i;
@@ -25,9 +25,8 @@ START_TEST(an_up_to_date_follower_takes_over_at_once_without_pre_vote_and_within
     ck_assert_uint_eq(leader_of(c), 1);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_slow_follower_is_brought_up_to_date_first)
+TEST(a_slow_follower_is_brought_up_to_date_first)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -47,10 +46,9 @@ START_TEST(a_slow_follower_is_brought_up_to_date_first)
     ck_assert_uint_eq(c->node[3].view->last, 4);
     cluster_free(c);
 }
-END_TEST
 
 /* 1 leads; a transfer to this target is refused. */
-START_TEST(nobody_hands_over_to_itself_a_learner_a_stranger_or_the_same_target_twice)
+TEST(nobody_hands_over_to_itself_a_learner_a_stranger_or_the_same_target_twice)
 {
     struct cluster *c = cluster_new(4, etcd_options());
     raft_set_remove(&c->members.voters, 4);
@@ -75,9 +73,8 @@ START_TEST(nobody_hands_over_to_itself_a_learner_a_stranger_or_the_same_target_t
     ck_assert(said(c, RAFT_NOTE_TRANSFER_ABORTED));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_follower_refuses_to_be_told)
+TEST(a_follower_refuses_to_be_told)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -86,9 +83,8 @@ START_TEST(a_follower_refuses_to_be_told)
     ck_assert_uint_eq(c->network.count, 0);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(meanwhile_proposals_are_dropped_and_after_an_election_timeout_taken_again)
+TEST(meanwhile_proposals_are_dropped_and_after_an_election_timeout_taken_again)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -105,9 +101,8 @@ START_TEST(meanwhile_proposals_are_dropped_and_after_an_election_timeout_taken_a
     ck_assert_uint_eq(c->node[1].view->last, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(another_target_replaces_the_first)
+TEST(another_target_replaces_the_first)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -119,9 +114,8 @@ START_TEST(another_target_replaces_the_first)
     ck_assert_uint_eq(leader_of(c), 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_higher_term_ends_a_transfer)
+TEST(a_higher_term_ends_a_transfer)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     elect(c, 1);
@@ -134,9 +128,8 @@ START_TEST(a_higher_term_ends_a_transfer)
     ck_assert_uint_eq(c->node[1].view->transferee, RAFT_NONE);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(only_a_follower_that_may_lead_heeds_the_order_to_campaign)
+TEST(only_a_follower_that_may_lead_heeds_the_order_to_campaign)
 {
     struct cluster *c = cluster_new(4, etcd_options());
     raft_set_remove(&c->members.voters, 4);
@@ -155,25 +148,4 @@ START_TEST(only_a_follower_that_may_lead_heeds_the_order_to_campaign)
     }
     ck_assert(c->network.at[0].message.transfer);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_transfer(void)
-{
-    Suite *suite = suite_create("core_transfer");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(
-        tests, an_up_to_date_follower_takes_over_at_once_without_pre_vote_and_within_the_lease, 0,
-        2);
-    tcase_add_test(tests, a_slow_follower_is_brought_up_to_date_first);
-    tcase_add_test(tests,
-                   nobody_hands_over_to_itself_a_learner_a_stranger_or_the_same_target_twice);
-    tcase_add_test(tests, a_follower_refuses_to_be_told);
-    tcase_add_test(tests,
-                   meanwhile_proposals_are_dropped_and_after_an_election_timeout_taken_again);
-    tcase_add_test(tests, another_target_replaces_the_first);
-    tcase_add_test(tests, a_higher_term_ends_a_transfer);
-    tcase_add_test(tests, only_a_follower_that_may_lead_heeds_the_order_to_campaign);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

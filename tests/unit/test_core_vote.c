@@ -48,7 +48,7 @@ static struct raft_message request(const struct asked *row)
                                  .log_term = row->log_term};
 }
 
-START_TEST(a_vote_is_given_by_the_rules_and_a_refusal_says_why)
+TEST_EACH(a_vote_is_given_by_the_rules_and_a_refusal_says_why, 0, sizeof table / sizeof *table)
 {
     const struct asked *row = &table[_i];
     struct cluster *c = voter(row->vote, etcd_options());
@@ -71,9 +71,8 @@ START_TEST(a_vote_is_given_by_the_rules_and_a_refusal_says_why)
     ck_assert_uint_eq(reply->term, reply->reject ? c->node[1].view->term : row->term);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_pre_vote_given_or_refused_changes_nothing_in_the_voter)
+TEST_EACH(a_pre_vote_given_or_refused_changes_nothing_in_the_voter, 0, sizeof table / sizeof *table)
 {
     const struct asked *row = &table[_i];
     if (row->kind != RAFT_MSG_PREVOTE)
@@ -89,9 +88,8 @@ START_TEST(a_pre_vote_given_or_refused_changes_nothing_in_the_voter)
     ck_assert_uint_eq(c->node[1].disk.vote, row->vote);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_vote_given_restarts_the_election_timer_and_is_durable)
+TEST(a_vote_given_restarts_the_election_timer_and_is_durable)
 {
     struct cluster *c = voter(0, etcd_options());
     c->now_ns = 300000000;
@@ -105,9 +103,8 @@ START_TEST(a_vote_given_restarts_the_election_timer_and_is_durable)
     ck_assert(said(c, RAFT_NOTE_REFUSED_VOTED));
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_node_with_a_leader_gives_no_vote_in_its_term)
+TEST(a_node_with_a_leader_gives_no_vote_in_its_term)
 {
     struct cluster *c = cluster_of(3, etcd_options());
     receive(c, (struct raft_message){.kind = RAFT_MSG_HEARTBEAT, .from = 3, .to = 1, .term = 1},
@@ -119,9 +116,8 @@ START_TEST(a_node_with_a_leader_gives_no_vote_in_its_term)
     ck_assert(c->network.at[0].message.reject);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(any_role_votes_for_a_higher_term)
+TEST_EACH(any_role_votes_for_a_higher_term, 0, 4)
 {
     enum raft_role role = (enum raft_role)_i;
     struct raft_options options = etcd_options();
@@ -141,9 +137,8 @@ START_TEST(any_role_votes_for_a_higher_term)
     ck_assert(!c->network.at[0].message.reject);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(candidates_that_refuse_take_the_newer_term_and_keep_the_vote)
+TEST(candidates_that_refuse_take_the_newer_term_and_keep_the_vote)
 {
     struct raft_options options = etcd_options();
     options.candidates_refuse = true;
@@ -162,9 +157,8 @@ START_TEST(candidates_that_refuse_take_the_newer_term_and_keep_the_vote)
     ck_assert_uint_eq(c->node[1].view->vote, 2);
     cluster_free(c);
 }
-END_TEST
 
-START_TEST(a_learner_and_a_node_outside_the_configuration_vote_when_asked)
+TEST_EACH(a_learner_and_a_node_outside_the_configuration_vote_when_asked, 0, 2)
 {
     struct cluster *c = cluster_new(3, etcd_options());
     raft_set_remove(&c->members.voters, 1);
@@ -175,22 +169,4 @@ START_TEST(a_learner_and_a_node_outside_the_configuration_vote_when_asked)
     ck_assert_uint_eq(c->node[1].view->vote, 2);
     ck_assert(!c->network.at[0].message.reject);
     cluster_free(c);
-}
-END_TEST
-
-Suite *suite_core_vote(void)
-{
-    Suite *suite = suite_create("core_vote");
-    TCase *tests = tcase_create("core");
-    int rows = sizeof table / sizeof *table;
-    tcase_add_loop_test(tests, a_vote_is_given_by_the_rules_and_a_refusal_says_why, 0, rows);
-    tcase_add_loop_test(tests, a_pre_vote_given_or_refused_changes_nothing_in_the_voter, 0, rows);
-    tcase_add_test(tests, a_vote_given_restarts_the_election_timer_and_is_durable);
-    tcase_add_test(tests, a_node_with_a_leader_gives_no_vote_in_its_term);
-    tcase_add_loop_test(tests, any_role_votes_for_a_higher_term, 0, 4);
-    tcase_add_test(tests, candidates_that_refuse_take_the_newer_term_and_keep_the_vote);
-    tcase_add_loop_test(tests, a_learner_and_a_node_outside_the_configuration_vote_when_asked, 0,
-                        2);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

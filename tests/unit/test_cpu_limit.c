@@ -34,15 +34,14 @@ static uint32_t limit_with_files(const char *const *files)
     return limit;
 }
 
-START_TEST(a_quota_is_rounded_up_to_whole_processors)
+TEST(a_quota_is_rounded_up_to_whole_processors)
 {
     ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "200000 100000\n"), 2);
     ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "200001 100000\n"), 3);
     ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "1000 100000\n"), 1);
 }
-END_TEST
 
-START_TEST(the_smallest_quota_up_to_the_root_is_the_limit)
+TEST(the_smallest_quota_up_to_the_root_is_the_limit)
 {
     ck_assert_uint_eq(limit_with(SELF, "0::/a/b/c\n", "sys/fs/cgroup/a/b/c/cpu.max", "max 100000\n",
                                  "sys/fs/cgroup/a/b/cpu.max", "800000 100000\n",
@@ -51,9 +50,8 @@ START_TEST(the_smallest_quota_up_to_the_root_is_the_limit)
                                  "sys/fs/cgroup/other/cpu.max", "1000 100000\n"),
                       3);
 }
-END_TEST
 
-START_TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
+TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
 {
     ck_assert_uint_eq(limit_with(SELF, "3:cpuset:/b\n2:cpu,cpuacct:/a\n0::/\n",
                                  "sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "400000\n",
@@ -62,17 +60,15 @@ START_TEST(version_1_uses_the_cgroup_of_the_cpu_controller)
                                  "sys/fs/cgroup/cpu/b/cpu.cfs_period_us", "100000\n"),
                       4);
 }
-END_TEST
 
-START_TEST(a_container_may_have_its_cgroup_mounted_as_the_root)
+TEST(a_container_may_have_its_cgroup_mounted_as_the_root)
 {
     ck_assert_uint_eq(limit_with(SELF, "1:cpu:/docker/1f\n", "sys/fs/cgroup/cpu/cpu.cfs_quota_us",
                                  "200000\n", "sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n"),
                       2);
 }
-END_TEST
 
-START_TEST(missing_unlimited_or_malformed_files_set_no_limit)
+TEST(missing_unlimited_or_malformed_files_set_no_limit)
 {
     ck_assert_uint_eq(limit_with("sys/fs/cgroup/cpu.max", "100000 100000\n"), UINT32_MAX);
     ck_assert_uint_eq(limit_with(SELF, "0::/\n", "sys/fs/cgroup/cpu.max", "max 100000\n"),
@@ -82,18 +78,4 @@ START_TEST(missing_unlimited_or_malformed_files_set_no_limit)
     ck_assert_uint_eq(limit_with(SELF, "1:cpu:/\n", "sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n",
                                  "sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n"),
                       UINT32_MAX);
-}
-END_TEST
-
-Suite *suite_cpu_limit(void)
-{
-    Suite *suite = suite_create("cpu_limit");
-    TCase *each = tcase_create("cgroups");
-    tcase_add_test(each, a_quota_is_rounded_up_to_whole_processors);
-    tcase_add_test(each, the_smallest_quota_up_to_the_root_is_the_limit);
-    tcase_add_test(each, version_1_uses_the_cgroup_of_the_cpu_controller);
-    tcase_add_test(each, a_container_may_have_its_cgroup_mounted_as_the_root);
-    tcase_add_test(each, missing_unlimited_or_malformed_files_set_no_limit);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -59,33 +59,20 @@ static const struct {
      "produce.lost", 0, 0},
 };
 
-START_TEST(a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_power)
+TEST_EACH(a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_power, 0,
+          countof(claims))
 {
     double number = after(claims[_i].timeline, claims[_i].metric, false);
     ck_assert_msg(number >= claims[_i].least && number <= claims[_i].most, "%s: %s is %g",
                   claims[_i].timeline, claims[_i].metric, number);
 }
-END_TEST
 
 /* Then each record waits for the disk of the leader, and after that for those of the followers. */
-START_TEST(with_flush_messages_a_power_failure_takes_nothing)
+TEST(with_flush_messages_a_power_failure_takes_nothing)
 {
     static const char power[] =
         "{'at': '30s', 'do': 'crash', 'power': true, 'node': ['b1', 'b2', 'b3'], 'for': '10s'}";
     ck_assert(after(power, "produce.lost", true) == 0);
     ck_assert(after("", "produce.latency_ms", false) < 10);
     ck_assert(after("", "produce.latency_ms", true) > 10);
-}
-END_TEST
-
-Suite *suite_data_disk(void)
-{
-    Suite *suite = suite_create("data_disk");
-    TCase *tests = tcase_create("data_disk");
-    tcase_add_loop_test(tests,
-                        a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_power,
-                        0, countof(claims));
-    tcase_add_test(tests, with_flush_messages_a_power_failure_takes_nothing);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

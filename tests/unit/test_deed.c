@@ -27,7 +27,7 @@ static uint32_t covered(const struct deed *deed)
     return count;
 }
 
-START_TEST(a_link_is_covered_in_its_direction)
+TEST(a_link_is_covered_in_its_direction)
 {
     struct deed deed = {.from = nodes("1"), .to = nodes("23")};
     ck_assert(deed_covers(&deed, 1, 2));
@@ -35,26 +35,23 @@ START_TEST(a_link_is_covered_in_its_direction)
     ck_assert(!deed_covers(&deed, 2, 1));
     ck_assert_uint_eq(covered(&deed), 2);
 }
-END_TEST
 
-START_TEST(both_covers_the_way_back)
+TEST(both_covers_the_way_back)
 {
     struct deed deed = {.from = nodes("1"), .to = nodes("23"), .both = true};
     ck_assert(deed_covers(&deed, 3, 1));
     ck_assert(!deed_covers(&deed, 2, 3));
     ck_assert_uint_eq(covered(&deed), 4);
 }
-END_TEST
 
-START_TEST(a_link_is_covered_once_however_often_it_is_named)
+TEST(a_link_is_covered_once_however_often_it_is_named)
 {
     struct deed deed = {.from = nodes("123"), .to = nodes("123"), .both = true};
     ck_assert(!deed_covers(&deed, 1, 1));
     ck_assert_uint_eq(covered(&deed), 6);
 }
-END_TEST
 
-START_TEST(sides_reach_only_themselves)
+TEST(sides_reach_only_themselves)
 {
     struct raft_set sides[] = {nodes("12"), nodes("345")};
     struct deed deed = {.sides = sides, .side_count = 2, .both = true};
@@ -64,9 +61,8 @@ START_TEST(sides_reach_only_themselves)
     ck_assert(!deed_covers(&deed, 4, 5));
     ck_assert_uint_eq(covered(&deed), 12);
 }
-END_TEST
 
-START_TEST(a_node_in_no_side_keeps_its_links)
+TEST(a_node_in_no_side_keeps_its_links)
 {
     struct raft_set sides[] = {nodes("12"), nodes("45")};
     struct deed deed = {.sides = sides, .side_count = 2, .both = true};
@@ -74,9 +70,8 @@ START_TEST(a_node_in_no_side_keeps_its_links)
     ck_assert(!deed_covers(&deed, 3, 5));
     ck_assert_uint_eq(covered(&deed), 8);
 }
-END_TEST
 
-START_TEST(a_node_in_two_sides_bridges_them)
+TEST(a_node_in_two_sides_bridges_them)
 {
     struct raft_set sides[] = {nodes("123"), nodes("345")};
     struct deed deed = {.sides = sides, .side_count = 2, .both = true};
@@ -85,17 +80,15 @@ START_TEST(a_node_in_two_sides_bridges_them)
     ck_assert(deed_covers(&deed, 1, 4));
     ck_assert_uint_eq(covered(&deed), 8);
 }
-END_TEST
 
-START_TEST(three_sides_are_apart_from_each_other)
+TEST(three_sides_are_apart_from_each_other)
 {
     struct raft_set sides[] = {nodes("1"), nodes("23"), nodes("45")};
     struct deed deed = {.sides = sides, .side_count = 3, .both = true};
     ck_assert_uint_eq(covered(&deed), 16);
 }
-END_TEST
 
-START_TEST(one_way_loses_only_what_the_first_side_sends)
+TEST(one_way_loses_only_what_the_first_side_sends)
 {
     struct raft_set sides[] = {nodes("12"), nodes("3"), nodes("45")};
     struct deed deed = {.sides = sides, .side_count = 3};
@@ -105,9 +98,8 @@ START_TEST(one_way_loses_only_what_the_first_side_sends)
     ck_assert(!deed_covers(&deed, 3, 4));
     ck_assert_uint_eq(covered(&deed), 6);
 }
-END_TEST
 
-START_TEST(a_healed_core_is_no_longer_covered)
+TEST(a_healed_core_is_no_longer_covered)
 {
     struct raft_set sides[] = {nodes("12"), nodes("345")};
     struct deed deed = {.sides = sides, .side_count = 2, .both = true, .healed = nodes("134")};
@@ -116,9 +108,8 @@ START_TEST(a_healed_core_is_no_longer_covered)
     ck_assert(deed_covers(&deed, 2, 3));
     ck_assert_uint_eq(covered(&deed), 8);
 }
-END_TEST
 
-START_TEST(draws_are_told_apart_by_every_id)
+TEST(draws_are_told_apart_by_every_id)
 {
     struct deed deed = {.key = 7}, other = {.key = 8};
     uint64_t draw = deed_draw(&deed, 1, 2, 3);
@@ -127,9 +118,8 @@ START_TEST(draws_are_told_apart_by_every_id)
     ck_assert_uint_ne(draw, deed_draw(&deed, 2, 1, 3));
     ck_assert_uint_ne(draw, deed_draw(&deed, 1, 2, 4));
 }
-END_TEST
 
-START_TEST(draws_for_a_message_depend_on_link_kind_number_and_purpose)
+TEST(draws_for_a_message_depend_on_link_kind_number_and_purpose)
 {
     struct deed deed = {.key = 7};
     struct raft_message message = {.kind = RAFT_MSG_VOTE, .from = 1, .to = 2, .term = 5};
@@ -141,9 +131,8 @@ START_TEST(draws_for_a_message_depend_on_link_kind_number_and_purpose)
     message.kind = RAFT_MSG_APPEND;
     ck_assert_uint_ne(draw, deed_draw_message(&deed, &message, 9, DRAW_CHANCE));
 }
-END_TEST
 
-START_TEST(a_larger_probability_keeps_every_loss)
+TEST(a_larger_probability_keeps_every_loss)
 {
     struct deed deed = {.key = 3};
     uint32_t some = 0, more = 0, all = 0, lost_again = 0;
@@ -161,9 +150,8 @@ START_TEST(a_larger_probability_keeps_every_loss)
     ck_assert(some > 900 && some < 1100);
     ck_assert(more > 9700 && more < 10300);
 }
-END_TEST
 
-START_TEST(every_action_has_its_row_help_and_end)
+TEST(every_action_has_its_row_help_and_end)
 {
     for (size_t i = 0; i < action_count(); i++) {
         const struct action *action = action_at(i);
@@ -177,28 +165,4 @@ START_TEST(every_action_has_its_row_help_and_end)
         }
     }
     ck_assert_ptr_null(action_find("no such action"));
-}
-END_TEST
-
-Suite *suite_deed(void)
-{
-    Suite *suite = suite_create("deed");
-    TCase *links = tcase_create("links");
-    TCase *draws = tcase_create("draws");
-    tcase_add_test(links, a_link_is_covered_in_its_direction);
-    tcase_add_test(links, both_covers_the_way_back);
-    tcase_add_test(links, a_link_is_covered_once_however_often_it_is_named);
-    tcase_add_test(links, sides_reach_only_themselves);
-    tcase_add_test(links, a_node_in_no_side_keeps_its_links);
-    tcase_add_test(links, a_node_in_two_sides_bridges_them);
-    tcase_add_test(links, three_sides_are_apart_from_each_other);
-    tcase_add_test(links, one_way_loses_only_what_the_first_side_sends);
-    tcase_add_test(links, a_healed_core_is_no_longer_covered);
-    tcase_add_test(draws, draws_are_told_apart_by_every_id);
-    tcase_add_test(draws, draws_for_a_message_depend_on_link_kind_number_and_purpose);
-    tcase_add_test(draws, a_larger_probability_keeps_every_loss);
-    tcase_add_test(draws, every_action_has_its_row_help_and_end);
-    suite_add_tcase(suite, links);
-    suite_add_tcase(suite, draws);
-    return suite;
 }

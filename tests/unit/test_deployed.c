@@ -76,7 +76,7 @@ static void close_outcome(struct outcome *outcome)
     text_close(&outcome->scenario);
 }
 
-START_TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
+TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
 {
     static const struct {
         const char *preset, *name, *text, *said;
@@ -101,9 +101,8 @@ START_TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
     ck_assert_uint_eq(wrong, 0);
     close_outcome(&outcome);
 }
-END_TEST
 
-START_TEST(a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic)
+TEST(a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic)
 {
     struct outcome outcome = {0};
     read_text(
@@ -116,9 +115,8 @@ START_TEST(a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic
                                  "{\"name\":\"bills\",\"min_insync_replicas\":3}]"));
     close_outcome(&outcome);
 }
-END_TEST
 
-START_TEST(brokers_that_do_not_rebalance_ignore_the_interval)
+TEST(brokers_that_do_not_rebalance_ignore_the_interval)
 {
     struct outcome outcome = {0};
     read_text("kraft-4.0", "f",
@@ -131,7 +129,6 @@ START_TEST(brokers_that_do_not_rebalance_ignore_the_interval)
     ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"7s\"}"));
     close_outcome(&outcome);
 }
-END_TEST
 
 /* ---- drawn files ---- */
 
@@ -258,7 +255,7 @@ static void save(const struct text *text, struct dice *dice, struct text *bytes)
 
 enum { DRAWS = 60 }; /* of each shape */
 
-START_TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
+TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
 {
     struct text text = {0}, right = {0}, bytes = {0};
     struct outcome outcome = {0};
@@ -278,11 +275,10 @@ START_TEST(a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours)
     text_close(&bytes);
     close_outcome(&outcome);
 }
-END_TEST
 
 /* A slip puts a sign at the beginning or the end of a line. The file has no comments, since a slip
  * may turn one into a setting. */
-START_TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
+TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed)
 {
     static const char signs[] = "\"'\\{}[]()<>|&*:=,- \t";
     struct text text = {0}, right = {0}, slipped = {0};
@@ -314,7 +310,6 @@ START_TEST(after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_mi
     text_close(&slipped);
     close_outcome(&outcome);
 }
-END_TEST
 
 /* ---- size ---- */
 
@@ -333,7 +328,7 @@ static double seconds_for(const char *name, const char *piece, size_t size)
 }
 
 /* 16 times the size would take 256 times as long if time grew with its square. */
-START_TEST(reading_takes_time_in_proportion_to_the_size)
+TEST(reading_takes_time_in_proportion_to_the_size)
 {
     enum { SMALL = 8 << 10 };
     static const char *const files[][2] = {
@@ -346,9 +341,8 @@ START_TEST(reading_takes_time_in_proportion_to_the_size)
         ck_assert_msg(large < 80 * small + 0.05, "%s: %g s, then %g s", files[i][1], small, large);
     }
 }
-END_TEST
 
-START_TEST(aliases_that_multiply_are_refused)
+TEST(aliases_that_multiply_are_refused)
 {
     struct text text = {0};
     struct outcome outcome = {0};
@@ -359,22 +353,4 @@ START_TEST(aliases_that_multiply_are_refused)
     ck_assert(!outcome.read && says(&outcome, "too many aliases"));
     text_close(&text);
     close_outcome(&outcome);
-}
-END_TEST
-
-Suite *suite_deployed(void)
-{
-    Suite *suite = suite_create("deployed");
-    TCase *claims = tcase_create("claims");
-    tcase_set_timeout(claims, 60);
-    tcase_add_test(claims, each_file_is_read_as_its_system_reads_it_or_is_refused);
-    tcase_add_test(claims, a_value_of_one_topic_wins_over_the_brokers_and_reaches_no_other_topic);
-    tcase_add_test(claims, brokers_that_do_not_rebalance_ignore_the_interval);
-    tcase_add_test(claims, a_setting_in_any_syntax_is_read_right_among_comments_and_neighbours);
-    tcase_add_test(claims,
-                   after_a_slip_a_setting_is_read_right_or_named_or_refused_but_never_missed);
-    tcase_add_test(claims, reading_takes_time_in_proportion_to_the_size);
-    tcase_add_test(claims, aliases_that_multiply_are_refused);
-    suite_add_tcase(suite, claims);
-    return suite;
 }

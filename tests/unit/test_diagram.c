@@ -50,7 +50,7 @@ static double farthest(const struct series *series, const struct drawn_samples *
     return most;
 }
 
-START_TEST(a_curve_keeps_its_shape_and_has_few_points)
+TEST(a_curve_keeps_its_shape_and_has_few_points)
 {
     static const size_t counts[] = {1, 2, 7, 1000, MILLION};
     for (size_t i = 0; i < countof(counts); i++) {
@@ -69,15 +69,13 @@ START_TEST(a_curve_keeps_its_shape_and_has_few_points)
         free(items);
     }
 }
-END_TEST
 
-START_TEST(each_unit_of_a_tail_axis_has_nine_tenths_of_what_is_left)
+TEST(each_unit_of_a_tail_axis_has_nine_tenths_of_what_is_left)
 {
     static const double shares[] = {0, .9, .99, .999, .9999};
     for (size_t i = 0; i < countof(shares); i++)
         ck_assert(fabs(tail_place(shares[i]) - (double)i) < 1e-9);
 }
-END_TEST
 
 /* The last point of the line, the second of the two series. */
 static double highest(const struct diagram *diagram)
@@ -89,7 +87,7 @@ static double highest(const struct diagram *diagram)
     return 1 - pow(10, -y);
 }
 
-START_TEST(a_tail_ends_where_the_samples_no_longer_bound_it)
+TEST(a_tail_ends_where_the_samples_no_longer_bound_it)
 {
     static const struct {
         size_t all, unended;
@@ -110,16 +108,4 @@ START_TEST(a_tail_ends_where_the_samples_no_longer_bound_it)
         diagram_close(&diagram);
         free(items);
     }
-}
-END_TEST
-
-Suite *suite_diagram(void)
-{
-    Suite *suite = suite_create("diagram");
-    TCase *each = tcase_create("curves");
-    tcase_add_test(each, a_curve_keeps_its_shape_and_has_few_points);
-    tcase_add_test(each, each_unit_of_a_tail_axis_has_nine_tenths_of_what_is_left);
-    tcase_add_test(each, a_tail_ends_where_the_samples_no_longer_bound_it);
-    suite_add_tcase(suite, each);
-    return suite;
 }

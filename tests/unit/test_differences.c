@@ -15,7 +15,7 @@ static struct scenario of_one_node(struct node_plan nodes[2], const struct optio
     return (struct scenario){.node_count = 1, .nodes = nodes};
 }
 
-START_TEST(a_change_of_any_option_is_a_change_of_settings)
+TEST_EACH(a_change_of_any_option_is_a_change_of_settings, 0, (int)option_count())
 {
     const struct field *field = option_at((size_t)_i);
     struct node_plan nodes[2][2];
@@ -23,15 +23,4 @@ START_TEST(a_change_of_any_option_is_a_change_of_settings)
     struct scenario on = of_one_node(nodes[1], &(struct option_change){field, 1, 1});
     ck_assert(scenarios_have_same_settings(&on, &on));
     ck_assert_msg(!scenarios_have_same_settings(&off, &on), "%s is not compared", field->name);
-}
-END_TEST
-
-Suite *suite_differences(void)
-{
-    Suite *suite = suite_create("differences");
-    TCase *each = tcase_create("differences");
-    tcase_add_loop_test(each, a_change_of_any_option_is_a_change_of_settings, 0,
-                        (int)option_count());
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -92,22 +92,20 @@ static void expect_near(const char *what, double got, double want, double tolera
                   "%s: got %.1f, want %.1f", what, got, want);
 }
 
-START_TEST(zero_is_the_constant_0)
+TEST(zero_is_the_constant_0)
 {
     struct distribution nothing = {0};
     ck_assert_uint_eq(distribution_sample(&nothing, UINT64_MAX), 0);
     ck_assert_uint_eq(distribution_high(&nothing), 0);
 }
-END_TEST
 
-START_TEST(means_are_those_of_the_closed_forms)
+TEST_EACH(means_are_those_of_the_closed_forms, 0, countof(laws))
 {
     struct distribution distribution = made(&laws[_i]);
     expect_near(laws[_i].name, mean_of(&distribution), laws[_i].mean, 0.003);
 }
-END_TEST
 
-START_TEST(quantiles_are_those_of_the_closed_forms)
+TEST_EACH(quantiles_are_those_of_the_closed_forms, 0, countof(laws))
 {
     const struct law *law = &laws[_i];
     struct distribution distribution = made(law);
@@ -118,17 +116,15 @@ START_TEST(quantiles_are_those_of_the_closed_forms)
     expect_near(law->name, (double)distribution_sample(&distribution, 99 * percent), law->p99,
                 1e-4);
 }
-END_TEST
 
-START_TEST(a_million_samples_are_the_same_on_every_machine)
+TEST_EACH(a_million_samples_are_the_same_on_every_machine, 0, countof(laws))
 {
     struct distribution distribution = made(&laws[_i]);
     uint64_t hash = hash_of(&distribution);
     ck_assert_msg(hash == laws[_i].hash, "%s: 0x%016llx", laws[_i].name, (unsigned long long)hash);
 }
-END_TEST
 
-START_TEST(a_million_samples_of_mixed_and_measured_times_are_the_same_on_every_machine)
+TEST(a_million_samples_of_mixed_and_measured_times_are_the_same_on_every_machine)
 {
     struct distribution mixture = made_mixture(), empirical = made_empirical();
     uint64_t mixed = hash_of(&mixture), measured = hash_of(&empirical);
@@ -138,7 +134,6 @@ START_TEST(a_million_samples_of_mixed_and_measured_times_are_the_same_on_every_m
     ck_assert_msg(measured == 0xa2dc22353078e69f, "empirical: 0x%016llx",
                   (unsigned long long)measured);
 }
-END_TEST
 
 /* Never less for larger bits: at distances from 1 to 2^63, around every kind of bits. */
 static void expect_monotone(const struct distribution *distribution, uint64_t seed)
@@ -159,7 +154,7 @@ static bool falls_at(const struct distribution *distribution, uint64_t bits)
     return distribution_sample(distribution, bits) > distribution_sample(distribution, bits + 1);
 }
 
-START_TEST(larger_bits_never_give_less)
+TEST_EACH(larger_bits_never_give_less, 0, countof(laws))
 {
     struct law law = laws[_i];
     struct distribution distribution = made(&law);
@@ -170,10 +165,9 @@ START_TEST(larger_bits_never_give_less)
     distribution = made(&law);
     expect_monotone(&distribution, 4);
 }
-END_TEST
 
 /* Where segments of the tables meet, one bit apart, from either end. */
-START_TEST(neighbouring_bits_never_go_back)
+TEST_EACH(neighbouring_bits_never_go_back, 0, countof(laws))
 {
     struct distribution distribution = made(&laws[_i]);
     uint64_t falls = 0;
@@ -183,9 +177,8 @@ START_TEST(neighbouring_bits_never_go_back)
                 falls += falls_at(&distribution, bits) + falls_at(&distribution, ~bits - 1);
     ck_assert_uint_eq(falls, 0);
 }
-END_TEST
 
-START_TEST(samples_stay_between_the_bounds)
+TEST_EACH(samples_stay_between_the_bounds, 0, countof(laws))
 {
     struct distribution distribution = made(&laws[_i]);
     uint64_t min = distribution_min(&distribution), over = 0, under = 0;
@@ -198,9 +191,8 @@ START_TEST(samples_stay_between_the_bounds)
     ck_assert_uint_eq(under, 0);
     ck_assert_uint_le(over, DRAWS / 10000 * 2);
 }
-END_TEST
 
-START_TEST(no_sample_is_later_than_time_can_be)
+TEST_EACH(no_sample_is_later_than_time_can_be, 0, countof(laws))
 {
     struct law law = laws[_i];
     law.a = NS_MAX;
@@ -210,9 +202,8 @@ START_TEST(no_sample_is_later_than_time_can_be)
     ck_assert_uint_le(distribution_sample(&distribution, UINT64_MAX), NS_MAX);
     ck_assert_uint_le(distribution_sample(&distribution, UINT64_C(1) << 63), NS_MAX);
 }
-END_TEST
 
-START_TEST(a_normal_time_is_above_0)
+TEST(a_normal_time_is_above_0)
 {
     struct error error;
     struct distribution half = {.kind = DISTRIBUTION_NORMAL, .a = 0, .b = 1000};
@@ -220,9 +211,8 @@ START_TEST(a_normal_time_is_above_0)
     ck_assert_uint_eq(distribution_sample(&half, 0), 1);
     expect_near("half normal", mean_of(&half), 1000 * 0.79788, 0.003);
 }
-END_TEST
 
-START_TEST(a_mixture_gives_each_part_its_share)
+TEST(a_mixture_gives_each_part_its_share)
 {
     struct distribution mixture = made_mixture();
     uint64_t fast = 0;
@@ -234,9 +224,8 @@ START_TEST(a_mixture_gives_each_part_its_share)
     expect_near("high", (double)distribution_high(&mixture), 5e7 * 9.21034, 0.001);
     distribution_close(&mixture);
 }
-END_TEST
 
-START_TEST(the_median_of_a_mixture_halves_its_samples)
+TEST(the_median_of_a_mixture_halves_its_samples)
 {
     struct distribution mixture = made_mixture();
     uint64_t median = distribution_median(&mixture), below = 0;
@@ -245,9 +234,8 @@ START_TEST(the_median_of_a_mixture_halves_its_samples)
     expect_near("below", (double)below, DRAWS / 2, 0.005);
     distribution_close(&mixture);
 }
-END_TEST
 
-START_TEST(measured_times_are_sorted_and_joined_by_lines)
+TEST(measured_times_are_sorted_and_joined_by_lines)
 {
     struct distribution empirical = made_empirical();
     ck_assert_uint_eq(distribution_sample(&empirical, 0), 1000);
@@ -257,7 +245,6 @@ START_TEST(measured_times_are_sorted_and_joined_by_lines)
     expect_monotone(&empirical, 6);
     distribution_close(&empirical);
 }
-END_TEST
 
 static const struct nonsense {
     struct distribution distribution;
@@ -275,16 +262,15 @@ static const struct nonsense {
     {{.kind = DISTRIBUTION_EMPIRICAL}, "at least one sample"},
 };
 
-START_TEST(nonsense_is_refused_in_words)
+TEST_EACH(nonsense_is_refused_in_words, 0, countof(nonsense))
 {
     struct error error = {0};
     struct distribution distribution = nonsense[_i].distribution;
     ck_assert(!distribution_prepare(&distribution, &error));
     ck_assert_ptr_nonnull(strstr(error.text, nonsense[_i].why));
 }
-END_TEST
 
-START_TEST(a_part_without_weight_is_refused)
+TEST(a_part_without_weight_is_refused)
 {
     struct error error;
     struct distribution mixture = {.kind = DISTRIBUTION_MIXTURE, .count = 1};
@@ -297,34 +283,4 @@ START_TEST(a_part_without_weight_is_refused)
     ck_assert(distribution_prepare(&mixture, &error));
     ck_assert_uint_eq(distribution_sample(&mixture, UINT64_MAX), 0);
     distribution_close(&mixture);
-}
-END_TEST
-
-Suite *suite_distribution(void)
-{
-    Suite *suite = suite_create("distribution");
-    TCase *each = tcase_create("each law");
-    TCase *rest = tcase_create("the rest");
-    const int count = (int)countof(laws);
-    tcase_set_timeout(each, 60);
-    tcase_add_loop_test(each, means_are_those_of_the_closed_forms, 0, count);
-    tcase_add_loop_test(each, quantiles_are_those_of_the_closed_forms, 0, count);
-    tcase_add_loop_test(each, a_million_samples_are_the_same_on_every_machine, 0, count);
-    tcase_add_loop_test(each, larger_bits_never_give_less, 0, count);
-    tcase_add_loop_test(each, neighbouring_bits_never_go_back, 0, count);
-    tcase_add_loop_test(each, samples_stay_between_the_bounds, 0, count);
-    tcase_add_loop_test(each, no_sample_is_later_than_time_can_be, 0, count);
-    tcase_set_timeout(rest, 60);
-    tcase_add_test(rest, zero_is_the_constant_0);
-    tcase_add_test(rest,
-                   a_million_samples_of_mixed_and_measured_times_are_the_same_on_every_machine);
-    tcase_add_test(rest, a_normal_time_is_above_0);
-    tcase_add_test(rest, a_mixture_gives_each_part_its_share);
-    tcase_add_test(rest, the_median_of_a_mixture_halves_its_samples);
-    tcase_add_test(rest, measured_times_are_sorted_and_joined_by_lines);
-    tcase_add_loop_test(rest, nonsense_is_refused_in_words, 0, (int)countof(nonsense));
-    tcase_add_test(rest, a_part_without_weight_is_refused);
-    suite_add_tcase(suite, each);
-    suite_add_tcase(suite, rest);
-    return suite;
 }

@@ -29,7 +29,7 @@ static void add_table(struct doc *doc, const char *node)
     doc_cell(doc, "crash");
 }
 
-START_TEST(text_aligns_characters_and_puts_intervals_below)
+TEST(text_aligns_characters_and_puts_intervals_below)
 {
     struct doc doc = {.columns = 80};
     add_table(&doc, "\xc3\xa9");
@@ -38,9 +38,8 @@ START_TEST(text_aligns_characters_and_puts_intervals_below)
                  "  \xc3\xa9         12  crash\n"
                  "       [9, 15]\n");
 }
-END_TEST
 
-START_TEST(a_narrow_page_omits_hidden_columns_and_intervals)
+TEST(a_narrow_page_omits_hidden_columns_and_intervals)
 {
     struct doc doc = {.columns = 60};
     add_table(&doc, "n1");
@@ -48,9 +47,8 @@ START_TEST(a_narrow_page_omits_hidden_columns_and_intervals)
                  "  node      ms\n"
                  "  n1        12\n");
 }
-END_TEST
 
-START_TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
+TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
 {
     struct doc doc = {.columns = 80};
     add_table(&doc, "ten-letter");
@@ -59,9 +57,8 @@ START_TEST(a_wide_cell_moves_only_the_cells_that_it_would_touch)
                  "  ten-letter 12 crash\n"
                  "        [9, 15]\n");
 }
-END_TEST
 
-START_TEST(markdown_escapes_cells)
+TEST(markdown_escapes_cells)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
     add_table(&doc, "[a]|b");
@@ -70,9 +67,8 @@ START_TEST(markdown_escapes_cells)
                  "|---|---|---|\n"
                  "| &#91;a&#93;&#124;b | 12 [9, 15]| crash |\n");
 }
-END_TEST
 
-START_TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
+TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
 {
     struct doc doc = {.format = DOC_HTML};
     add_table(&doc, "<b>");
@@ -84,9 +80,8 @@ START_TEST(html_escapes_cells_and_closes_the_table_before_a_paragraph)
                  "<td class=\"words\">crash</td></tr>\n</tbody></table></div>\n"
                  "<p>a &amp; b</p>\n");
 }
-END_TEST
 
-START_TEST(empty_tables_paragraphs_and_commands_leave_nothing)
+TEST(empty_tables_paragraphs_and_commands_leave_nothing)
 {
     for (enum doc_format format = DOC_TEXT; format <= DOC_HTML; format++) {
         struct doc doc = {.format = format, .columns = 80};
@@ -96,9 +91,8 @@ START_TEST(empty_tables_paragraphs_and_commands_leave_nothing)
         expect(&doc, "");
     }
 }
-END_TEST
 
-START_TEST(colours_take_no_room_in_a_wrapped_paragraph)
+TEST(colours_take_no_room_in_a_wrapped_paragraph)
 {
     struct doc doc = {.columns = 12, .colour = true};
     doc_heading(&doc, "WHY");
@@ -106,9 +100,8 @@ START_TEST(colours_take_no_room_in_a_wrapped_paragraph)
     expect(&doc, "\n\033[1mWHY\033[0m  one two\n"
                  "     three\n");
 }
-END_TEST
 
-START_TEST(an_item_is_never_split)
+TEST(an_item_is_never_split)
 {
     struct doc doc = {.columns = 14};
     doc_item(&doc, 2, 3, "a 1");
@@ -116,21 +109,4 @@ START_TEST(an_item_is_never_split)
     doc_item(&doc, 2, 1, "c 3");
     expect(&doc, "  a 1   b 2\n"
                  "  c 3");
-}
-END_TEST
-
-Suite *suite_document(void)
-{
-    Suite *suite = suite_create("document");
-    TCase *tests = tcase_create("document");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, text_aligns_characters_and_puts_intervals_below);
-    tcase_add_test(tests, a_narrow_page_omits_hidden_columns_and_intervals);
-    tcase_add_test(tests, a_wide_cell_moves_only_the_cells_that_it_would_touch);
-    tcase_add_test(tests, markdown_escapes_cells);
-    tcase_add_test(tests, html_escapes_cells_and_closes_the_table_before_a_paragraph);
-    tcase_add_test(tests, empty_tables_paragraphs_and_commands_leave_nothing);
-    tcase_add_test(tests, colours_take_no_room_in_a_wrapped_paragraph);
-    tcase_add_test(tests, an_item_is_never_split);
-    return suite;
 }

@@ -96,7 +96,7 @@ static void see_beginning(const struct cluster_state *cluster, bool seen[SIGN_CO
     see_messages(deed, seen);
 }
 
-START_TEST(an_action_declares_the_effects_that_it_has_and_no_others)
+TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)action_count())
 {
     const struct action *action = action_at((size_t)_i);
     struct text plan = {0};
@@ -136,10 +136,9 @@ START_TEST(an_action_declares_the_effects_that_it_has_and_no_others)
     text_close(&plan);
     rig_close(&rig);
 }
-END_TEST
 
 /* Without a cause, an outage that the action brings about would be told as unplanned. */
-START_TEST(an_action_that_can_take_a_leader_away_names_its_cause)
+TEST_EACH(an_action_that_can_take_a_leader_away_names_its_cause, 0, (int)action_count())
 {
     static const struct {
         uint64_t effects;
@@ -163,10 +162,9 @@ START_TEST(an_action_that_can_take_a_leader_away_names_its_cause)
     ck_assert_msg(!causes || causes >> action->cause & 1, "%s has the cause \"%s\"", action->name,
                   cause_name(action->cause));
 }
-END_TEST
 
 /* Without the trait, an election that the action causes would not count as unnecessary. */
-START_TEST(an_action_that_only_delays_is_in_the_background)
+TEST_EACH(an_action_that_only_delays_is_in_the_background, 0, (int)action_count())
 {
     const uint64_t passing = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES |
                              EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) | EFFECT(REORDERS) |
@@ -175,27 +173,24 @@ START_TEST(an_action_that_only_delays_is_in_the_background)
     ck_assert_msg(action_does(action, ~passing) || action->traits & ACTION_BACKGROUND,
                   "%s lacks ACTION_BACKGROUND", action->name);
 }
-END_TEST
 
 /* Without `ends_by`, it would be over at once for all who ask, and still act. */
-START_TEST(a_lasting_fault_says_how_it_ends)
+TEST_EACH(a_lasting_fault_says_how_it_ends, 0, (int)action_count())
 {
     const struct action *action = action_at((size_t)_i);
     ck_assert_msg(!action_is_lasting_fault(action) || action->ends_by, "%s lacks ends_by",
                   action->name);
 }
-END_TEST
 
-START_TEST(a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting)
+TEST(a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting)
 {
     const struct action of_writes = {.on_write = action_find("disk-slow")->on_write};
     const struct action of_steps = {.on_step = action_find("slow")->on_step};
     ck_assert(deed_is_lasting(&(struct deed){.action = &of_writes}));
     ck_assert(deed_is_lasting(&(struct deed){.action = &of_steps}));
 }
-END_TEST
 
-START_TEST(an_action_has_an_example_with_all_the_parameters_that_it_requires)
+TEST_EACH(an_action_has_an_example_with_all_the_parameters_that_it_requires, 0, (int)action_count())
 {
     const struct action *action = action_at((size_t)_i);
     cJSON *example = cJSON_Parse(action->example);
@@ -206,23 +201,4 @@ START_TEST(an_action_has_an_example_with_all_the_parameters_that_it_requires)
         ck_assert(field_find(action->fields, key->string) ||
                   (action->ends_by && strcmp(key->string, "for") == 0));
     cJSON_Delete(example);
-}
-END_TEST
-
-Suite *suite_effects(void)
-{
-    Suite *suite = suite_create("effects");
-    TCase *each = tcase_create("each action");
-    tcase_add_loop_test(each, an_action_declares_the_effects_that_it_has_and_no_others, 0,
-                        (int)action_count());
-    tcase_add_loop_test(each, an_action_that_can_take_a_leader_away_names_its_cause, 0,
-                        (int)action_count());
-    tcase_add_loop_test(each, an_action_that_only_delays_is_in_the_background, 0,
-                        (int)action_count());
-    tcase_add_loop_test(each, a_lasting_fault_says_how_it_ends, 0, (int)action_count());
-    tcase_add_loop_test(each, an_action_has_an_example_with_all_the_parameters_that_it_requires, 0,
-                        (int)action_count());
-    tcase_add_test(each, a_fault_that_only_changes_writes_or_steps_is_shown_as_lasting);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -41,7 +41,7 @@ static const struct {
     {"another leader epoch", 1, 1, 1, 1, "10000 isr refused (isr shrinks) p0 n1\n"},
 };
 
-START_TEST(an_isr_is_changed_only_as_its_leader_may)
+TEST_EACH(an_isr_is_changed_only_as_its_leader_may, 0, countof(asked))
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
     desk_live_to(desk, N1 | N2, 10000);
@@ -55,9 +55,8 @@ START_TEST(an_isr_is_changed_only_as_its_leader_may)
     ck_assert_msg(strcmp(story, asked[_i].story) == 0, "%s: %s", asked[_i].what, story);
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(a_follower_that_has_caught_up_comes_back_without_a_leader_epoch)
+TEST(a_follower_that_has_caught_up_comes_back_without_a_leader_epoch)
 {
     struct desk *desk = desk_in_office("fixed", 3, 1);
     desk_ask_isr(desk, 0, 1);
@@ -67,20 +66,18 @@ START_TEST(a_follower_that_has_caught_up_comes_back_without_a_leader_epoch)
     ck_assert_str_eq(desk_partition(desk, 0), "n1 isr 13 epochs 0/2");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(who_is_not_the_controller_changes_no_isr)
+TEST(who_is_not_the_controller_changes_no_isr)
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
     desk_role(desk, 2);
     desk_ask_isr(desk, 0, 1);
     desk_ends(desk, "0 isr refused (isr shrinks) p0 n1\n");
 }
-END_TEST
 
 /* ---- preferred, unclean, eligible ---- */
 
-START_TEST(preferred_leaders_come_back_every_300_s_in_kraft_and_never_in_fixed)
+TEST_EACH(preferred_leaders_come_back_every_300_s_in_kraft_and_never_in_fixed, 0, 2)
 {
     static const char *const stories[] = {"300000 change (preferred); p0 n1! isr 123\n", ""};
     struct desk *desk = desk_in_office(_i ? "fixed" : "kraft", 3, 1);
@@ -91,9 +88,8 @@ START_TEST(preferred_leaders_come_back_every_300_s_in_kraft_and_never_in_fixed)
     desk_live_to(desk, N1 | N2 | N3, 1000000);
     desk_ends(desk, stories[_i]);
 }
-END_TEST
 
-START_TEST(a_preferred_leader_out_of_the_isr_does_not_come_back)
+TEST(a_preferred_leader_out_of_the_isr_does_not_come_back)
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
     desk_live_to(desk, N2 | N3, 10000);
@@ -102,9 +98,8 @@ START_TEST(a_preferred_leader_out_of_the_isr_does_not_come_back)
     desk_live_to(desk, N1 | N2 | N3, 700000);
     desk_ends(desk, "");
 }
-END_TEST
 
-START_TEST(preferred_leaders_come_back_1000_at_a_time)
+TEST(preferred_leaders_come_back_1000_at_a_time)
 {
     struct desk *desk = desk_in_office("kraft", 3, 3600); /* a third is led by each */
     desk_live_to(desk, N2 | N3, 10000);
@@ -124,7 +119,6 @@ START_TEST(preferred_leaders_come_back_1000_at_a_time)
         ck_assert_uint_eq(desk->metadata.partitions[p].leader, p % 3 + 1);
     desk_free(desk);
 }
-END_TEST
 
 static const struct {
     bool unclean;
@@ -138,7 +132,7 @@ static const struct {
      "n2 isr 2 epochs 1/2 recovering"},
 };
 
-START_TEST(a_replica_out_of_sync_leads_only_where_that_is_allowed)
+TEST_EACH(a_replica_out_of_sync_leads_only_where_that_is_allowed, 0, countof(losses))
 {
     struct desk *desk = with("kraft", losses[_i].unclean, false);
     desk_ask_isr(desk, 0, 1);
@@ -148,9 +142,8 @@ START_TEST(a_replica_out_of_sync_leads_only_where_that_is_allowed)
     ck_assert_str_eq(desk_partition(desk, 0), losses[_i].partition);
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(a_leader_elected_uncleanly_has_recovered_when_it_asks_for_an_isr)
+TEST(a_leader_elected_uncleanly_has_recovered_when_it_asks_for_an_isr)
 {
     struct desk *desk = with("kraft", true, false);
     desk_ask_isr(desk, 0, 1);
@@ -159,9 +152,8 @@ START_TEST(a_leader_elected_uncleanly_has_recovered_when_it_asks_for_an_isr)
     ck_assert_str_eq(desk_partition(desk, 0), "n2 isr 23 epochs 1/3");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(who_comes_back_leads_uncleanly_what_nobody_leads)
+TEST(who_comes_back_leads_uncleanly_what_nobody_leads)
 {
     struct desk *desk = with("kraft", true, false);
     desk_ask_isr(desk, 0, 1);
@@ -171,9 +163,8 @@ START_TEST(who_comes_back_leads_uncleanly_what_nobody_leads)
     desk_join(desk, 1, 1);
     desk_ends(desk, "10000 unfence (broker back) n1\n10000 change (unclean); p0 n1!~ isr 1\n");
 }
-END_TEST
 
-START_TEST(with_elr_who_left_a_thin_isr_may_lead_again_and_the_isr_may_empty)
+TEST(with_elr_who_left_a_thin_isr_may_lead_again_and_the_isr_may_empty)
 {
     struct desk *desk = with("kraft", false, true); /* min_insync 2 */
     desk_ask_isr(desk, 0, 3);
@@ -191,9 +182,8 @@ START_TEST(with_elr_who_left_a_thin_isr_may_lead_again_and_the_isr_may_empty)
     ck_assert_str_eq(desk_partition(desk, 0), "n1 isr 12 epochs 3/6");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(with_elr_who_starts_anew_is_eligible_no_more)
+TEST(with_elr_who_starts_anew_is_eligible_no_more)
 {
     struct desk *desk = with("kraft", false, true);
     desk_ask_isr(desk, 0, 1);
@@ -205,9 +195,8 @@ START_TEST(with_elr_who_starts_anew_is_eligible_no_more)
                                        "10000 register (registered) n2\n");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(with_elr_who_had_closed_its_logs_stays_eligible)
+TEST(with_elr_who_had_closed_its_logs_stays_eligible)
 {
     struct desk *desk = with("kraft", false, true);
     desk_ask_isr(desk, 0, 1);
@@ -217,9 +206,8 @@ START_TEST(with_elr_who_had_closed_its_logs_stays_eligible)
                         .kind = ELECTOR_HEARTBEAT, .broker = 2, .incarnation = 2, .clean = true});
     desk_ends(desk, "10000 register (registered) n2\n");
 }
-END_TEST
 
-START_TEST(a_person_may_demand_the_preferred_leader_at_the_controller)
+TEST(a_person_may_demand_the_preferred_leader_at_the_controller)
 {
     struct desk *desk = desk_in_office("fixed", 3, 1);
     desk_live_to(desk, N2 | N3, 4000);
@@ -233,9 +221,8 @@ START_TEST(a_person_may_demand_the_preferred_leader_at_the_controller)
     desk_ends(desk,
               "4000 change (manual); p0 n1! isr 123\n4000 not the raft leader (manual) p0 n0\n");
 }
-END_TEST
 
-START_TEST(an_operator_may_elect_uncleanly_what_nobody_leads_whatever_the_topic_says)
+TEST(an_operator_may_elect_uncleanly_what_nobody_leads_whatever_the_topic_says)
 {
     struct desk *desk = with("kraft", false, false);
     desk_ask_isr(desk, 0, 1);
@@ -244,9 +231,8 @@ START_TEST(an_operator_may_elect_uncleanly_what_nobody_leads_whatever_the_topic_
     desk_elect(desk, 0);
     desk_ends(desk, "10000 change (forced); p0 n2!~ isr 2\n");
 }
-END_TEST
 
-START_TEST(with_nobody_in_sync_or_eligible_the_last_leader_leads_again)
+TEST(with_nobody_in_sync_or_eligible_the_last_leader_leads_again)
 {
     struct desk *desk = with("kraft", false, true);
     desk_live_to(desk, N2, 10000);
@@ -262,9 +248,8 @@ START_TEST(with_nobody_in_sync_or_eligible_the_last_leader_leads_again)
     ck_assert_str_eq(desk_partition(desk, 0), "n2 isr 2 epochs 3/6 recovering");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(a_broker_that_was_told_to_stop_gives_up_its_partitions_and_is_not_let_in_again)
+TEST(a_broker_that_was_told_to_stop_gives_up_its_partitions_and_is_not_let_in_again)
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
     struct elector_input leaves = {
@@ -277,7 +262,6 @@ START_TEST(a_broker_that_was_told_to_stop_gives_up_its_partitions_and_is_not_let
     desk_beat(desk, 1, 2);
     desk_ends(desk, "0 register (registered) n1\n0 unfence (broker back) n1\n");
 }
-END_TEST
 
 /* ---- reassignments ---- */
 
@@ -301,7 +285,7 @@ static void reassign(struct desk *desk, uint8_t number)
     desk_tell(desk, (struct elector_input){.kind = ELECTOR_REASSIGN, .reassignment = number});
 }
 
-START_TEST(replicas_move_once_the_new_ones_are_in_sync)
+TEST(replicas_move_once_the_new_ones_are_in_sync)
 {
     struct desk *desk = with_reassignments();
     reassign(desk, 1);
@@ -313,9 +297,8 @@ START_TEST(replicas_move_once_the_new_ones_are_in_sync)
     ck_assert_str_eq(desk_partition(desk, 0), "n3 isr 23 epochs 1/2");
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(fewer_replicas_need_no_new_one_and_begin_a_leader_epoch)
+TEST(fewer_replicas_need_no_new_one_and_begin_a_leader_epoch)
 {
     struct desk *desk = with_reassignments();
     reassign(desk, 2);
@@ -323,9 +306,8 @@ START_TEST(fewer_replicas_need_no_new_one_and_begin_a_leader_epoch)
     ck_assert_uint_eq(desk->metadata.partitions[0].replicas, 2);
     desk_free(desk);
 }
-END_TEST
 
-START_TEST(a_reassignment_replaces_the_one_in_progress)
+TEST(a_reassignment_replaces_the_one_in_progress)
 {
     struct desk *desk = with_reassignments();
     reassign(desk, 1);
@@ -334,11 +316,10 @@ START_TEST(a_reassignment_replaces_the_one_in_progress)
                                        "0 change (reassigned); p0 n2! isr 2\n");
     desk_free(desk);
 }
-END_TEST
 
 /* ---- requests of an operator ---- */
 
-START_TEST(an_election_of_the_preferred_leader_is_never_unclean)
+TEST(an_election_of_the_preferred_leader_is_never_unclean)
 {
     struct desk *desk = desk_in_office("kraft", 3, 1);
     desk_ask_isr(desk, 0, 1);
@@ -350,37 +331,4 @@ START_TEST(an_election_of_the_preferred_leader_is_never_unclean)
     ck_assert_str_eq(desk_story(desk), "10000 change (forced); p0 n2!~ isr 2\n");
     desk_tell(desk, (struct elector_input){.kind = ELECTOR_ELECT, .unclean = true});
     desk_ends(desk, "");
-}
-END_TEST
-
-Suite *suite_elector_choice(void)
-{
-    Suite *suite = suite_create("elector_choice");
-    TCase *tests = tcase_create("elector_choice");
-    tcase_add_loop_test(tests, an_isr_is_changed_only_as_its_leader_may, 0, countof(asked));
-    tcase_add_test(tests, a_follower_that_has_caught_up_comes_back_without_a_leader_epoch);
-    tcase_add_test(tests, who_is_not_the_controller_changes_no_isr);
-    tcase_add_loop_test(tests, preferred_leaders_come_back_every_300_s_in_kraft_and_never_in_fixed,
-                        0, 2);
-    tcase_add_test(tests, a_preferred_leader_out_of_the_isr_does_not_come_back);
-    tcase_add_test(tests, preferred_leaders_come_back_1000_at_a_time);
-    tcase_add_loop_test(tests, a_replica_out_of_sync_leads_only_where_that_is_allowed, 0,
-                        countof(losses));
-    tcase_add_test(tests, a_leader_elected_uncleanly_has_recovered_when_it_asks_for_an_isr);
-    tcase_add_test(tests, who_comes_back_leads_uncleanly_what_nobody_leads);
-    tcase_add_test(tests, with_elr_who_left_a_thin_isr_may_lead_again_and_the_isr_may_empty);
-    tcase_add_test(tests, with_elr_who_starts_anew_is_eligible_no_more);
-    tcase_add_test(tests, with_elr_who_had_closed_its_logs_stays_eligible);
-    tcase_add_test(tests, a_person_may_demand_the_preferred_leader_at_the_controller);
-    tcase_add_test(tests,
-                   an_operator_may_elect_uncleanly_what_nobody_leads_whatever_the_topic_says);
-    tcase_add_test(tests, with_nobody_in_sync_or_eligible_the_last_leader_leads_again);
-    tcase_add_test(tests,
-                   a_broker_that_was_told_to_stop_gives_up_its_partitions_and_is_not_let_in_again);
-    tcase_add_test(tests, replicas_move_once_the_new_ones_are_in_sync);
-    tcase_add_test(tests, fewer_replicas_need_no_new_one_and_begin_a_leader_epoch);
-    tcase_add_test(tests, a_reassignment_replaces_the_one_in_progress);
-    tcase_add_test(tests, an_election_of_the_preferred_leader_is_never_unclean);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

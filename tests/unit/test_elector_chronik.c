@@ -35,15 +35,14 @@ static const struct {
      "0 isr (initial) p1 isr 231\n"},
 };
 
-START_TEST(new_partitions_are_assigned_led_and_in_sync_by_three_writes_each)
+TEST_EACH(new_partitions_are_assigned_led_and_in_sync_by_three_writes_each, 0, countof(first))
 {
     struct desk *desk = desk_begun(first[_i].rules, 3, 2);
     desk_role(desk, 1);
     desk_ends(desk, first[_i].story);
 }
-END_TEST
 
-START_TEST(a_follower_of_2_2_0_tries_too_and_one_of_2_2_3_does_not)
+TEST(a_follower_of_2_2_0_tries_too_and_one_of_2_2_3_does_not)
 {
     struct desk *desk = desk_begun("chronik-2.2.0", 3, 1);
     desk_role(desk, 2);
@@ -52,9 +51,8 @@ START_TEST(a_follower_of_2_2_0_tries_too_and_one_of_2_2_3_does_not)
     desk_role(desk, 2);
     desk_ends(desk, "");
 }
-END_TEST
 
-START_TEST(a_new_raft_leader_looks_for_new_partitions_once)
+TEST(a_new_raft_leader_looks_for_new_partitions_once)
 {
     struct desk *desk = following("chronik-2.2.3", 1);
     desk_role(desk, 1);
@@ -67,10 +65,9 @@ START_TEST(a_new_raft_leader_looks_for_new_partitions_once)
     desk_ends(desk,
               "0 assign (initial) p0\n0 leader (initial) p0 n1\n0 isr (initial) p0 isr 123\n");
 }
-END_TEST
 
 /* What earlier leaders wrote is applied before anything counts as new; no longer than a second. */
-START_TEST(a_raft_leader_that_lags_behind_its_log_waits_before_it_calls_a_partition_new)
+TEST(a_raft_leader_that_lags_behind_its_log_waits_before_it_calls_a_partition_new)
 {
     struct desk *desk = desk_begun("chronik-2.2.3", 3, 1);
     desk_tell(desk, (struct elector_input){
@@ -83,9 +80,8 @@ START_TEST(a_raft_leader_that_lags_behind_its_log_waits_before_it_calls_a_partit
     desk_ends(desk, "1000 assign (initial) p0\n1000 leader (initial) p0 n1\n"
                     "1000 isr (initial) p0 isr 123\n");
 }
-END_TEST
 
-START_TEST(at_start_new_partitions_are_proposed_once_before_there_is_a_leader)
+TEST(at_start_new_partitions_are_proposed_once_before_there_is_a_leader)
 {
     struct desk *desk = desk_new("chronik-2.2.3", 3, 1);
     desk->options.at_start = true;
@@ -99,11 +95,10 @@ START_TEST(at_start_new_partitions_are_proposed_once_before_there_is_a_leader)
     desk_run_to(desk, 60000);
     desk_ends(desk, "");
 }
-END_TEST
 
 /* ---- polling ---- */
 
-START_TEST(a_healthy_partition_is_re_elected_at_the_first_check_and_then_every_12_s)
+TEST(a_healthy_partition_is_re_elected_at_the_first_check_and_then_every_12_s)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_run_to(desk, 40000);
@@ -112,9 +107,8 @@ START_TEST(a_healthy_partition_is_re_elected_at_the_first_check_and_then_every_1
                     "27000 leader (heartbeat late) p0 n1\n"
                     "39000 leader (heartbeat late) p0 n1\n");
 }
-END_TEST
 
-START_TEST(a_partition_led_by_another_broker_is_never_heard_of)
+TEST(a_partition_led_by_another_broker_is_never_heard_of)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 2);
     desk_command(desk,
@@ -125,9 +119,8 @@ START_TEST(a_partition_led_by_another_broker_is_never_heard_of)
     }
     desk_ends(desk, "3000 leader (no record) p1 n2\n15000 leader (heartbeat late) p1 n2\n");
 }
-END_TEST
 
-START_TEST(a_dead_first_of_the_isr_is_elected_for_ever)
+TEST(a_dead_first_of_the_isr_is_elected_for_ever)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_command(desk, (struct metadata_command){.kind = METADATA_LEADER, .leader = 3});
@@ -135,9 +128,8 @@ START_TEST(a_dead_first_of_the_isr_is_elected_for_ever)
     desk_run_to(desk, 16000); /* node 2 says nothing, ever */
     desk_ends(desk, "3000 leader (no record) p0 n2\n15000 leader (heartbeat late) p0 n2\n");
 }
-END_TEST
 
-START_TEST(a_new_raft_leader_elects_within_3_s_what_it_never_heard_of)
+TEST(a_new_raft_leader_elects_within_3_s_what_it_never_heard_of)
 {
     struct desk *desk = following("chronik-2.2.3", 1);
     desk_run_to(desk, 100000);
@@ -147,14 +139,13 @@ START_TEST(a_new_raft_leader_elects_within_3_s_what_it_never_heard_of)
     desk_run_to(desk, 103000);
     desk_ends(desk, "102000 leader (no record) p0 n1\n");
 }
-END_TEST
 
 /* Checks are at 3, 6, 9 ... s; late is what is older than 10 s, not what is as old. */
 static const struct {
     uint64_t produced_ms, elected_ms;
 } late[] = {{1999, 12000}, {2000, 15000}, {2001, 15000}, {4999, 15000}, {5000, 18000}};
 
-START_TEST(silence_is_noticed_10_to_13_s_after_the_last_produce)
+TEST_EACH(silence_is_noticed_10_to_13_s_after_the_last_produce, 0, countof(late))
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     char story[64];
@@ -167,9 +158,8 @@ START_TEST(silence_is_noticed_10_to_13_s_after_the_last_produce)
              (unsigned long long)late[_i].elected_ms);
     desk_ends(desk, story);
 }
-END_TEST
 
-START_TEST(the_preferred_raft_leader_loses_an_idle_partition_to_the_first_of_the_isr)
+TEST(the_preferred_raft_leader_loses_an_idle_partition_to_the_first_of_the_isr)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 2); /* p1: leader 1, replicas 2 3 1 */
     desk_run_to(desk, 2000);
@@ -181,9 +171,8 @@ START_TEST(the_preferred_raft_leader_loses_an_idle_partition_to_the_first_of_the
     desk_run_to(desk, 15000);
     desk_ends(desk, "15000 leader (heartbeat late) p0 n1\n15000 leader (heartbeat late) p1 n2\n");
 }
-END_TEST
 
-START_TEST(an_empty_isr_gives_the_first_replica_and_an_unknown_one_nobody)
+TEST(an_empty_isr_gives_the_first_replica_and_an_unknown_one_nobody)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_command(desk, (struct metadata_command){.kind = METADATA_ISR});
@@ -196,9 +185,8 @@ START_TEST(an_empty_isr_gives_the_first_replica_and_an_unknown_one_nobody)
     desk_ends(desk,
               "6000 nobody may lead (no leader) p0 n0\n9000 nobody may lead (no leader) p0 n0\n");
 }
-END_TEST
 
-START_TEST(a_follower_of_2_2_0_decides_at_every_check_and_is_refused)
+TEST(a_follower_of_2_2_0_decides_at_every_check_and_is_refused)
 {
     struct desk *desk = following("chronik-2.2.0", 1);
     desk_run_to(desk, 9000);
@@ -206,28 +194,25 @@ START_TEST(a_follower_of_2_2_0_decides_at_every_check_and_is_refused)
                     "6000 not the raft leader (no record) p0 n1\n"
                     "9000 not the raft leader (no record) p0 n1\n");
 }
-END_TEST
 
-START_TEST(a_leader_of_2_2_0_that_hears_of_no_leader_stops)
+TEST(a_leader_of_2_2_0_that_hears_of_no_leader_stops)
 {
     struct desk *desk = desk_leading("chronik-2.2.0", 3, 1);
     desk_role(desk, 0);
     desk_run_to(desk, 30000);
     desk_ends(desk, "");
 }
-END_TEST
 
 /* A stale Raft leader goes on as if all it proposes came about. */
-START_TEST(what_never_commits_counts_as_done_until_it_is_late_again)
+TEST(what_never_commits_counts_as_done_until_it_is_late_again)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk->holds = true;
     desk_run_to(desk, 16000);
     desk_ends(desk, "3000 leader (no record) p0 n1\n15000 leader (heartbeat late) p0 n1\n");
 }
-END_TEST
 
-START_TEST(a_partition_without_leader_is_elected_at_every_check)
+TEST(a_partition_without_leader_is_elected_at_every_check)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_command(desk, (struct metadata_command){.kind = METADATA_LEADER, .leader = 0});
@@ -236,9 +221,8 @@ START_TEST(a_partition_without_leader_is_elected_at_every_check)
     desk_run_to(desk, 6000);
     desk_ends(desk, "3000 leader (no leader) p0 n1\n6000 leader (no leader) p0 n1\n");
 }
-END_TEST
 
-START_TEST(a_person_may_demand_an_election_at_any_time)
+TEST(a_person_may_demand_an_election_at_any_time)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_run_to(desk, 1000);
@@ -249,9 +233,8 @@ START_TEST(a_person_may_demand_an_election_at_any_time)
     desk_elect(desk, 0);
     desk_ends(desk, "1000 not the raft leader (manual) p0 n1\n");
 }
-END_TEST
 
-START_TEST(a_refused_election_takes_the_record_with_it)
+TEST(a_refused_election_takes_the_record_with_it)
 {
     struct desk *desk = following("chronik-2.2.0", 1);
     desk_run_to(desk, 1000);
@@ -261,9 +244,8 @@ START_TEST(a_refused_election_takes_the_record_with_it)
     desk_ends(desk, "1000 not the raft leader (manual) p0 n1\n"
                     "3000 not the raft leader (no record) p0 n1\n");
 }
-END_TEST
 
-START_TEST(partitions_of_one_round_go_by_number)
+TEST(partitions_of_one_round_go_by_number)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 4);
     desk_run_to(desk, 1000);
@@ -275,9 +257,8 @@ START_TEST(partitions_of_one_round_go_by_number)
     desk_run_to(desk, 12000);
     desk_ends(desk, "12000 leader (heartbeat late) p1 n2\n12000 leader (heartbeat late) p2 n3\n");
 }
-END_TEST
 
-START_TEST(an_elector_opened_again_knows_nothing_of_its_earlier_life)
+TEST(an_elector_opened_again_knows_nothing_of_its_earlier_life)
 {
     struct desk *desk = desk_leading("chronik-2.2.3", 3, 1);
     desk_run_to(desk, 15000);
@@ -288,37 +269,4 @@ START_TEST(an_elector_opened_again_knows_nothing_of_its_earlier_life)
     desk_story(desk);
     desk_run_to(desk, 15000);
     desk_ends(desk, "3000 leader (no record) p0 n1\n15000 leader (heartbeat late) p0 n1\n");
-}
-END_TEST
-
-Suite *suite_elector_chronik(void)
-{
-    Suite *suite = suite_create("elector_chronik");
-    TCase *tests = tcase_create("elector_chronik");
-    tcase_add_loop_test(tests, new_partitions_are_assigned_led_and_in_sync_by_three_writes_each, 0,
-                        countof(first));
-    tcase_add_test(tests, a_follower_of_2_2_0_tries_too_and_one_of_2_2_3_does_not);
-    tcase_add_test(tests, a_new_raft_leader_looks_for_new_partitions_once);
-    tcase_add_test(tests,
-                   a_raft_leader_that_lags_behind_its_log_waits_before_it_calls_a_partition_new);
-    tcase_add_test(tests, at_start_new_partitions_are_proposed_once_before_there_is_a_leader);
-    tcase_add_test(tests, a_healthy_partition_is_re_elected_at_the_first_check_and_then_every_12_s);
-    tcase_add_test(tests, a_partition_led_by_another_broker_is_never_heard_of);
-    tcase_add_test(tests, a_dead_first_of_the_isr_is_elected_for_ever);
-    tcase_add_test(tests, a_new_raft_leader_elects_within_3_s_what_it_never_heard_of);
-    tcase_add_loop_test(tests, silence_is_noticed_10_to_13_s_after_the_last_produce, 0,
-                        countof(late));
-    tcase_add_test(tests,
-                   the_preferred_raft_leader_loses_an_idle_partition_to_the_first_of_the_isr);
-    tcase_add_test(tests, an_empty_isr_gives_the_first_replica_and_an_unknown_one_nobody);
-    tcase_add_test(tests, a_follower_of_2_2_0_decides_at_every_check_and_is_refused);
-    tcase_add_test(tests, a_leader_of_2_2_0_that_hears_of_no_leader_stops);
-    tcase_add_test(tests, what_never_commits_counts_as_done_until_it_is_late_again);
-    tcase_add_test(tests, a_partition_without_leader_is_elected_at_every_check);
-    tcase_add_test(tests, a_person_may_demand_an_election_at_any_time);
-    tcase_add_test(tests, a_refused_election_takes_the_record_with_it);
-    tcase_add_test(tests, partitions_of_one_round_go_by_number);
-    tcase_add_test(tests, an_elector_opened_again_knows_nothing_of_its_earlier_life);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -8,7 +8,7 @@ static const struct {
     uint64_t frame_ms, elected_ms;
 } silent[] = {{0, 35000}, {1, 35000}, {4999, 35000}, {5000, 40000}};
 
-START_TEST(a_silent_stream_is_noticed_30_to_35_s_after_its_last_frame_and_once)
+TEST_EACH(a_silent_stream_is_noticed_30_to_35_s_after_its_last_frame_and_once, 0, countof(silent))
 {
     struct desk *desk = desk_leading("chronik-2.2.7", 3, 1);
     char story[64];
@@ -19,9 +19,8 @@ START_TEST(a_silent_stream_is_noticed_30_to_35_s_after_its_last_frame_and_once)
              (unsigned long long)silent[_i].elected_ms);
     desk_ends(desk, story);
 }
-END_TEST
 
-START_TEST(a_follower_that_notices_is_refused_and_nobody_tries_again)
+TEST(a_follower_that_notices_is_refused_and_nobody_tries_again)
 {
     struct desk *desk = desk_leading("chronik-2.2.7", 3, 1);
     desk_role(desk, 2);
@@ -32,9 +31,8 @@ START_TEST(a_follower_that_notices_is_refused_and_nobody_tries_again)
     desk_run_to(desk, 200000);
     desk_ends(desk, "");
 }
-END_TEST
 
-START_TEST(an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head)
+TEST_EACH(an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head, 0, 2)
 {
     static const char *const stories[] = {"", "35000 not proposed (stream silent) p0 n1\n"};
     struct desk *desk = desk_leading(_i ? "chronik-head" : "chronik-2.2.7", 3, 2);
@@ -45,9 +43,8 @@ START_TEST(an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head)
     }
     desk_ends(desk, stories[_i]);
 }
-END_TEST
 
-START_TEST(heartbeats_of_one_broker_do_not_keep_anothers_streams)
+TEST(heartbeats_of_one_broker_do_not_keep_anothers_streams)
 {
     struct desk *desk = desk_leading("chronik-2.2.7", 3, 2);
     desk_stream(desk, 2, 0);
@@ -60,9 +57,8 @@ START_TEST(heartbeats_of_one_broker_do_not_keep_anothers_streams)
     desk_run_to(desk, 75000);
     desk_ends(desk, "75000 leader (stream silent) p0 n1\n");
 }
-END_TEST
 
-START_TEST(head_takes_the_first_replica_whatever_the_isr_and_proposes_nothing)
+TEST(head_takes_the_first_replica_whatever_the_isr_and_proposes_nothing)
 {
     struct desk *desk = desk_leading("chronik-head", 3, 1);
     desk_command(desk, (struct metadata_command){.kind = METADATA_ISR, .isr = 6});
@@ -71,20 +67,4 @@ START_TEST(head_takes_the_first_replica_whatever_the_isr_and_proposes_nothing)
     desk_elect(desk, 0);
     desk_ends(desk,
               "35000 not proposed (stream silent) p0 n1\n100000 not proposed (manual) p0 n1\n");
-}
-END_TEST
-
-Suite *suite_elector_stream(void)
-{
-    Suite *suite = suite_create("elector_stream");
-    TCase *tests = tcase_create("elector_stream");
-    tcase_add_loop_test(tests, a_silent_stream_is_noticed_30_to_35_s_after_its_last_frame_and_once,
-                        0, countof(silent));
-    tcase_add_test(tests, a_follower_that_notices_is_refused_and_nobody_tries_again);
-    tcase_add_loop_test(tests, an_idle_stream_is_kept_by_heartbeats_in_2_2_7_and_lost_at_head, 0,
-                        2);
-    tcase_add_test(tests, heartbeats_of_one_broker_do_not_keep_anothers_streams);
-    tcase_add_test(tests, head_takes_the_first_replica_whatever_the_isr_and_proposes_nothing);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -26,7 +26,7 @@ static void run_led(struct stage *stage, const char *timeline)
 
 #define MS(number) ((number)*NS_PER_MS)
 
-START_TEST(the_first_episode_begins_at_the_start)
+TEST(the_first_episode_begins_at_the_start)
 {
     struct stage stage;
     run_led(&stage, "{'at': '9s', 'do': 'propose', 'node': 'n1'}");
@@ -47,10 +47,9 @@ START_TEST(the_first_episode_begins_at_the_start)
     ck_assert_uint_eq(episode->lost, 0);
     stage_close(&stage);
 }
-END_TEST
 
 /* n3 is down, so n2 and n1, who has restarted, tie in term 2; n2 wins term 3. */
-START_TEST(phases_run_from_the_first_campaign_to_the_last_leader)
+TEST(phases_run_from_the_first_campaign_to_the_last_leader)
 {
     struct stage stage;
     run_led(&stage, "{'at': '2s', 'do': 'crash', 'node': 'n3'},"
@@ -71,9 +70,8 @@ START_TEST(phases_run_from_the_first_campaign_to_the_last_leader)
     ck_assert_uint_eq(episode->lost, 1);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(pre_votes_are_a_phase_of_their_own)
+TEST(pre_votes_are_a_phase_of_their_own)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
@@ -89,10 +87,9 @@ START_TEST(pre_votes_are_a_phase_of_their_own)
     ck_assert_uint_eq(episode->campaigns, 2);
     stage_close(&stage);
 }
-END_TEST
 
 /* Who cannot reach a quorum has detected nothing that could end the episode. */
-START_TEST(a_campaign_without_a_quorum_in_reach_detects_nothing)
+TEST(a_campaign_without_a_quorum_in_reach_detects_nothing)
 {
     struct stage stage;
     run_led(&stage, "{'at': '2s', 'do': 'isolate', 'node': 'n3'},"
@@ -104,9 +101,8 @@ START_TEST(a_campaign_without_a_quorum_in_reach_detects_nothing)
     ck_assert_uint_eq(episode->terms, 1);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(an_episode_that_does_not_end_stays_open)
+TEST(an_episode_that_does_not_end_stays_open)
 {
     struct stage stage;
     run_led(&stage, "{'at': '2s', 'do': 'crash', 'node': ['n1', 'n2']}");
@@ -116,10 +112,9 @@ START_TEST(an_episode_that_does_not_end_stays_open)
     ck_assert_uint_eq(episode->detect_ns, UINT64_MAX);
     stage_close(&stage);
 }
-END_TEST
 
 /* A follower that hears of its leader late: the announcement may outlast the episode. */
-START_TEST(a_follower_out_of_reach_is_not_waited_for)
+TEST(a_follower_out_of_reach_is_not_waited_for)
 {
     struct stage stage;
     run_led(&stage, "{'at': '2s', 'do': 'pause', 'node': 'n3', 'for': '2500ms'},"
@@ -131,7 +126,6 @@ START_TEST(a_follower_out_of_reach_is_not_waited_for)
     ck_assert_uint_eq(episode->announced_ns, MS(4004)); /* n3 stands still */
     stage_close(&stage);
 }
-END_TEST
 
 /* What is done to n1, the leader, at 3 s; n2 campaigns at 4 s, as far as it still must. */
 #define THEN ", {'at': '4s', 'do': 'campaign', 'node': 'n2', 'optional': true}"
@@ -196,7 +190,7 @@ static const struct {
      CAUSE_UNPLANNED, OUTCOME_ELECTED, 3000, 0, 2},
 };
 
-START_TEST(a_loss_has_the_cause_that_took_the_leader_away)
+TEST_EACH(a_loss_has_the_cause_that_took_the_leader_away, 0, countof(causes))
 {
     struct stage stage;
     run_led(&stage, causes[_i].timeline);
@@ -213,9 +207,8 @@ START_TEST(a_loss_has_the_cause_that_took_the_leader_away)
     ck_assert((episode->detect_ns != UINT64_MAX) == elected);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_leader_that_hands_over_before_it_stops_is_lost_to_the_stop)
+TEST(a_leader_that_hands_over_before_it_stops_is_lost_to_the_stop)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '9s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
@@ -228,10 +221,9 @@ START_TEST(a_leader_that_hands_over_before_it_stops_is_lost_to_the_stop)
     ck_assert_uint_eq(episode->item, 2);
     stage_close(&stage);
 }
-END_TEST
 
 /* In random runs too: nothing overlaps, phases add up, campaigns belong where they say. */
-START_TEST(episodes_of_random_runs_are_sound)
+TEST(episodes_of_random_runs_are_sound)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '60s', 'cluster': {'nodes': 5, 'raft': {'preset': 'paper'}}, "
@@ -261,25 +253,4 @@ START_TEST(episodes_of_random_runs_are_sound)
     }
     ck_assert_uint_gt(episode_count(&stage), 20);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_episode(void)
-{
-    TCase *phases = tcase_create("phases");
-    tcase_add_test(phases, the_first_episode_begins_at_the_start);
-    tcase_add_test(phases, phases_run_from_the_first_campaign_to_the_last_leader);
-    tcase_add_test(phases, pre_votes_are_a_phase_of_their_own);
-    tcase_add_test(phases, a_campaign_without_a_quorum_in_reach_detects_nothing);
-    tcase_add_test(phases, an_episode_that_does_not_end_stays_open);
-    tcase_add_test(phases, a_follower_out_of_reach_is_not_waited_for);
-    tcase_add_test(phases, episodes_of_random_runs_are_sound);
-    TCase *cause = tcase_create("cause");
-    tcase_add_loop_test(cause, a_loss_has_the_cause_that_took_the_leader_away, 0,
-                        (int)countof(causes));
-    tcase_add_test(cause, a_leader_that_hands_over_before_it_stops_is_lost_to_the_stop);
-    Suite *suite = suite_create("episode");
-    suite_add_tcase(suite, phases);
-    suite_add_tcase(suite, cause);
-    return suite;
 }

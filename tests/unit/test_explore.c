@@ -22,7 +22,7 @@ static char *text_at(const struct swarm *swarm, uint64_t seed)
     return text;
 }
 
-START_TEST(a_seed_has_one_schedule_and_another_seed_another)
+TEST(a_seed_has_one_schedule_and_another_seed_another)
 {
     char *first = text_at(&anything, 7), *again = text_at(&anything, 7);
     char *other = text_at(&anything, 8);
@@ -32,10 +32,9 @@ START_TEST(a_seed_has_one_schedule_and_another_seed_another)
     free(again);
     free(other);
 }
-END_TEST
 
 /* swarm_read takes nothing else. */
-START_TEST(every_schedule_is_a_plan_that_reads_and_so_is_what_is_made_of_it)
+TEST(every_schedule_is_a_plan_that_reads_and_so_is_what_is_made_of_it)
 {
     for (uint64_t seed = 0; seed < 1000; seed++) {
         struct scenario scenario;
@@ -50,7 +49,6 @@ START_TEST(every_schedule_is_a_plan_that_reads_and_so_is_what_is_made_of_it)
         cJSON_Delete(changed);
     }
 }
-END_TEST
 
 static bool any_has(const struct swarm *swarm, const char *word, uint64_t seeds)
 {
@@ -63,7 +61,7 @@ static bool any_has(const struct swarm *swarm, const char *word, uint64_t seeds)
     return has;
 }
 
-START_TEST(every_kind_of_fault_is_drawn_that_suits_the_cluster)
+TEST(every_kind_of_fault_is_drawn_that_suits_the_cluster)
 {
     char word[48];
     for (size_t i = 0; i < swarm_fault_count(); i++) {
@@ -72,7 +70,6 @@ START_TEST(every_kind_of_fault_is_drawn_that_suits_the_cluster)
         ck_assert_msg(any_has(&anything, word, 4000), "no schedule has %s", name);
     }
 }
-END_TEST
 
 /* The first schedules of a swarm, in one text. */
 static struct text texts_of(const struct swarm *swarm, uint64_t seeds)
@@ -93,7 +90,7 @@ static bool has_pair(const struct text *all, const char *key, const char *value)
     return strstr(text_of(all), pair) != NULL;
 }
 
-START_TEST(what_raft_relies_on_is_broken_only_when_asked_for)
+TEST(what_raft_relies_on_is_broken_only_when_asked_for)
 {
     struct text honest = texts_of(&(struct swarm){.file = "swarm"}, 500);
     struct text hosts = texts_of(&anything, 1000);
@@ -111,7 +108,6 @@ START_TEST(what_raft_relies_on_is_broken_only_when_asked_for)
     text_close(&honest);
     text_close(&hosts);
 }
-END_TEST
 
 static void assert_drawn(const struct text *all, const struct field *field)
 {
@@ -127,7 +123,7 @@ static void assert_drawn(const struct text *all, const struct field *field)
 }
 
 /* A hazard says why it is left out, and the test above draws it. */
-START_TEST(every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_size)
+TEST(every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_size)
 {
     const struct field *tables[] = {snapshot_fields, client_fields, propose_fields, read_fields};
     struct text all = texts_of(&(struct swarm){.file = "swarm"}, 3000);
@@ -142,9 +138,8 @@ START_TEST(every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_
     ck_assert(has_pair(&all, "record", "\"members\""));
     text_close(&all);
 }
-END_TEST
 
-START_TEST(kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_of_voters)
+TEST(kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_of_voters)
 {
     static const char text[] = "{\"cluster\": {\"nodes\": 4, \"raft\": {\"preset\": \"kraft\"}}}";
     struct json base;
@@ -165,9 +160,8 @@ START_TEST(kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_o
     ck_assert_uint_ge(both, 5);
     json_close(&base);
 }
-END_TEST
 
-START_TEST(no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies)
+TEST(no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies)
 {
     static const char *const words[] = {"crash", "restart", "clock-jump", "campaign"};
     struct swarm honest = {.file = "swarm"};
@@ -186,9 +180,8 @@ START_TEST(no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies)
     }
     ck_assert_uint_ge(leases, 10);
 }
-END_TEST
 
-START_TEST(the_cluster_of_a_plan_stays_and_what_happens_in_it_goes)
+TEST(the_cluster_of_a_plan_stays_and_what_happens_in_it_goes)
 {
     static const char plan[] = "{\"name\": \"mine\", \"seed\": 9, \"cluster\": {\"nodes\": 4},"
                                " \"timeline\": [], \"chaos\": [], \"expect\": {}, \"sweep\": {}}";
@@ -205,9 +198,8 @@ START_TEST(the_cluster_of_a_plan_stays_and_what_happens_in_it_goes)
     cJSON_Delete(base);
     json_close(&json);
 }
-END_TEST
 
-START_TEST(a_state_is_new_once)
+TEST(a_state_is_new_once)
 {
     struct coverage *coverage = allocate(1, sizeof *coverage);
     ck_assert(!coverage_has(coverage, 77));
@@ -216,7 +208,6 @@ START_TEST(a_state_is_new_once)
     ck_assert(coverage_has(coverage, 77) && !coverage_has(coverage, 78));
     free(coverage);
 }
-END_TEST
 
 static struct explore *explored(uint32_t jobs, uint64_t last)
 {
@@ -231,7 +222,7 @@ static struct explore *explored(uint32_t jobs, uint64_t last)
     return explore;
 }
 
-START_TEST(a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is)
+TEST(a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is)
 {
     struct trial trial;
     struct bytes result = {0};
@@ -249,11 +240,10 @@ START_TEST(a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is)
     testbed_close(bed);
     free(nothing);
 }
-END_TEST
 
 /* The client is beside one node, which a schedule may leave broken, and sends so seldom that a
  * leader has long worked before its next command fails. */
-START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
+TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
 {
     const uint32_t compared =
         HARM_BIT(data_lost) | HARM_BIT(no_leader) | HARM_BIT(clients_unserved);
@@ -303,9 +293,8 @@ START_TEST(ending_a_run_early_neither_hides_nor_invents_a_harm)
     free(nothing);
     json_close(&base);
 }
-END_TEST
 
-START_TEST(a_schedule_over_tcp_ends_once_its_connections_have_recovered)
+TEST(a_schedule_over_tcp_ends_once_its_connections_have_recovered)
 {
     struct scenario scenario;
     struct trial trial;
@@ -331,10 +320,9 @@ START_TEST(a_schedule_over_tcp_ends_once_its_connections_have_recovered)
     json_close(&json);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* Enough for three rounds, so that schedules are changed from others. */
-START_TEST(what_is_found_does_not_depend_on_the_number_of_workers)
+TEST(what_is_found_does_not_depend_on_the_number_of_workers)
 {
     struct explore *alone = explored(1, 700), *three = explored(3, 700);
     ck_assert_uint_eq(alone->counts.schedules, 700);
@@ -351,9 +339,8 @@ START_TEST(what_is_found_does_not_depend_on_the_number_of_workers)
     explore_free(alone);
     explore_free(three);
 }
-END_TEST
 
-START_TEST(no_cause_contains_another_of_the_same_rule)
+TEST(no_cause_contains_another_of_the_same_rule)
 {
     struct explore *explore = explored(2, 400);
     for (size_t i = 0; i < explore->found_count; i++)
@@ -364,11 +351,10 @@ START_TEST(no_cause_contains_another_of_the_same_rule)
         }
     explore_free(explore);
 }
-END_TEST
 
 /* The only voter leads before its term is on its disk: it may lead that term again, and write other
  * entries, when a crash has undone all of the first. */
-START_TEST(a_leadership_that_a_crash_undid_need_not_match)
+TEST(a_leadership_that_a_crash_undid_need_not_match)
 {
     static const char *const undone[] = {
         "{'at': '0s', 'do': 'disk-stall', 'node': 'n1', 'for': '10s'},"
@@ -394,11 +380,10 @@ START_TEST(a_leadership_that_a_crash_undid_need_not_match)
     }
     run_free(run);
 }
-END_TEST
 
 /* Nor is there a second leader of that term: raft-rs lets learners campaign when told to, and the
  * voter has forgotten that it ever led. The learner serves as any leader does. */
-START_TEST(an_election_that_a_crash_undid_leaves_its_term_to_another)
+TEST(an_election_that_a_crash_undid_leaves_its_term_to_another)
 {
     struct stage stage;
     stage_open(
@@ -413,11 +398,10 @@ START_TEST(an_election_that_a_crash_undid_leaves_its_term_to_another)
     ck_assert_uint_eq(stage.run->cluster->nodes[2]->term, 1);
     stage_close(&stage);
 }
-END_TEST
 
 /* n1 does not hear that its removal is committed until n2 refuses it: what n3 and n4 then grant
  * would make a leader that is no member, and that nothing ends. */
-START_TEST(a_candidate_that_learns_of_its_removal_is_not_elected)
+TEST(a_candidate_that_learns_of_its_removal_is_not_elected)
 {
     struct stage stage;
     stage_open(&stage,
@@ -436,10 +420,9 @@ START_TEST(a_candidate_that_learns_of_its_removal_is_not_elected)
     ck_assert_int_ne(stage.run->cluster->nodes[1]->role, RAFT_LEADER);
     stage_close(&stage);
 }
-END_TEST
 
 /* Node 2 alone has the last entry, so that about every other term fails, often many in a row. */
-START_TEST(a_core_in_which_few_can_win_is_given_more_time)
+TEST(a_core_in_which_few_can_win_is_given_more_time)
 {
     struct stage stage;
     stage_open(&stage, "'seed': 44950, 'duration': '100s', 'expect': {'liveness': 'holds'},"
@@ -454,34 +437,4 @@ START_TEST(a_core_in_which_few_can_win_is_given_more_time)
     ck_assert_str_eq(stage_rule(&stage), "holds");
     ck_assert_uint_gt(stage.run->cluster->nodes[2]->term, 15);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_explore(void)
-{
-    Suite *suite = suite_create("explore");
-    TCase *tests = tcase_create("explore");
-    tcase_set_timeout(tests, 60);
-    tcase_add_test(tests, a_seed_has_one_schedule_and_another_seed_another);
-    tcase_add_test(tests, every_schedule_is_a_plan_that_reads_and_so_is_what_is_made_of_it);
-    tcase_add_test(tests, every_kind_of_fault_is_drawn_that_suits_the_cluster);
-    tcase_add_test(tests, what_raft_relies_on_is_broken_only_when_asked_for);
-    tcase_add_test(tests,
-                   every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_size);
-    tcase_add_test(tests,
-                   kraft_stays_kraft_under_all_faults_and_meets_snapshots_with_changes_of_voters);
-    tcase_add_test(tests, no_fault_is_drawn_that_breaks_a_lease_on_which_a_client_relies);
-    tcase_add_test(tests, the_cluster_of_a_plan_stays_and_what_happens_in_it_goes);
-    tcase_add_test(tests, a_state_is_new_once);
-    tcase_add_test(tests, a_schedule_that_reaches_the_limit_of_events_is_told_as_it_is);
-    tcase_add_test(tests, ending_a_run_early_neither_hides_nor_invents_a_harm);
-    tcase_add_test(tests, a_schedule_over_tcp_ends_once_its_connections_have_recovered);
-    tcase_add_test(tests, what_is_found_does_not_depend_on_the_number_of_workers);
-    tcase_add_test(tests, no_cause_contains_another_of_the_same_rule);
-    tcase_add_test(tests, a_leadership_that_a_crash_undid_need_not_match);
-    tcase_add_test(tests, an_election_that_a_crash_undid_leaves_its_term_to_another);
-    tcase_add_test(tests, a_candidate_that_learns_of_its_removal_is_not_elected);
-    tcase_add_test(tests, a_core_in_which_few_can_win_is_given_more_time);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

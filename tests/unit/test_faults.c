@@ -25,7 +25,7 @@ static bool on_link(const struct cluster_state *cluster, uint32_t from, uint32_t
         cluster, (struct fault_query){.during = timespan_at(at_ms * MS), .from = from, .to = to});
 }
 
-START_TEST(a_fault_is_in_effect_from_its_beginning_up_to_its_end)
+TEST(a_fault_is_in_effect_from_its_beginning_up_to_its_end)
 {
     struct rig rig;
     const struct cluster_state *cluster =
@@ -35,9 +35,8 @@ START_TEST(a_fault_is_in_effect_from_its_beginning_up_to_its_end)
     ck_assert(!on_node(cluster, 3, 2500));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(an_action_without_a_duration_is_in_effect_at_its_instant_only)
+TEST(an_action_without_a_duration_is_in_effect_at_its_instant_only)
 {
     struct rig rig;
     const struct cluster_state *cluster =
@@ -48,9 +47,8 @@ START_TEST(an_action_without_a_duration_is_in_effect_at_its_instant_only)
     ck_assert_ptr_null(fault_find(cluster, query));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_heal_ends_a_fault_before_its_planned_end)
+TEST(a_heal_ends_a_fault_before_its_planned_end)
 {
     struct rig rig;
     const struct cluster_state *cluster = after_run(
@@ -60,9 +58,8 @@ START_TEST(a_heal_ends_a_fault_before_its_planned_end)
                       3000 * MS);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_healed_link_was_still_cut_before_the_heal)
+TEST(a_healed_link_was_still_cut_before_the_heal)
 {
     struct rig rig;
     const struct cluster_state *cluster = after_run(
@@ -71,9 +68,8 @@ START_TEST(a_healed_link_was_still_cut_before_the_heal)
     ck_assert(!on_link(cluster, 2, 1, 2500));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_heal_of_some_nodes_ends_the_fault_for_those_only)
+TEST(a_heal_of_some_nodes_ends_the_fault_for_those_only)
 {
     struct rig rig;
     const struct cluster_state *cluster =
@@ -86,9 +82,8 @@ START_TEST(a_heal_of_some_nodes_ends_the_fault_for_those_only)
     ck_assert_ptr_nonnull(fault_find(cluster, (struct fault_query){.running = true, .node = 3}));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(an_isolated_node_stays_so_until_all_its_links_are_healed)
+TEST(an_isolated_node_stays_so_until_all_its_links_are_healed)
 {
     struct rig rig;
     const struct cluster_state *cluster =
@@ -99,9 +94,8 @@ START_TEST(an_isolated_node_stays_so_until_all_its_links_are_healed)
     ck_assert(on_node(cluster, 2, 3500) && !on_node(cluster, 2, 4000));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(only_a_heal_that_frees_something_and_leaves_something_is_partial)
+TEST(only_a_heal_that_frees_something_and_leaves_something_is_partial)
 {
     struct rig rig;
     const struct cluster_state *cluster =
@@ -115,20 +109,4 @@ START_TEST(only_a_heal_that_frees_something_and_leaves_something_is_partial)
     ck_assert_uint_eq(fault_partly_healed_ns(cluster, isolate), 4000 * MS);
     ck_assert_uint_eq(fault_partly_healed_ns(cluster, pause), NS_MAX);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_faults(void)
-{
-    Suite *suite = suite_create("faults");
-    TCase *tests = tcase_create("in effect");
-    tcase_add_test(tests, a_fault_is_in_effect_from_its_beginning_up_to_its_end);
-    tcase_add_test(tests, an_action_without_a_duration_is_in_effect_at_its_instant_only);
-    tcase_add_test(tests, a_heal_ends_a_fault_before_its_planned_end);
-    tcase_add_test(tests, a_healed_link_was_still_cut_before_the_heal);
-    tcase_add_test(tests, a_heal_of_some_nodes_ends_the_fault_for_those_only);
-    tcase_add_test(tests, an_isolated_node_stays_so_until_all_its_links_are_healed);
-    tcase_add_test(tests, only_a_heal_that_frees_something_and_leaves_something_is_partial);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

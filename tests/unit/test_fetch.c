@@ -43,33 +43,20 @@ static struct figures figures_of(const char *latency, const char *every, const c
 static const char *const latencies[] = {"100us", "1ms", "10ms", "50ms"};
 static const char *const gaps[] = {"1s", "20ms", "1ms"};
 
-START_TEST(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip)
+TEST_EACH(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip, 0, 12)
 {
     struct figures figures = figures_of(latencies[_i % 4], gaps[_i / 4], "");
     ck_assert_double_eq(figures.shrinks, 0);
     ck_assert_double_eq(figures.under_replicated_ms, 0);
     ck_assert_double_eq(figures.unknown, 0);
 }
-END_TEST
 
 /* It is fenced 9 s after its last heartbeat, and back within 4 s: 2 s to its first heartbeat, and a
  * look at the ISR each 500 ms. */
-START_TEST(a_follower_that_was_away_joins_again_under_load)
+TEST_EACH(a_follower_that_was_away_joins_again_under_load, 0, 4)
 {
     struct figures figures = figures_of(latencies[_i], "2ms",
                                         "{'at': '20s', 'do': 'crash', 'node': 'n3', 'for': '15s'}");
     ck_assert_double_eq(figures.expands, 1);
     ck_assert_double_le(figures.under_replicated_ms, 15000 - 7000 + 4000);
-}
-END_TEST
-
-Suite *suite_fetch(void)
-{
-    Suite *suite = suite_create("fetch");
-    TCase *tests = tcase_create("fetch");
-    tcase_add_loop_test(tests, the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip,
-                        0, 12);
-    tcase_add_loop_test(tests, a_follower_that_was_away_joins_again_under_load, 0, 4);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -10,7 +10,7 @@
 
 /* ---- numbers and times as text ---- */
 
-START_TEST(durations_are_exact_decimals)
+TEST(durations_are_exact_decimals)
 {
     static const struct {
         const char *text;
@@ -50,9 +50,8 @@ START_TEST(durations_are_exact_decimals)
         ck_assert_uint_eq(ns, rows[i].ns);
     }
 }
-END_TEST
 
-START_TEST(what_is_no_duration_is_refused)
+TEST(what_is_no_duration_is_refused)
 {
     static const char *const texts[] = {
         "",
@@ -85,9 +84,8 @@ START_TEST(what_is_no_duration_is_refused)
         ck_assert_msg(!duration_parse(texts[i], &ns), "%s", texts[i]);
     }
 }
-END_TEST
 
-START_TEST(what_is_wrong_with_a_duration_is_said_with_its_cure)
+TEST(what_is_wrong_with_a_duration_is_said_with_its_cure)
 {
     static const struct {
         const char *text, *said;
@@ -111,9 +109,8 @@ START_TEST(what_is_wrong_with_a_duration_is_said_with_its_cure)
         ck_assert_str_eq(error.text, rows[i].said);
     }
 }
-END_TEST
 
-START_TEST(signed_durations_may_begin_with_a_minus)
+TEST(signed_durations_may_begin_with_a_minus)
 {
     int64_t ns;
     struct error error;
@@ -124,9 +121,8 @@ START_TEST(signed_durations_may_begin_with_a_minus)
     ck_assert(!signed_duration_read("--3ms", &ns, &error));
     ck_assert(!signed_duration_read("-", &ns, &error));
 }
-END_TEST
 
-START_TEST(probabilities_are_shares_of_two_to_the_sixty_four)
+TEST(probabilities_are_shares_of_two_to_the_sixty_four)
 {
     static const struct {
         const char *text;
@@ -158,9 +154,8 @@ START_TEST(probabilities_are_shares_of_two_to_the_sixty_four)
         ck_assert_msg(share == rows[i].share, "%s", rows[i].text);
     }
 }
-END_TEST
 
-START_TEST(what_is_no_probability_is_refused)
+TEST(what_is_no_probability_is_refused)
 {
     static const char *const texts[] = {"",      "2",     "1.01", "-0.5", "-1", "1e-30",
                                         "1e-99", "0.5x",  "1e1",  ".5",   "5e", "00",
@@ -170,9 +165,8 @@ START_TEST(what_is_no_probability_is_refused)
         ck_assert_msg(!probability_parse(texts[i], &share), "%s", texts[i]);
     }
 }
-END_TEST
 
-START_TEST(factors_are_fixed_point)
+TEST(factors_are_fixed_point)
 {
     uint64_t factor;
     ck_assert(factor_parse("1.5", &factor) && factor == UINT64_C(3) << 31);
@@ -185,9 +179,8 @@ START_TEST(factors_are_fixed_point)
     ck_assert(!factor_parse("2147483648.1", &factor));
     ck_assert(!factor_parse("1e10", &factor));
 }
-END_TEST
 
-START_TEST(a_seed_is_a_number_or_the_hash_of_hexadecimal_digits)
+TEST(a_seed_is_a_number_or_the_hash_of_hexadecimal_digits)
 {
     uint64_t seed, other;
     ck_assert(seed_parse("0", &seed) && seed == 0);
@@ -216,9 +209,8 @@ START_TEST(a_seed_is_a_number_or_the_hash_of_hexadecimal_digits)
     for (size_t i = 0; i < countof(wrong); i++)
         ck_assert_msg(!seed_parse(wrong[i], &seed), "%s", wrong[i]);
 }
-END_TEST
 
-START_TEST(seeds_are_a_range_or_one)
+TEST(seeds_are_a_range_or_one)
 {
     uint64_t first, last;
     ck_assert(seeds_parse("1..10000", &first, &last) && first == 1 && last == 10000);
@@ -228,9 +220,8 @@ START_TEST(seeds_are_a_range_or_one)
     for (size_t i = 0; i < countof(wrong); i++)
         ck_assert_msg(!seeds_parse(wrong[i], &first, &last), "%s", wrong[i]);
 }
-END_TEST
 
-START_TEST(measures_are_numbers_or_times_in_ms)
+TEST(measures_are_numbers_or_times_in_ms)
 {
     double number;
     bool time;
@@ -243,11 +234,10 @@ START_TEST(measures_are_numbers_or_times_in_ms)
     ck_assert(!measure_parse("1 %s", &number, &time));
     ck_assert(!measure_parse("", &number, &time));
 }
-END_TEST
 
 /* ---- suggestions ---- */
 
-START_TEST(the_nearest_name_is_suggested_when_one_is_near)
+TEST(the_nearest_name_is_suggested_when_one_is_near)
 {
     static const char *const known[] = {"election_ticks", "heartbeat_ticks", "pre_vote", "tick"};
     static const struct {
@@ -268,7 +258,6 @@ START_TEST(the_nearest_name_is_suggested_when_one_is_near)
         ck_assert_pstr_eq(nearest, rows[i].nearest);
     }
 }
-END_TEST
 
 /* ---- binding ---- */
 
@@ -325,7 +314,7 @@ static bool bind_thing(const char *plan, struct thing *thing, struct error *erro
     return ok;
 }
 
-START_TEST(an_object_is_bound_by_its_table)
+TEST(an_object_is_bound_by_its_table)
 {
     struct thing thing;
     struct error error = {""};
@@ -348,9 +337,8 @@ START_TEST(an_object_is_bound_by_its_table)
     ck_assert_uint_eq(thing.kinds, RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(APPEND));
     bind_close(fields, &thing);
 }
-END_TEST
 
-START_TEST(every_distribution_is_bound)
+TEST(every_distribution_is_bound)
 {
     static const struct {
         const char *plan;
@@ -380,9 +368,8 @@ START_TEST(every_distribution_is_bound)
         bind_close(fields, &thing);
     }
 }
-END_TEST
 
-START_TEST(mixtures_hold_distributions_and_round_trips_halve_them)
+TEST(mixtures_hold_distributions_and_round_trips_halve_them)
 {
     struct thing thing;
     struct error error = {""};
@@ -394,9 +381,8 @@ START_TEST(mixtures_hold_distributions_and_round_trips_halve_them)
     ck_assert_uint_eq(distribution_sample(&thing.law, UINT64_MAX), 4);
     bind_close(fields, &thing);
 }
-END_TEST
 
-START_TEST(what_does_not_fit_its_field_is_refused_where_it_stands)
+TEST(what_does_not_fit_its_field_is_refused_where_it_stands)
 {
     static const struct {
         const char *plan, *said;
@@ -410,28 +396,4 @@ START_TEST(what_does_not_fit_its_field_is_refused_where_it_stands)
         ck_assert_msg(strstr(error.text, rows[i].said), "%s: %s", rows[i].plan, error.text);
         bind_close(fields, &thing);
     }
-}
-END_TEST
-
-Suite *suite_field(void)
-{
-    Suite *suite = suite_create("field");
-    TCase *tests = tcase_create("field");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, durations_are_exact_decimals);
-    tcase_add_test(tests, what_is_no_duration_is_refused);
-    tcase_add_test(tests, what_is_wrong_with_a_duration_is_said_with_its_cure);
-    tcase_add_test(tests, signed_durations_may_begin_with_a_minus);
-    tcase_add_test(tests, probabilities_are_shares_of_two_to_the_sixty_four);
-    tcase_add_test(tests, what_is_no_probability_is_refused);
-    tcase_add_test(tests, factors_are_fixed_point);
-    tcase_add_test(tests, a_seed_is_a_number_or_the_hash_of_hexadecimal_digits);
-    tcase_add_test(tests, seeds_are_a_range_or_one);
-    tcase_add_test(tests, measures_are_numbers_or_times_in_ms);
-    tcase_add_test(tests, the_nearest_name_is_suggested_when_one_is_near);
-    tcase_add_test(tests, an_object_is_bound_by_its_table);
-    tcase_add_test(tests, every_distribution_is_bound);
-    tcase_add_test(tests, mixtures_hold_distributions_and_round_trips_halve_them);
-    tcase_add_test(tests, what_does_not_fit_its_field_is_refused_where_it_stands);
-    return suite;
 }

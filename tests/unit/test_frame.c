@@ -20,7 +20,7 @@ static struct bytes example(void)
 }
 
 /* The checksums are those of Python's zlib.crc32; the second is the check value of CRC-32. */
-START_TEST(a_frame_has_the_documented_bytes)
+TEST(a_frame_has_the_documented_bytes)
 {
     static const char expected[] = "RAFT\0\0\0\1\1\2\3\4\5\6\7\10\0\0\0\2\0\0\0\3\0\0\0\11"
                                    "\xba\xf7\x39\xd6"
@@ -30,9 +30,8 @@ START_TEST(a_frame_has_the_documented_bytes)
     ck_assert_mem_eq(out.data, expected, out.size);
     free(out.data);
 }
-END_TEST
 
-START_TEST(a_frame_is_decoded_whatever_follows_it)
+TEST(a_frame_is_decoded_whatever_follows_it)
 {
     struct bytes out = example();
     struct frame frame;
@@ -45,9 +44,8 @@ START_TEST(a_frame_is_decoded_whatever_follows_it)
     ck_assert_mem_eq(frame.payload, "123456789", 9);
     free(out.data);
 }
-END_TEST
 
-START_TEST(every_beginning_of_a_frame_is_incomplete)
+TEST(every_beginning_of_a_frame_is_incomplete)
 {
     struct bytes out = example();
     struct frame frame;
@@ -58,9 +56,8 @@ START_TEST(every_beginning_of_a_frame_is_incomplete)
     }
     free(out.data);
 }
-END_TEST
 
-START_TEST(every_flipped_bit_is_noticed_without_waiting_for_more)
+TEST(every_flipped_bit_is_noticed_without_waiting_for_more)
 {
     struct bytes out = example();
     struct frame frame;
@@ -73,17 +70,15 @@ START_TEST(every_flipped_bit_is_noticed_without_waiting_for_more)
     }
     free(out.data);
 }
-END_TEST
 
-START_TEST(another_version_is_known_by_its_first_eight_bytes)
+TEST(another_version_is_known_by_its_first_eight_bytes)
 {
     struct frame frame;
     ck_assert_int_eq(frame_decode((const uint8_t *)"RAFT\0\0\0\2", 8, FRAME_VERSION, &frame),
                      FRAME_OTHER_VERSION);
 }
-END_TEST
 
-START_TEST(a_length_above_the_limit_is_refused_before_the_payload_comes)
+TEST(a_length_above_the_limit_is_refused_before_the_payload_comes)
 {
     struct frame frame;
     for (uint32_t over = 0; over <= 1; over++) {
@@ -96,7 +91,6 @@ START_TEST(a_length_above_the_limit_is_refused_before_the_payload_comes)
         free(out.data);
     }
 }
-END_TEST
 
 static const uint64_t two_entries[] = {4, 100, 5, 101};
 static const struct raft_message append = {.kind = RAFT_MSG_APPEND,
@@ -108,7 +102,7 @@ static const struct raft_message append = {.kind = RAFT_MSG_APPEND,
                                            .log_term = 3,
                                            .commit = 7};
 
-START_TEST(a_message_comes_back_as_it_was)
+TEST(a_message_comes_back_as_it_was)
 {
     struct bytes out = {0};
     struct letter letter = {0};
@@ -122,9 +116,8 @@ START_TEST(a_message_comes_back_as_it_was)
     free(letter.body);
     free(out.data);
 }
-END_TEST
 
-START_TEST(no_beginning_of_an_append_is_a_message)
+TEST(no_beginning_of_an_append_is_a_message)
 {
     struct bytes out = {0};
     struct letter letter = {0};
@@ -134,7 +127,6 @@ START_TEST(no_beginning_of_an_append_is_a_message)
     free(letter.body);
     free(out.data);
 }
-END_TEST
 
 static const struct {
     struct raft_message message;
@@ -148,7 +140,7 @@ static const struct {
     {{.kind = RAFT_MSG_PROPOSE, .body_size = 8}, {UINT64_MAX}},
 };
 
-START_TEST(a_body_that_the_core_cannot_take_is_refused)
+TEST_EACH(a_body_that_the_core_cannot_take_is_refused, 0, countof(unfit))
 {
     struct bytes out = {0};
     struct letter letter = {0};
@@ -157,9 +149,8 @@ START_TEST(a_body_that_the_core_cannot_take_is_refused)
     free(letter.body);
     free(out.data);
 }
-END_TEST
 
-START_TEST(kinds_that_live_nodes_never_send_are_refused)
+TEST(kinds_that_live_nodes_never_send_are_refused)
 {
     const uint8_t kinds[] = {RAFT_MSG_SNAPSHOT, RAFT_MSG_READ_INDEX, RAFT_MSG_KINDS, UINT8_MAX};
     struct bytes out = {0};
@@ -171,23 +162,4 @@ START_TEST(kinds_that_live_nodes_never_send_are_refused)
         ck_assert(!codec_decode(out.data, out.size, &letter));
     }
     free(out.data);
-}
-END_TEST
-
-Suite *suite_frame(void)
-{
-    Suite *suite = suite_create("frame");
-    TCase *each = tcase_create("bytes");
-    tcase_add_test(each, a_frame_has_the_documented_bytes);
-    tcase_add_test(each, a_frame_is_decoded_whatever_follows_it);
-    tcase_add_test(each, every_beginning_of_a_frame_is_incomplete);
-    tcase_add_test(each, every_flipped_bit_is_noticed_without_waiting_for_more);
-    tcase_add_test(each, another_version_is_known_by_its_first_eight_bytes);
-    tcase_add_test(each, a_length_above_the_limit_is_refused_before_the_payload_comes);
-    tcase_add_test(each, a_message_comes_back_as_it_was);
-    tcase_add_test(each, no_beginning_of_an_append_is_a_message);
-    tcase_add_loop_test(each, a_body_that_the_core_cannot_take_is_refused, 0, countof(unfit));
-    tcase_add_test(each, kinds_that_live_nodes_never_send_are_refused);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -34,7 +34,7 @@ static bool read_text(const char *text, const struct histogram_name *name, struc
 
 #define ONE(name) name "_bucket{le=\"1\"} 1\n" name "_bucket{le=\"+Inf\"} 1\n"
 
-START_TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
+TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
 {
     static const char *const texts[] = {
         PAGE,
@@ -65,9 +65,8 @@ START_TEST(a_page_an_answer_and_what_promtool_prints_give_the_same_buckets)
     }
     text_close(&buckets);
 }
-END_TEST
 
-START_TEST(rates_keep_their_fraction_and_never_fall)
+TEST(rates_keep_their_fraction_and_never_fall)
 {
     struct text buckets = {0};
     ck_assert(read_text("{le=\"0.1\"} => 0.25 @[1]\n{le=\"0.30000000000000004\"} => 0.24 @[1]\n"
@@ -76,9 +75,8 @@ START_TEST(rates_keep_their_fraction_and_never_fall)
     ck_assert_str_eq(text_of(&buckets), "{\"100ms\": 0.250000, \"300ms\": 0.250000, \"+Inf\": 1}");
     text_close(&buckets);
 }
-END_TEST
 
-START_TEST(which_histogram_is_meant_is_not_guessed)
+TEST(which_histogram_is_meant_is_not_guessed)
 {
     static const char two[] = PAGE ONE("b_seconds");
     static const struct {
@@ -122,9 +120,8 @@ START_TEST(which_histogram_is_meant_is_not_guessed)
     }
     text_close(&buckets);
 }
-END_TEST
 
-START_TEST(buckets_that_cannot_be_added_up_are_refused)
+TEST(buckets_that_cannot_be_added_up_are_refused)
 {
     static const char *const rows[][2] = {
         {PAGE ONE("a_seconds"), "only some series have a bucket at 1ms"},
@@ -150,9 +147,8 @@ START_TEST(buckets_that_cannot_be_added_up_are_refused)
     text_close(&many);
     text_close(&buckets);
 }
-END_TEST
 
-START_TEST(times_are_spread_evenly_over_each_bucket)
+TEST(times_are_spread_evenly_over_each_bucket)
 {
     struct scenario scenario;
     struct error error;
@@ -167,18 +163,4 @@ START_TEST(times_are_spread_evenly_over_each_bucket)
     ck_assert_uint_eq(distribution_sample(latency, UINT64_MAX), 4000000);
     ck_assert_uint_eq(distribution_high(latency), 4000000);
     scenario_close(&scenario);
-}
-END_TEST
-
-Suite *suite_histogram(void)
-{
-    Suite *suite = suite_create("histogram");
-    TCase *claims = tcase_create("claims");
-    tcase_add_test(claims, a_page_an_answer_and_what_promtool_prints_give_the_same_buckets);
-    tcase_add_test(claims, rates_keep_their_fraction_and_never_fall);
-    tcase_add_test(claims, which_histogram_is_meant_is_not_guessed);
-    tcase_add_test(claims, buckets_that_cannot_be_added_up_are_refused);
-    tcase_add_test(claims, times_are_spread_evenly_over_each_bucket);
-    suite_add_tcase(suite, claims);
-    return suite;
 }

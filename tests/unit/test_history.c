@@ -51,7 +51,7 @@ static void describe(const struct history_fault *fault, char *text, size_t room)
              fault->stale ? " stale" : "");
 }
 
-START_TEST(an_answer_has_the_faults_that_it_has)
+TEST_EACH(an_answer_has_the_faults_that_it_has, 0, countof(table))
 {
     struct prefixes prefixes = {0};
     struct history history = {0};
@@ -76,9 +76,8 @@ START_TEST(an_answer_has_the_faults_that_it_has)
     history_close(&history);
     prefixes_close(&prefixes);
 }
-END_TEST
 
-START_TEST(a_command_that_comes_twice_counts_once_wherever_logs_part)
+TEST(a_command_that_comes_twice_counts_once_wherever_logs_part)
 {
     struct prefixes prefixes = {0};
     prefixes_clear(&prefixes);
@@ -91,15 +90,4 @@ START_TEST(a_command_that_comes_twice_counts_once_wherever_logs_part)
     ck_assert_uint_eq(prefix_length(&prefixes, log_of(&prefixes, "2123")), 3);
     ck_assert_uint_eq(prefix_cut(&prefixes, log_of(&prefixes, "2123"), 2), other);
     prefixes_close(&prefixes);
-}
-END_TEST
-
-Suite *suite_history(void)
-{
-    Suite *suite = suite_create("history");
-    TCase *tests = tcase_create("history");
-    tcase_add_loop_test(tests, an_answer_has_the_faults_that_it_has, 0, countof(table));
-    tcase_add_test(tests, a_command_that_comes_twice_counts_once_wherever_logs_part);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -67,7 +67,7 @@ static uint64_t count(const struct seen *seen, enum record_kind kind)
     "{'nodes': 3, 'raft': {'election_timeout': ['50s', '90s'], 'heartbeat': '100ms'" fault "}}"
 #define CAMPAIGN "{'at': '1s', 'do': 'campaign', 'node': 'n1'}"
 
-START_TEST(without_transport_nothing_is_sent_and_nobody_is_elected)
+TEST(without_transport_nothing_is_sent_and_nobody_is_elected)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -77,9 +77,8 @@ START_TEST(without_transport_nothing_is_sent_and_nobody_is_elected)
     ck_assert_uint_eq(count(&seen, RECORD_BECAME_LEADER), 0);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_restart_may_bring_the_transport_back)
+TEST(a_restart_may_bring_the_transport_back)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -89,9 +88,8 @@ START_TEST(a_restart_may_bring_the_transport_back)
     ck_assert_uint_eq(seen.counts[RECORD_BECAME_LEADER][1], 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(without_its_loop_a_node_never_asks_answers_or_takes_a_proposal)
+TEST(without_its_loop_a_node_never_asks_answers_or_takes_a_proposal)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -107,9 +105,8 @@ START_TEST(without_its_loop_a_node_never_asks_answers_or_takes_a_proposal)
     ck_assert_uint_eq(rig.world->nodes[2].commit, 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(without_voters_the_term_stays_zero_and_proposals_are_dropped)
+TEST(without_voters_the_term_stays_zero_and_proposals_are_dropped)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -123,9 +120,8 @@ START_TEST(without_voters_the_term_stays_zero_and_proposals_are_dropped)
     ck_assert_uint_eq(seen.counts[RECORD_PROPOSAL_DROPPED][2], 7);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothing)
+TEST(a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothing)
 {
     static const struct {
         const char *cluster;
@@ -146,9 +142,8 @@ START_TEST(a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothin
         rig_close(&rig);
     }
 }
-END_TEST
 
-START_TEST(a_follower_that_discards_its_light_ready_catches_up_and_applies_nothing)
+TEST(a_follower_that_discards_its_light_ready_catches_up_and_applies_nothing)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -162,9 +157,8 @@ START_TEST(a_follower_that_discards_its_light_ready_catches_up_and_applies_nothi
     ck_assert_uint_eq(seen.applied, 2 * 51);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_host_that_persists_after_it_sends_does_not_wait_for_its_disk)
+TEST(a_host_that_persists_after_it_sends_does_not_wait_for_its_disk)
 {
     static const struct {
         const char *cluster;
@@ -180,9 +174,8 @@ START_TEST(a_host_that_persists_after_it_sends_does_not_wait_for_its_disk)
         rig_close(&rig);
     }
 }
-END_TEST
 
-START_TEST(a_dead_peer_holds_up_a_shared_send_queue_for_6550_ms_a_message)
+TEST(a_dead_peer_holds_up_a_shared_send_queue_for_6550_ms_a_message)
 {
     static const struct {
         const char *cluster;
@@ -198,9 +191,8 @@ START_TEST(a_dead_peer_holds_up_a_shared_send_queue_for_6550_ms_a_message)
         rig_close(&rig);
     }
 }
-END_TEST
 
-START_TEST(a_peer_that_is_cut_off_holds_up_a_shared_send_queue_too)
+TEST(a_peer_that_is_cut_off_holds_up_a_shared_send_queue_too)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -209,9 +201,8 @@ START_TEST(a_peer_that_is_cut_off_holds_up_a_shared_send_queue_too)
     ck_assert_uint_ge(seen.silence_ns, 6550 * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(output_at_ticks_leaves_only_on_the_nodes_own_grid)
+TEST(output_at_ticks_leaves_only_on_the_nodes_own_grid)
 {
     static const struct {
         const char *fault;
@@ -231,7 +222,6 @@ START_TEST(output_at_ticks_leaves_only_on_the_nodes_own_grid)
         rig_close(&rig);
     }
 }
-END_TEST
 
 /* ---- what sound programs do around their raft ---- */
 
@@ -240,7 +230,7 @@ END_TEST
     "'heartbeat_ticks': 1" more "}}"
 
 /* One command at 5 s, whose sync takes the leader's disk 2 s. */
-START_TEST(a_loop_that_waits_for_its_disk_sends_no_heartbeats)
+TEST(a_loop_that_waits_for_its_disk_sends_no_heartbeats)
 {
     static const char *const clusters[] = {TICKS(", 'sync_blocks': 'writes'"),
                                            TICKS(", 'sync_blocks': 'loop'")};
@@ -256,10 +246,9 @@ START_TEST(a_loop_that_waits_for_its_disk_sends_no_heartbeats)
         rig_close(&rig);
     }
 }
-END_TEST
 
 /* Nine commands come during each sync: one after the other they would take minutes. */
-START_TEST(what_comes_while_a_loop_waits_is_saved_in_one_go)
+TEST(what_comes_while_a_loop_waits_is_saved_in_one_go)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -269,7 +258,6 @@ START_TEST(what_comes_while_a_loop_waits_is_saved_in_one_go)
     ck_assert_uint_gt(rig.world->nodes[1].commit, 130);
     rig_close(&rig);
 }
-END_TEST
 
 static uint64_t first_campaign_ms(const char *cluster)
 {
@@ -281,7 +269,7 @@ static uint64_t first_campaign_ms(const char *cluster)
 }
 
 /* 10 to 19 ticks of 100 ms, less 8 once it has looked, after 50 ms; a single member skips 9. */
-START_TEST(most_of_the_first_timeout_is_skipped_once_two_peers_are_connected)
+TEST(most_of_the_first_timeout_is_skipped_once_two_peers_are_connected)
 {
     ck_assert_uint_eq(first_campaign_ms("{'nodes': 3, 'raft': {'preset': 'etcd', "
                                         "'skip_first_ticks': false}}") -
@@ -295,10 +283,9 @@ START_TEST(most_of_the_first_timeout_is_skipped_once_two_peers_are_connected)
                                         "{'n3': {'start': 'never'}}}"),
                       900);
 }
-END_TEST
 
 /* n3 is down for 1 s, and its process starts for 2 s: 10 heartbeats are lost, 20 wait. */
-START_TEST(what_reaches_a_process_that_is_starting_waits)
+TEST(what_reaches_a_process_that_is_starting_waits)
 {
     struct rig rig;
     struct seen seen = {0};
@@ -312,9 +299,8 @@ START_TEST(what_reaches_a_process_that_is_starting_waits)
     ck_assert_uint_eq(rig.world->nodes[3].lead, 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_leader_may_wait_longer_and_longer_for_a_dead_peer)
+TEST(a_leader_may_wait_longer_and_longer_for_a_dead_peer)
 {
     static const char *const clusters[] = {LED(""), LED(", 'peer_backoff': ['10ms', '4s']")};
     static const uint64_t silence_ms[] = {100, 4000};
@@ -329,9 +315,8 @@ START_TEST(a_leader_may_wait_longer_and_longer_for_a_dead_peer)
         rig_close(&rig);
     }
 }
-END_TEST
 
-START_TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
+TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
 {
     static const char *const rows[][2] = {
         {LED(""), "1002 became_leader n1\n5000 crashed n1\n"},
@@ -348,9 +333,8 @@ START_TEST(a_leader_that_is_told_to_stop_hands_over_if_its_host_does)
         rig_close(&rig);
     }
 }
-END_TEST
 
-START_TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_added)
+TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_added)
 {
     static const char *const rows[][2] = {
         {LED(""), "1002 became_leader n1\n7002 became_leader n2\n"},
@@ -370,31 +354,4 @@ START_TEST(a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_a
         rig_close(&rig);
         text_close(&plan);
     }
-}
-END_TEST
-
-Suite *suite_host(void)
-{
-    Suite *suite = suite_create("host");
-    TCase *tests = tcase_create("host");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, without_transport_nothing_is_sent_and_nobody_is_elected);
-    tcase_add_test(tests, a_restart_may_bring_the_transport_back);
-    tcase_add_test(tests, without_its_loop_a_node_never_asks_answers_or_takes_a_proposal);
-    tcase_add_test(tests, without_voters_the_term_stays_zero_and_proposals_are_dropped);
-    tcase_add_test(tests, a_lone_voter_that_discards_its_light_ready_commits_and_applies_nothing);
-    tcase_add_test(tests, a_follower_that_discards_its_light_ready_catches_up_and_applies_nothing);
-    tcase_add_test(tests, a_host_that_persists_after_it_sends_does_not_wait_for_its_disk);
-    tcase_add_test(tests, a_dead_peer_holds_up_a_shared_send_queue_for_6550_ms_a_message);
-    tcase_add_test(tests, a_peer_that_is_cut_off_holds_up_a_shared_send_queue_too);
-    tcase_add_test(tests, output_at_ticks_leaves_only_on_the_nodes_own_grid);
-    tcase_add_test(tests, a_loop_that_waits_for_its_disk_sends_no_heartbeats);
-    tcase_add_test(tests, what_comes_while_a_loop_waits_is_saved_in_one_go);
-    tcase_add_test(tests, most_of_the_first_timeout_is_skipped_once_two_peers_are_connected);
-    tcase_add_test(tests, what_reaches_a_process_that_is_starting_waits);
-    tcase_add_test(tests, a_leader_may_wait_longer_and_longer_for_a_dead_peer);
-    tcase_add_test(tests, a_leader_that_is_told_to_stop_hands_over_if_its_host_does);
-    tcase_add_test(tests,
-                   a_removed_leader_exits_if_its_host_does_and_starts_again_when_it_is_added);
-    return suite;
 }

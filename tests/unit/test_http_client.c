@@ -113,7 +113,7 @@ static void mock_close(const struct mock *mock)
     close(mock->listener);
 }
 
-START_TEST(writes_run_at_once_and_are_answered_in_any_order)
+TEST(writes_run_at_once_and_are_answered_in_any_order)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
     put(mock.orders, "write 1 1 3\nwri");
@@ -129,9 +129,8 @@ START_TEST(writes_run_at_once_and_are_answered_in_any_order)
     expect_closed(first);
     expect_closed(second);
 }
-END_TEST
 
-START_TEST(a_lingering_client_reports_replies_after_its_timeout)
+TEST(a_lingering_client_reports_replies_after_its_timeout)
 {
     struct mock mock = mock_open(300 * NS_PER_MS, false, true);
     put(mock.orders, "linger on\nwrite 1 1 1\n");
@@ -147,9 +146,8 @@ START_TEST(a_lingering_client_reports_replies_after_its_timeout)
     expect_closed(first);
     expect_closed(second);
 }
-END_TEST
 
-START_TEST(a_connection_is_kept_for_the_next_write_to_its_node)
+TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
     struct mock mock = mock_open(FOR_EVER_NS, true, true);
     put(mock.orders, "write 1 1 1\n");
@@ -166,9 +164,8 @@ START_TEST(a_connection_is_kept_for_the_next_write_to_its_node)
     expect_closed(connection);
     expect_closed(other);
 }
-END_TEST
 
-START_TEST(a_connection_that_cannot_be_reused_is_closed)
+TEST(a_connection_that_cannot_be_reused_is_closed)
 {
     static const struct {
         const char *response, *answer;
@@ -188,9 +185,8 @@ START_TEST(a_connection_that_cannot_be_reused_is_closed)
     }
     mock_close(&mock);
 }
-END_TEST
 
-START_TEST(a_write_that_was_sent_but_not_answered_is_unknown)
+TEST(a_write_that_was_sent_but_not_answered_is_unknown)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
     put(mock.orders, "write 1 1 0\n");
@@ -205,18 +201,16 @@ START_TEST(a_write_that_was_sent_but_not_answered_is_unknown)
     expect_closed(endless);
     mock_close(&mock);
 }
-END_TEST
 
-START_TEST(a_write_is_given_up_after_the_timeout)
+TEST(a_write_is_given_up_after_the_timeout)
 {
     struct mock mock = mock_open(20 * NS_PER_MS, false, true);
     put(mock.orders, "write 1 1 0\n");
     expect(&mock, "unknown 1\n");
     mock_close(&mock);
 }
-END_TEST
 
-START_TEST(a_large_value_arrives_whole)
+TEST(a_large_value_arrives_whole)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, true);
     put(mock.orders, "write 1 1 1048576\n");
@@ -233,9 +227,8 @@ START_TEST(a_large_value_arrives_whole)
     mock_close(&mock);
     expect_closed(connection);
 }
-END_TEST
 
-START_TEST(a_write_that_was_never_sent_is_refused)
+TEST(a_write_that_was_never_sent_is_refused)
 {
     struct mock mock = mock_open(FOR_EVER_NS, false, false);
     put(mock.orders, "write 1 1 0\n");
@@ -257,9 +250,8 @@ START_TEST(a_write_that_was_never_sent_is_refused)
     text_close(&orders);
     mock_close(&mock);
 }
-END_TEST
 
-START_TEST(a_line_that_is_no_order_is_ignored_aloud)
+TEST(a_line_that_is_no_order_is_ignored_aloud)
 {
     char endless[300] = "write 1 1 ";
     memset(endless + strlen(endless), '0', sizeof endless - strlen(endless) - 1);
@@ -271,22 +263,4 @@ START_TEST(a_line_that_is_no_order_is_ignored_aloud)
         expect(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
     }
     mock_close(&mock);
-}
-END_TEST
-
-Suite *suite_http_client(void)
-{
-    Suite *suite = suite_create("http_client");
-    TCase *tests = tcase_create("http_client");
-    tcase_add_test(tests, writes_run_at_once_and_are_answered_in_any_order);
-    tcase_add_test(tests, a_connection_is_kept_for_the_next_write_to_its_node);
-    tcase_add_test(tests, a_lingering_client_reports_replies_after_its_timeout);
-    tcase_add_test(tests, a_connection_that_cannot_be_reused_is_closed);
-    tcase_add_test(tests, a_write_that_was_sent_but_not_answered_is_unknown);
-    tcase_add_test(tests, a_write_is_given_up_after_the_timeout);
-    tcase_add_test(tests, a_large_value_arrives_whole);
-    tcase_add_test(tests, a_write_that_was_never_sent_is_refused);
-    tcase_add_test(tests, a_line_that_is_no_order_is_ignored_aloud);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

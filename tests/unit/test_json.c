@@ -15,7 +15,7 @@ static bool is_json(const char *text, size_t size, struct error *error)
     return ok;
 }
 
-START_TEST(what_rfc_8259_allows_is_read)
+TEST(what_rfc_8259_allows_is_read)
 {
     static const char *const texts[] = {
         "{}",
@@ -37,9 +37,8 @@ START_TEST(what_rfc_8259_allows_is_read)
         ck_assert_msg(is_json(texts[i], strlen(texts[i]), &error), "%s", error.text);
     }
 }
-END_TEST
 
-START_TEST(what_rfc_8259_forbids_is_refused_where_it_stands)
+TEST(what_rfc_8259_forbids_is_refused_where_it_stands)
 {
     static const struct {
         const char *text, *said;
@@ -52,9 +51,8 @@ START_TEST(what_rfc_8259_forbids_is_refused_where_it_stands)
         ck_assert_str_eq(error.text, rows[i].said);
     }
 }
-END_TEST
 
-START_TEST(a_zero_byte_is_refused_wherever_it_stands)
+TEST(a_zero_byte_is_refused_wherever_it_stands)
 {
     struct error error;
     ck_assert(!is_json("\0", 1, &error));
@@ -63,7 +61,6 @@ START_TEST(a_zero_byte_is_refused_wherever_it_stands)
     ck_assert_str_eq(error.text,
                      "x.json:1:3: invalid JSON: unescaped control character in a string");
 }
-END_TEST
 
 /* "[[[...1...]]]" or, with '{', objects in objects. */
 static struct text nested(unsigned depth, bool objects)
@@ -77,7 +74,7 @@ static struct text nested(unsigned depth, bool objects)
     return text;
 }
 
-START_TEST(sixty_three_lists_in_each_other_are_read_and_more_are_not)
+TEST(sixty_three_lists_in_each_other_are_read_and_more_are_not)
 {
     static const unsigned depths[] = {63, 64, 65, 100000};
     for (size_t i = 0; i < 2 * countof(depths); i++) {
@@ -88,9 +85,8 @@ START_TEST(sixty_three_lists_in_each_other_are_read_and_more_are_not)
         text_close(&text);
     }
 }
-END_TEST
 
-START_TEST(too_many_values_or_bytes_are_refused)
+TEST(too_many_values_or_bytes_are_refused)
 {
     struct error error = {""};
     struct text text = {0};
@@ -104,9 +100,8 @@ START_TEST(too_many_values_or_bytes_are_refused)
     ck_assert_str_eq(error.text, "x.json: the file is larger than the limit of 16 MiB");
     text_close(&text);
 }
-END_TEST
 
-START_TEST(numbers_keep_their_text)
+TEST(numbers_keep_their_text)
 {
     static const char text[] = "[0.10, 1e3, 123456789012345678901234567890, -0]";
     static const char *const numbers[] = {"0.10", "1e3", "123456789012345678901234567890", "-0"};
@@ -121,9 +116,8 @@ START_TEST(numbers_keep_their_text)
     cJSON_free(printed);
     json_close(&json);
 }
-END_TEST
 
-START_TEST(every_value_and_key_has_its_place)
+TEST(every_value_and_key_has_its_place)
 {
     static const char text[] = "{\"a\": [1,\n  {\"\xc3\xa9\xc3\xa9\": true, \"b c\": null}]}";
     struct json json;
@@ -142,9 +136,8 @@ START_TEST(every_value_and_key_has_its_place)
     ck_assert_uint_eq(place.column, 23);
     json_close(&json);
 }
-END_TEST
 
-START_TEST(of_a_long_path_the_end_is_shown)
+TEST(of_a_long_path_the_end_is_shown)
 {
     struct json json;
     struct error error;
@@ -160,9 +153,8 @@ START_TEST(of_a_long_path_the_end_is_shown)
     json_close(&json);
     text_close(&text);
 }
-END_TEST
 
-START_TEST(what_a_message_shows_is_one_short_line)
+TEST(what_a_message_shows_is_one_short_line)
 {
     static const struct {
         const char *text, *shown;
@@ -181,7 +173,6 @@ START_TEST(what_a_message_shows_is_one_short_line)
         ck_assert_str_eq(got.text, rows[i].shown);
     }
 }
-END_TEST
 
 /* The tree of {"a": {"b": 1}, "l": [1, 2]} after the change, or the refusal. */
 static char *changed(const char *change)
@@ -197,7 +188,7 @@ static char *changed(const char *change)
     return result;
 }
 
-START_TEST(set_changes_adds_and_makes_what_is_missing)
+TEST(set_changes_adds_and_makes_what_is_missing)
 {
     static const struct {
         const char *change, *tree;
@@ -222,9 +213,8 @@ START_TEST(set_changes_adds_and_makes_what_is_missing)
         free(tree);
     }
 }
-END_TEST
 
-START_TEST(set_refuses_a_path_that_leads_nowhere)
+TEST(set_refuses_a_path_that_leads_nowhere)
 {
     static const struct {
         const char *change, *said;
@@ -251,24 +241,4 @@ START_TEST(set_refuses_a_path_that_leads_nowhere)
         ck_assert_msg(strstr(said, rows[i].said) != NULL, "%s: %s", rows[i].change, said);
         free(said);
     }
-}
-END_TEST
-
-Suite *suite_json(void)
-{
-    Suite *suite = suite_create("json");
-    TCase *tests = tcase_create("json");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, what_rfc_8259_allows_is_read);
-    tcase_add_test(tests, what_rfc_8259_forbids_is_refused_where_it_stands);
-    tcase_add_test(tests, a_zero_byte_is_refused_wherever_it_stands);
-    tcase_add_test(tests, sixty_three_lists_in_each_other_are_read_and_more_are_not);
-    tcase_add_test(tests, too_many_values_or_bytes_are_refused);
-    tcase_add_test(tests, numbers_keep_their_text);
-    tcase_add_test(tests, every_value_and_key_has_its_place);
-    tcase_add_test(tests, of_a_long_path_the_end_is_shown);
-    tcase_add_test(tests, what_a_message_shows_is_one_short_line);
-    tcase_add_test(tests, set_changes_adds_and_makes_what_is_missing);
-    tcase_add_test(tests, set_refuses_a_path_that_leads_nowhere);
-    return suite;
 }

@@ -92,7 +92,7 @@ static void check_lines(const struct line *lines)
     RAFT(id, "Vote request VoteRequestData(voterId=" #id ", topics=[TopicData(partitions=["        \
              "PartitionData(partitionIndex=0, " fields ")])]) with epoch " #epoch " is rejected")
 
-START_TEST(a_split_vote_and_the_election_after_it_are_read_from_kafka_3)
+TEST(a_split_vote_and_the_election_after_it_are_read_from_kafka_3)
 {
     check_lines((const struct line[]){
         {RAFT(1, "Attempting durable transition to Unattached(epoch=0, votedKey=null) from null"),
@@ -124,9 +124,8 @@ START_TEST(a_split_vote_and_the_election_after_it_are_read_from_kafka_3)
         {REJECTED(1, "candidateEpoch=4, candidateId=2", 4), "n1 refused t4 p2 (log older)"},
         {0}});
 }
-END_TEST
 
-START_TEST(a_pre_vote_of_kafka_4_is_for_the_next_term)
+TEST(a_pre_vote_of_kafka_4_is_for_the_next_term)
 {
     check_lines((const struct line[]){
         {TO(3, "FollowerState(epoch=1, leader=1, votedKey=Optional.empty) from null"),
@@ -147,9 +146,8 @@ START_TEST(a_pre_vote_of_kafka_4_is_for_the_next_term)
          "n3 voted t1 p2"},
         {0}});
 }
-END_TEST
 
-START_TEST(only_a_leader_without_a_quorum_steps_down)
+TEST(only_a_leader_without_a_quorum_steps_down)
 {
 #define LEADS                                                                                      \
     TO(2, "Leader(localReplicaKey=ReplicaKey(id=2), epoch=4) from CandidateState(epoch=4)")
@@ -163,7 +161,6 @@ START_TEST(only_a_leader_without_a_quorum_steps_down)
         {RESIGNS, "n2 stepped_down t4; n2 became_follower t4"},
         {0}});
 }
-END_TEST
 
 #define ACTIVE(id, epoch) CONTROLLER(id, "Becoming the active controller at epoch " #epoch ", next")
 #define WRITES(id, operation, offset)                                                              \
@@ -194,7 +191,7 @@ END_TEST
     }
 #define FAILOVER(id) CHANGE(id, "", "isr: [3, 1, 2] -> [1, 2], leader: 3 -> 1, leaderEpoch: 0 -> 1")
 
-START_TEST(a_partition_changes_once_and_when_the_decision_is_committed)
+TEST(a_partition_changes_once_and_when_the_decision_is_committed)
 {
     check_lines((const struct line[]){
         CREATED,
@@ -215,9 +212,8 @@ START_TEST(a_partition_changes_once_and_when_the_decision_is_committed)
                             "n1 partition_changed t1 p1 i2 v5 (isr expands)"},
         {0}});
 }
-END_TEST
 
-START_TEST(a_decision_that_is_lost_with_its_controller_changes_nothing)
+TEST(a_decision_that_is_lost_with_its_controller_changes_nothing)
 {
     check_lines((const struct line[]){
         CREATED,
@@ -236,9 +232,8 @@ START_TEST(a_decision_that_is_lost_with_its_controller_changes_nothing)
         {COMMITS(2, 40, 2), "n2 partition_changed t2 i2 v2 (session lost)"},
         {0}});
 }
-END_TEST
 
-START_TEST(a_broker_leads_after_the_change_and_leaves_only_what_its_process_led)
+TEST(a_broker_leads_after_the_change_and_leaves_only_what_its_process_led)
 {
 #define TAKES_OVER                                                                                 \
     BROKER(1, "Leader t1-1 with topic id Some(7Ku9) starts at leader epoch 1 from offset 21 with " \
@@ -259,9 +254,8 @@ START_TEST(a_broker_leads_after_the_change_and_leaves_only_what_its_process_led)
         {FOLLOWS, ""},
         {0}});
 }
-END_TEST
 
-START_TEST(a_line_that_is_cut_or_names_a_stranger_tells_nothing)
+TEST(a_line_that_is_cut_or_names_a_stranger_tells_nothing)
 {
     check_lines((const struct line[]){
         {1, "", ""},
@@ -274,7 +268,6 @@ START_TEST(a_line_that_is_cut_or_names_a_stranger_tells_nothing)
         {BROKER(1, "Leader __consumer_offsets-0 starts at leader epoch 1 from offset 0"), ""},
         {0}});
 }
-END_TEST
 
 /* ---- settings ---- */
 
@@ -289,7 +282,7 @@ static void check_has(struct text *text, const char *const *lines)
 }
 #define HAS(text, ...) check_has(text, (const char *const[]){__VA_ARGS__, NULL})
 
-START_TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
+TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
 {
     struct scenario scenario;
     struct text text = {0};
@@ -319,9 +312,8 @@ START_TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
     scenario_close(&scenario);
     text_close(&text);
 }
-END_TEST
 
-START_TEST(topics_and_producers_are_as_the_scenario_has_them)
+TEST(topics_and_producers_are_as_the_scenario_has_them)
 {
     struct scenario scenario;
     struct text text = {0};
@@ -339,9 +331,8 @@ START_TEST(topics_and_producers_are_as_the_scenario_has_them)
     text_close(&text);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
+TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
 {
     struct scenario scenario;
     struct text text = {0};
@@ -356,9 +347,8 @@ START_TEST(a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name)
     text_close(&text);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
+TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
 {
     static const struct server kafka_3 = {&system_kafka, "", "3.9.1", "kraft-3.9"},
                                kafka_4 = {&system_kafka, "", "4.3.1", "kraft-4.3"};
@@ -406,7 +396,6 @@ START_TEST(what_kafka_cannot_be_set_to_is_refused_with_its_key)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
 /* ---- what is installed ---- */
 
@@ -430,7 +419,7 @@ static void check_not_found(const char *folder, const char *words)
     ck_assert_msg(strstr(error.text, words), "%s", error.text);
 }
 
-START_TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
+TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
 {
     char folder[] = "/tmp/raftsim-XXXXXX";
     const char *given_home = getenv("JAVA_HOME"), *key;
@@ -474,25 +463,4 @@ START_TEST(a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk)
     for (size_t i = made.count; i-- > 0;)
         ck_assert_int_eq(remove(made.items[i]), 0);
     paths_close(&made);
-}
-END_TEST
-
-Suite *suite_kafka_system(void)
-{
-    Suite *suite = suite_create("kafka_system");
-    TCase *claims = tcase_create("claims");
-    tcase_add_test(claims, a_split_vote_and_the_election_after_it_are_read_from_kafka_3);
-    tcase_add_test(claims, a_pre_vote_of_kafka_4_is_for_the_next_term);
-    tcase_add_test(claims, only_a_leader_without_a_quorum_steps_down);
-    tcase_add_test(claims, a_partition_changes_once_and_when_the_decision_is_committed);
-    tcase_add_test(claims, a_decision_that_is_lost_with_its_controller_changes_nothing);
-    tcase_add_test(claims, a_broker_leads_after_the_change_and_leaves_only_what_its_process_led);
-    tcase_add_test(claims, a_line_that_is_cut_or_names_a_stranger_tells_nothing);
-    tcase_add_test(claims, a_node_has_its_roles_and_the_timeouts_of_the_scenario);
-    tcase_add_test(claims, topics_and_producers_are_as_the_scenario_has_them);
-    tcase_add_test(claims, a_consumer_gets_its_group_and_the_offsets_topic_keeps_its_name);
-    tcase_add_test(claims, what_kafka_cannot_be_set_to_is_refused_with_its_key);
-    tcase_add_test(claims, a_distribution_needs_its_jars_and_java_and_for_topics_a_jdk);
-    suite_add_tcase(suite, claims);
-    return suite;
 }

@@ -186,7 +186,7 @@ static const struct raft_durable empty = {0};
 
 /* ---- followers ---- */
 
-START_TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered)
+TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered)
 {
     struct bench bench;
     follow(&bench, RAFT_KRAFT_3_9, empty);
@@ -201,9 +201,8 @@ START_TEST(a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_w
     ck_assert_uint_eq(bench.view->term, 6);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
+TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
 {
     struct bench bench;
     const struct raft_message prevote = {.kind = RAFT_MSG_PREVOTE, .from = 3, .term = 6};
@@ -216,9 +215,8 @@ START_TEST(a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered)
     ck_assert_uint_eq(bench.view->term, 5);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_follower_cuts_its_log_where_the_common_epoch_ends_first)
+TEST(a_follower_cuts_its_log_where_the_common_epoch_ends_first)
 {
     static const struct raft_entry log[] = {{1, 0}, {1, 0}, {3, 0}, {3, 0}};
     struct bench bench;
@@ -230,9 +228,8 @@ START_TEST(a_follower_cuts_its_log_where_the_common_epoch_ends_first)
     ck_assert_uint_eq(bench.written.last_index, 1);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
+TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
 {
     struct bench bench;
     follow(&bench, RAFT_KRAFT_4_3, empty);
@@ -247,11 +244,10 @@ START_TEST(a_follower_whose_fetch_fails_asks_another_voter_who_leads)
     ck_assert_uint_eq(bench.fetch.label.term, 6);
     finish(&bench);
 }
-END_TEST
 
 /* ---- votes ---- */
 
-START_TEST(a_vote_leaves_only_when_it_is_stored_and_is_given_once)
+TEST(a_vote_leaves_only_when_it_is_stored_and_is_given_once)
 {
     struct bench bench;
     struct payload payload = {.body.epoch = 1};
@@ -266,9 +262,8 @@ START_TEST(a_vote_leaves_only_when_it_is_stored_and_is_given_once)
     ck_assert(expect_sent(&bench, RAFT_MSG_VOTE_REPLY, 3).label.reject);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
+TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_3_9, empty);
@@ -278,9 +273,9 @@ START_TEST(a_refused_candidate_of_a_later_epoch_deposes_the_leader)
     ck_assert_uint_eq(bench.view->term, 9);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3)
+TEST_EACH(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3, RAFT_KRAFT_3_9,
+          RAFT_KRAFT_4_3 + 1)
 {
     enum raft_protocol protocol = (enum raft_protocol)_i;
     struct bench bench;
@@ -299,11 +294,10 @@ START_TEST(a_candidate_that_a_majority_refuses_backs_off_except_in_4_3)
     ck_assert(waits == (protocol == RAFT_KRAFT_4_3));
     finish(&bench);
 }
-END_TEST
 
 /* ---- leaders ---- */
 
-START_TEST(a_parked_fetch_is_answered_by_the_idle_record)
+TEST(a_parked_fetch_is_answered_by_the_idle_record)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_3_9, empty);
@@ -316,9 +310,9 @@ START_TEST(a_parked_fetch_is_answered_by_the_idle_record)
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_METADATA_FETCH_REPLY, 2).label.entry_count, 1);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3)
+TEST_EACH(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3, RAFT_KRAFT_3_9,
+          RAFT_KRAFT_4_3 + 1)
 {
     struct bench bench;
     lead(&bench, (enum raft_protocol)_i, empty);
@@ -329,9 +323,8 @@ START_TEST(a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3)
     ck_assert((reply && reply->label.commit == 1) == (_i == RAFT_KRAFT_4_3));
     finish(&bench);
 }
-END_TEST
 
-START_TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
+TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
 {
     static const struct raft_entry log[] = {{1, 0}, {1, 0}};
     struct bench bench;
@@ -342,9 +335,8 @@ START_TEST(the_high_watermark_waits_for_the_first_record_of_the_epoch)
     ck_assert_uint_eq(bench.view->commit, 3);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
+TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_4_0, empty);
@@ -359,9 +351,8 @@ START_TEST(a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout)
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_transfer_is_a_resignation_with_that_successor_first)
+TEST(a_transfer_is_a_resignation_with_that_successor_first)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_4_3, empty);
@@ -371,9 +362,8 @@ START_TEST(a_transfer_is_a_resignation_with_that_successor_first)
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).payload.body.place, 1);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(the_second_of_two_successors_waits_half_a_second)
+TEST(the_second_of_two_successors_waits_half_a_second)
 {
     struct bench bench;
     follow(&bench, RAFT_KRAFT_3_9, empty);
@@ -382,9 +372,8 @@ START_TEST(the_second_of_two_successors_waits_half_a_second)
     ck_assert_uint_eq(bench.deadline_ns, MS(500));
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_leader_that_restarts_has_resigned)
+TEST(a_leader_that_restarts_has_resigned)
 {
     const struct raft_entry log[] = {{4, kraft_leader_change(1)}};
     struct bench bench;
@@ -394,7 +383,6 @@ START_TEST(a_leader_that_restarts_has_resigned)
     ck_assert_uint_eq(expect_sent(&bench, RAFT_MSG_END_EPOCH, 2).label.term, 4);
     finish(&bench);
 }
-END_TEST
 
 /* ---- voters ---- */
 
@@ -405,7 +393,7 @@ static uint32_t change(struct bench *bench, enum raft_change_kind kind, uint32_t
     return raft_set_count(&bench->view->members->voters);
 }
 
-START_TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other)
+TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_4_3, empty);
@@ -420,9 +408,8 @@ START_TEST(a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_o
     ck_assert_uint_eq(change(&bench, RAFT_REMOVE, 3), 3);
     finish(&bench);
 }
-END_TEST
 
-START_TEST(a_leader_that_removes_itself_resigns_when_the_others_have_committed_that)
+TEST(a_leader_that_removes_itself_resigns_when_the_others_have_committed_that)
 {
     struct bench bench;
     lead(&bench, RAFT_KRAFT_4_3, empty);
@@ -434,33 +421,4 @@ START_TEST(a_leader_that_removes_itself_resigns_when_the_others_have_committed_t
     ck_assert_uint_eq(bench.view->commit, 2);
     ck_assert_int_eq(bench.view->role, RAFT_FOLLOWER);
     finish(&bench);
-}
-END_TEST
-
-Suite *suite_kraft(void)
-{
-    Suite *suite = suite_create("kraft");
-    TCase *tests = tcase_create("kraft");
-    tcase_add_test(
-        tests, a_follower_campaigns_exactly_one_fetch_timeout_after_its_last_fetch_was_answered);
-    tcase_add_test(tests, a_follower_grants_pre_votes_only_until_its_first_fetch_is_answered);
-    tcase_add_test(tests, a_follower_cuts_its_log_where_the_common_epoch_ends_first);
-    tcase_add_test(tests, a_follower_whose_fetch_fails_asks_another_voter_who_leads);
-    tcase_add_test(tests, a_vote_leaves_only_when_it_is_stored_and_is_given_once);
-    tcase_add_test(tests, a_refused_candidate_of_a_later_epoch_deposes_the_leader);
-    tcase_add_loop_test(tests, a_candidate_that_a_majority_refuses_backs_off_except_in_4_3,
-                        RAFT_KRAFT_3_9, RAFT_KRAFT_4_3 + 1);
-    tcase_add_test(tests, a_parked_fetch_is_answered_by_the_idle_record);
-    tcase_add_loop_test(tests, a_new_high_watermark_answers_the_fetch_of_an_observer_only_in_4_3,
-                        RAFT_KRAFT_3_9, RAFT_KRAFT_4_3 + 1);
-    tcase_add_test(tests, the_high_watermark_waits_for_the_first_record_of_the_epoch);
-    tcase_add_test(tests, a_leader_resigns_when_no_majority_has_fetched_for_the_quorum_timeout);
-    tcase_add_test(tests, a_transfer_is_a_resignation_with_that_successor_first);
-    tcase_add_test(tests, the_second_of_two_successors_waits_half_a_second);
-    tcase_add_test(tests, a_leader_that_restarts_has_resigned);
-    tcase_add_test(tests,
-                   a_voter_is_added_once_it_has_caught_up_and_one_change_waits_for_the_other);
-    tcase_add_test(tests, a_leader_that_removes_itself_resigns_when_the_others_have_committed_that);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

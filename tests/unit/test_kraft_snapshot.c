@@ -28,7 +28,7 @@ static bool caught_up(const struct stage *stage)
     return cluster->nodes[3]->applied + 2 >= cluster->nodes[1]->applied;
 }
 
-START_TEST(a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since)
+TEST_EACH(a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since, 0, 2)
 {
     struct stage stage;
     run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "2.5MiB", "");
@@ -36,10 +36,9 @@ START_TEST(a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since)
     ck_assert(run_metric(stage.run, "messages.snapshot.sent") == (_i ? 3 : 1));
     stage_close(&stage);
 }
-END_TEST
 
 /* 20 MB take 4 s, twice the request timeout. */
-START_TEST(only_chunks_get_a_snapshot_over_a_slow_link)
+TEST_EACH(only_chunks_get_a_snapshot_over_a_slow_link, 0, 2)
 {
     struct stage stage;
     run_with(&stage, _i ? "kraft-4.3" : "kraft-4.0", "20MB",
@@ -47,9 +46,8 @@ START_TEST(only_chunks_get_a_snapshot_over_a_slow_link)
     ck_assert(caught_up(&stage) == (_i == 1));
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_snapshot_restores_the_metadata_of_a_broker)
+TEST(a_snapshot_restores_the_metadata_of_a_broker)
 {
     struct stage stage;
     run_with(&stage, "kraft-4.0", "1MB",
@@ -61,9 +59,8 @@ START_TEST(a_snapshot_restores_the_metadata_of_a_broker)
     ck_assert_uint_eq(metadata_count(brokers[3].metadata.partitions[0].isr), 3);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_snapshot_restores_the_commands_that_a_node_has_applied)
+TEST_EACH(a_snapshot_restores_the_commands_that_a_node_has_applied, 0, 2)
 {
     struct stage stage;
     run_with(&stage, _i ? "kraft-4.3" : "etcd-3.5", "1MB",
@@ -73,18 +70,4 @@ START_TEST(a_snapshot_restores_the_commands_that_a_node_has_applied)
     ck_assert_uint_gt(prefix_length(&calls->prefixes, calls->machines[3].prefix), 300);
     ck_assert_uint_eq(calls->machines[3].prefix, calls->machines[1].prefix);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_kraft_snapshot(void)
-{
-    Suite *suite = suite_create("kraft_snapshot");
-    TCase *tests = tcase_create("kraft_snapshot");
-    tcase_add_loop_test(tests, a_snapshot_comes_whole_before_4_3_and_in_chunks_of_a_mebibyte_since,
-                        0, 2);
-    tcase_add_loop_test(tests, only_chunks_get_a_snapshot_over_a_slow_link, 0, 2);
-    tcase_add_test(tests, a_snapshot_restores_the_metadata_of_a_broker);
-    tcase_add_loop_test(tests, a_snapshot_restores_the_commands_that_a_node_has_applied, 0, 2);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -321,11 +321,10 @@ static void cut_and_heal(struct story *story)
     try(story, 2, (struct command){SEND, 1, 5});
 }
 
-START_TEST(a_cut_drops_the_packets_of_its_direction_until_it_heals)
+TEST_EACH(a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2)
 {
     expect(cut_and_heal, (struct lab_plan){.delays = _i}, "n1 got 2; n2 got 4; n1 got 5; ");
 }
-END_TEST
 
 static void reset_connection(struct story *story)
 {
@@ -339,12 +338,11 @@ static void reset_connection(struct story *story)
     try(story, 1, (struct command){DIAL, 2, 0});
 }
 
-START_TEST(a_reset_reaches_the_sender_although_the_way_back_is_cut)
+TEST_EACH(a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2)
 {
     expect(reset_connection, (struct lab_plan){.delays = _i},
            "n1 connected; n2 read odd; n1 reset; n1 refused; ");
 }
-END_TEST
 
 static void block_dials(struct story *story)
 {
@@ -363,12 +361,11 @@ static void block_dials(struct story *story)
     settle(story, 1);
 }
 
-START_TEST(blocked_dials_spare_open_connections_and_the_other_direction)
+TEST_EACH(blocked_dials_spare_open_connections_and_the_other_direction, 0, 2)
 {
     expect(block_dials, (struct lab_plan){.delays = _i},
            "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
 }
-END_TEST
 
 static void lose_a_quarter(struct story *story)
 {
@@ -385,11 +382,10 @@ static void lose_a_quarter(struct story *story)
     claim(story, received > 650 && received < 850, "about 750 of 1000"); /* 7 standard deviations */
 }
 
-START_TEST(a_lossy_link_loses_its_share)
+TEST_EACH(a_lossy_link_loses_its_share, 0, 2)
 {
     expect(lose_a_quarter, (struct lab_plan){.delays = _i}, "about 750 of 1000; ");
 }
-END_TEST
 
 static void delay_packets(struct story *story)
 {
@@ -416,17 +412,15 @@ static void limit_bandwidth(struct story *story)
     claim(story, next(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
 }
 
-START_TEST(packets_queue_for_the_bandwidth_of_a_link)
+TEST(packets_queue_for_the_bandwidth_of_a_link)
 {
     expect(limit_bandwidth, (struct lab_plan){.delays = true, .buffer_bytes = 10000}, "queued; ");
 }
-END_TEST
 
-START_TEST(delays_add_up_and_keep_the_order_of_a_link)
+TEST(delays_add_up_and_keep_the_order_of_a_link)
 {
     expect(delay_packets, (struct lab_plan){.delays = true}, "delayed; n2 got 2; n2 100; ");
 }
-END_TEST
 
 static void list_routes(struct story *story)
 {
@@ -442,14 +436,13 @@ static void list_routes(struct story *story)
     claim(story, count == HOSTS, "a route to each host");
 }
 
-START_TEST(no_route_leads_out)
+TEST_EACH(no_route_leads_out, 0, 2)
 {
     char expected[100];
     snprintf(expected, sizeof expected, "n1 eth0 %08X/%08X; n1 exit 0; a route to each host; ",
              address_of(0).sin_addr.s_addr, htonl(0xffffff00));
     expect(list_routes, (struct lab_plan){.delays = _i}, expected);
 }
-END_TEST
 
 static void pass_a_token(struct story *story)
 {
@@ -462,11 +455,10 @@ static void pass_a_token(struct story *story)
     claim(story, hops == HOPS, "in order");
 }
 
-START_TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
+TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
 {
     expect(pass_a_token, (struct lab_plan){0}, "in order; ");
 }
-END_TEST
 
 static void send_signals(struct story *story)
 {
@@ -483,11 +475,10 @@ static void send_signals(struct story *story)
     note(story, next(story));
 }
 
-START_TEST(a_process_stops_continues_ends_and_starts_again)
+TEST(a_process_stops_continues_ends_and_starts_again)
 {
     expect(send_signals, (struct lab_plan){0}, "time; n1 0; n1 signal 15; gone; n1 ready; ");
 }
-END_TEST
 
 static int write_then_wait(void *context, uint32_t host)
 {
@@ -517,12 +508,11 @@ static void kill_a_writer(struct story *story)
     }
 }
 
-START_TEST(what_a_killed_process_wrote_comes_before_its_exit_and_the_time)
+TEST(what_a_killed_process_wrote_comes_before_its_exit_and_the_time)
 {
     expect(kill_a_writer, (struct lab_plan){0},
            "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
 }
-END_TEST
 
 static int write_much(void *context, uint32_t host)
 {
@@ -547,11 +537,10 @@ static void read_slowly(struct story *story)
     claim(story, size == LARGE + WRITES * 1000, "whole");
 }
 
-START_TEST(large_writes_and_a_slow_reader_lose_no_output)
+TEST(large_writes_and_a_slow_reader_lose_no_output)
 {
     expect(read_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
 }
-END_TEST
 
 static void run_programs(struct story *story)
 {
@@ -560,12 +549,11 @@ static void run_programs(struct story *story)
     run_shell(story, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
 }
 
-START_TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
+TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
 {
     expect(run_programs, (struct lab_plan){0},
            "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
 }
-END_TEST
 
 static void wipe_a_folder(struct story *story)
 {
@@ -576,7 +564,7 @@ static void wipe_a_folder(struct story *story)
     run_shell(story, "printf %s *; : >left");
 }
 
-START_TEST(a_folder_lasts_until_it_is_emptied_or_the_lab_closes)
+TEST_EACH(a_folder_lasts_until_it_is_emptied_or_the_lab_closes, 0, 2)
 {
     char data[] = "/tmp/raftsim-test-XXXXXX";
     ck_assert(mkdtemp(data));
@@ -584,7 +572,6 @@ START_TEST(a_folder_lasts_until_it_is_emptied_or_the_lab_closes)
            "n1 exit 0; n1 log/1; n1 exit 0; n1 *; n1 exit 0; ");
     ck_assert(!rmdir(data));
 }
-END_TEST
 
 static void press_ctrl_c(struct story *story)
 {
@@ -597,11 +584,10 @@ static void press_ctrl_c(struct story *story)
           "n1 runs");
 }
 
-START_TEST(ctrl_c_is_an_event_and_spares_the_hosts)
+TEST(ctrl_c_is_an_event_and_spares_the_hosts)
 {
     expect(press_ctrl_c, (struct lab_plan){0}, "interrupt; n1 runs; ");
 }
-END_TEST
 
 static void measure_lateness(struct story *story)
 {
@@ -614,11 +600,10 @@ static void measure_lateness(struct story *story)
     claim(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
 }
 
-START_TEST(the_lateness_of_the_machine_is_measured)
+TEST(the_lateness_of_the_machine_is_measured)
 {
     expect(measure_lateness, (struct lab_plan){0}, "measured; ");
 }
-END_TEST
 
 static int become_a_daemon(void *context, uint32_t host)
 {
@@ -650,7 +635,7 @@ static int processes_in(int namespace)
     return count;
 }
 
-START_TEST(no_process_outlives_a_killed_caller)
+TEST(no_process_outlives_a_killed_caller)
 {
     pid_t child;
     FILE *transcript = begin(wait_to_be_killed, (struct lab_plan){.delays = true}, &child);
@@ -669,31 +654,4 @@ START_TEST(no_process_outlives_a_killed_caller)
         poll(NULL, 0, 5);
     ck_assert_int_eq(processes_in(namespace), 0);
     close(namespace);
-}
-END_TEST
-
-Suite *suite_lab(void)
-{
-    Suite *suite = suite_create("lab");
-    TCase *links = tcase_create("links");
-    tcase_add_loop_test(links, a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2);
-    tcase_add_loop_test(links, a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2);
-    tcase_add_loop_test(links, blocked_dials_spare_open_connections_and_the_other_direction, 0, 2);
-    tcase_add_loop_test(links, a_lossy_link_loses_its_share, 0, 2);
-    tcase_add_test(links, packets_queue_for_the_bandwidth_of_a_link);
-    tcase_add_test(links, delays_add_up_and_keep_the_order_of_a_link);
-    tcase_add_loop_test(links, no_route_leads_out, 0, 2);
-    suite_add_tcase(suite, links);
-    TCase *hosts = tcase_create("hosts");
-    tcase_add_test(hosts, output_of_all_hosts_comes_in_the_order_of_cause_and_effect);
-    tcase_add_test(hosts, a_process_stops_continues_ends_and_starts_again);
-    tcase_add_test(hosts, what_a_killed_process_wrote_comes_before_its_exit_and_the_time);
-    tcase_add_test(hosts, large_writes_and_a_slow_reader_lose_no_output);
-    tcase_add_test(hosts, a_program_gets_only_its_own_environment_and_a_missing_one_is_refused);
-    tcase_add_loop_test(hosts, a_folder_lasts_until_it_is_emptied_or_the_lab_closes, 0, 2);
-    tcase_add_test(hosts, ctrl_c_is_an_event_and_spares_the_hosts);
-    tcase_add_test(hosts, the_lateness_of_the_machine_is_measured);
-    tcase_add_test(hosts, no_process_outlives_a_killed_caller);
-    suite_add_tcase(suite, hosts);
-    return suite;
 }

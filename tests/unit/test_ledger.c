@@ -23,7 +23,7 @@ static bool is_same(struct raft_entry a, struct raft_entry b)
     return a.term == b.term && a.id == b.id;
 }
 
-START_TEST(a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused)
+TEST(a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused)
 {
     struct raft_ledger ledger = {0};
     uint64_t chains[COUNT + 1] = {0};
@@ -39,9 +39,8 @@ START_TEST(a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reus
     }
     ledger_close(&ledger);
 }
-END_TEST
 
-START_TEST(consecutive_commands_take_a_few_bytes_a_block)
+TEST(consecutive_commands_take_a_few_bytes_a_block)
 {
     struct raft_ledger ledger = {0};
     for (uint64_t id = 1; id <= UINT64_C(20) * LEDGER_BLOCK; id++)
@@ -49,7 +48,6 @@ START_TEST(consecutive_commands_take_a_few_bytes_a_block)
     ck_assert_uint_le(ledger.byte_count, 200);
     ledger_close(&ledger);
 }
-END_TEST
 
 static void assert_entries(const struct raft_log *log, uint64_t odd)
 {
@@ -61,7 +59,7 @@ static void assert_entries(const struct raft_log *log, uint64_t odd)
     }
 }
 
-START_TEST(a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards)
+TEST(a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards)
 {
     enum { ODD = 3000 };
     struct raft_ledger ledger = {0};
@@ -90,16 +88,4 @@ START_TEST(a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterward
     log_close(&log);
     log_close(&loaded);
     ledger_close(&ledger);
-}
-END_TEST
-
-Suite *suite_ledger(void)
-{
-    Suite *suite = suite_create("ledger");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_ledger_gives_back_its_entries_and_chains_in_any_order_and_when_reused);
-    tcase_add_test(tests, consecutive_commands_take_a_few_bytes_a_block);
-    tcase_add_test(tests, a_log_shares_only_what_equals_the_ledger_and_reads_the_same_afterwards);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

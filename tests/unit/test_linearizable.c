@@ -63,7 +63,7 @@ static size_t parse(const char *text, struct linear_call *calls)
     return count;
 }
 
-START_TEST(a_known_history_has_an_order_or_none)
+TEST_EACH(a_known_history_has_an_order_or_none, 0, countof(table))
 {
     struct linear_call calls[16];
     size_t count = parse(table[_i].history, calls);
@@ -72,10 +72,9 @@ START_TEST(a_known_history_has_an_order_or_none)
     count = linear_settle(calls, parse(table[_i].history, calls));
     ck_assert_int_eq(linear_check(calls, count, &linear_register, 1000).verdict, table[_i].verdict);
 }
-END_TEST
 
 /* A stalled connection lets many calls overlap. The first value is read last. */
-START_TEST(many_overlapping_calls_take_few_steps)
+TEST(many_overlapping_calls_take_few_steps)
 {
     enum { WRITES = 40 };
     struct linear_call calls[2 * WRITES];
@@ -91,9 +90,8 @@ START_TEST(many_overlapping_calls_take_few_steps)
     ck_assert_int_eq(linear_check(calls, countof(calls), &linear_register, 5000).verdict,
                      LINEAR_BROKEN);
 }
-END_TEST
 
-START_TEST(what_takes_more_steps_than_it_may_is_unknown)
+TEST(what_takes_more_steps_than_it_may_is_unknown)
 {
     struct linear_call calls[16];
     size_t count = parse("w1:1-8 w2:2-7 w3:3-6 w4:4-5 r1:9-10", calls);
@@ -103,7 +101,6 @@ START_TEST(what_takes_more_steps_than_it_may_is_unknown)
     ck_assert_int_eq(linear_check(calls, count, &linear_register, steps - 1).verdict,
                      LINEAR_UNKNOWN);
 }
-END_TEST
 
 /* ---- random histories of a log ---- */
 
@@ -192,7 +189,7 @@ static void answer(struct play *play, size_t at)
     play->fault |= fault.phantom || fault.lost || fault.disagrees || fault.stale;
 }
 
-START_TEST(the_search_and_the_rules_agree_on_random_histories)
+TEST(the_search_and_the_rules_agree_on_random_histories)
 {
     struct play play = {.key = 0};
     uint32_t broken = 0;
@@ -225,17 +222,4 @@ START_TEST(the_search_and_the_rules_agree_on_random_histories)
     ck_assert_uint_lt(broken, 4500);
     history_close(&play.history);
     prefixes_close(&play.prefixes);
-}
-END_TEST
-
-Suite *suite_linearizable(void)
-{
-    Suite *suite = suite_create("linearizable");
-    TCase *tests = tcase_create("linearizable");
-    tcase_add_loop_test(tests, a_known_history_has_an_order_or_none, 0, countof(table));
-    tcase_add_test(tests, many_overlapping_calls_take_few_steps);
-    tcase_add_test(tests, what_takes_more_steps_than_it_may_is_unknown);
-    tcase_add_test(tests, the_search_and_the_rules_agree_on_random_histories);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -62,23 +62,21 @@ static struct tally tallied(const char *plan)
     return tally;
 }
 
-START_TEST(loss_takes_its_share)
+TEST(loss_takes_its_share)
 {
     struct tally tally =
         tallied("{'at': '2s', 'do': 'loss', 'from': 'n1', 'to': 'n2', 'probability': 0.2}");
     ck_assert(tally.lost > tally.sent / 7 && tally.lost < tally.sent / 4);
 }
-END_TEST
 
-START_TEST(drop_takes_all_of_its_kinds)
+TEST(drop_takes_all_of_its_kinds)
 {
     struct tally tally = tallied("{'at': '2s', 'do': 'drop', 'kinds': 'append'}");
     ck_assert_uint_gt(tally.lost, 20);
     ck_assert_uint_eq(tally.lost, tally.appends_lost);
 }
-END_TEST
 
-START_TEST(delay_adds_to_the_latency)
+TEST(delay_adds_to_the_latency)
 {
     struct tally tally =
         tallied("{'at': '2s', 'do': 'delay', 'from': 'n1', 'add': {'uniform': ['2ms', '5ms']}}");
@@ -87,33 +85,29 @@ START_TEST(delay_adds_to_the_latency)
     ck_assert_uint_ge(tally.most_ns, 5 * NS_PER_MS);
     ck_assert_uint_le(tally.most_ns, 6 * NS_PER_MS);
 }
-END_TEST
 
-START_TEST(a_delay_of_another_link_is_not_felt)
+TEST(a_delay_of_another_link_is_not_felt)
 {
     struct tally tally =
         tallied("{'at': '2s', 'do': 'delay', 'from': 'n1', 'to': 'n3', 'add': '5ms'}");
     ck_assert_uint_eq(tally.most_ns, NS_PER_MS);
 }
-END_TEST
 
-START_TEST(duplicate_sends_some_twice)
+TEST(duplicate_sends_some_twice)
 {
     struct tally tally = tallied("{'at': '2s', 'do': 'duplicate', 'to': 'n2', 'probability': 0.5}");
     ck_assert(tally.duplicated > tally.sent * 2 / 5 && tally.duplicated < tally.sent * 3 / 5);
     ck_assert_uint_ge(tally.delivered + 2, tally.sent + tally.duplicated);
 }
-END_TEST
 
-START_TEST(reorder_lets_messages_overtake)
+TEST(reorder_lets_messages_overtake)
 {
     struct tally tally = tallied(
         "{'at': '2s', 'do': 'reorder', 'probability': 0.3, 'add': {'uniform': ['0s', '50ms']}}");
     ck_assert_uint_gt(tally.overtaken, 20);
 }
-END_TEST
 
-START_TEST(hold_keeps_messages_and_sends_them_on_in_order)
+TEST(hold_keeps_messages_and_sends_them_on_in_order)
 {
     struct tally tally =
         tallied("{'at': '2s', 'do': 'hold', 'from': 'n1', 'to': 'n2', 'for': '3s'}");
@@ -121,9 +115,8 @@ START_TEST(hold_keeps_messages_and_sends_them_on_in_order)
     ck_assert_uint_eq(tally.overtaken, 0);
     ck_assert_uint_gt(tally.most_ns, 2900 * NS_PER_MS);
 }
-END_TEST
 
-START_TEST(of_two_that_hold_a_message_the_later_end_counts)
+TEST(of_two_that_hold_a_message_the_later_end_counts)
 {
     struct tally tally =
         tallied("{'at': '2s', 'do': 'hold', 'from': 'n1', 'to': 'n2', 'for': '3s'},"
@@ -131,18 +124,16 @@ START_TEST(of_two_that_hold_a_message_the_later_end_counts)
     ck_assert_uint_gt(tally.most_ns, 3900 * NS_PER_MS);
     ck_assert_uint_eq(tally.overtaken, 0);
 }
-END_TEST
 
-START_TEST(held_messages_of_a_healed_core_go_on)
+TEST(held_messages_of_a_healed_core_go_on)
 {
     struct tally tally = tallied("{'at': '2s', 'do': 'hold', 'for': '6s'},"
                                  "{'at': '3s', 'do': 'heal', 'node': ['n1', 'n2']}");
     ck_assert_uint_lt(tally.most_ns, 1100 * NS_PER_MS);
     ck_assert_uint_gt(tally.most_ns, 900 * NS_PER_MS);
 }
-END_TEST
 
-START_TEST(a_cut_link_is_down_until_its_last_cut_ends)
+TEST(a_cut_link_is_down_until_its_last_cut_ends)
 {
     struct rig rig;
     rig_open_led(&rig, "",
@@ -157,23 +148,4 @@ START_TEST(a_cut_link_is_down_until_its_last_cut_ends)
     rig_run_to(&rig, 5500);
     ck_assert(link_up(&rig.world->state, 1, 2) && link_up(&rig.world->state, 2, 3));
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_link(void)
-{
-    Suite *suite = suite_create("link");
-    TCase *each = tcase_create("link");
-    tcase_add_test(each, loss_takes_its_share);
-    tcase_add_test(each, drop_takes_all_of_its_kinds);
-    tcase_add_test(each, delay_adds_to_the_latency);
-    tcase_add_test(each, a_delay_of_another_link_is_not_felt);
-    tcase_add_test(each, duplicate_sends_some_twice);
-    tcase_add_test(each, reorder_lets_messages_overtake);
-    tcase_add_test(each, hold_keeps_messages_and_sends_them_on_in_order);
-    tcase_add_test(each, of_two_that_hold_a_message_the_later_end_counts);
-    tcase_add_test(each, held_messages_of_a_healed_core_go_on);
-    tcase_add_test(each, a_cut_link_is_down_until_its_last_cut_ends);
-    suite_add_tcase(suite, each);
-    return suite;
 }

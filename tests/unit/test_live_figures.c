@@ -24,7 +24,7 @@ static struct distance distance_of(struct figure_samples a, struct figure_sample
     return distance;
 }
 
-START_TEST(a_shift_by_a_quarter_of_the_width_has_that_distance_either_way)
+TEST(a_shift_by_a_quarter_of_the_width_has_that_distance_either_way)
 {
     struct distance later = distance_of(spread(100, 250, 1000), spread(100, 0, 1000), 0);
     ck_assert_double_eq_tol(later.ks, 0.25, 1e-9);
@@ -33,23 +33,20 @@ START_TEST(a_shift_by_a_quarter_of_the_width_has_that_distance_either_way)
     ck_assert(distance_of(spread(100, 0, 1000), spread(100, 250, 1000), 0).differs);
     ck_assert(!distance_of(spread(20, 250, 1000), spread(20, 0, 1000), 0).differs);
 }
-END_TEST
 
-START_TEST(equal_values_have_no_distance_however_often_they_repeat)
+TEST(equal_values_have_no_distance_however_often_they_repeat)
 {
     ck_assert_double_eq(distance_of(spread(7, 3, 0), spread(1000, 3, 0), 0).ks, 0);
 }
-END_TEST
 
-START_TEST(a_shift_within_the_slack_does_not_differ)
+TEST(a_shift_within_the_slack_does_not_differ)
 {
     struct distance near = distance_of(spread(300, 8, 2), spread(300, 2, 2), 20);
     ck_assert_double_eq(near.ks, 1);
     ck_assert(!near.differs);
 }
-END_TEST
 
-START_TEST(outages_that_never_ended_are_longer_than_any_other)
+TEST(outages_that_never_ended_are_longer_than_any_other)
 {
     struct figure_samples real = spread(100, 0, 1000);
     for (size_t i = 60; i < real.count; i++)
@@ -57,7 +54,6 @@ START_TEST(outages_that_never_ended_are_longer_than_any_other)
     ck_assert(isinf(figure_quantile(&real, 90).value));
     ck_assert(distance_of(real, spread(1000, 0, 1000), 20).differs);
 }
-END_TEST
 
 /* The last `count` are `value`. */
 static struct figure_samples with_last(struct figure_samples samples, size_t count, double value)
@@ -67,7 +63,7 @@ static struct figure_samples with_last(struct figure_samples samples, size_t cou
     return samples;
 }
 
-START_TEST(a_few_samples_far_out_differ_although_ks_is_below_its_limit)
+TEST(a_few_samples_far_out_differ_although_ks_is_below_its_limit)
 {
     struct distance rare =
         distance_of(with_last(spread(24, 4, 5), 5, 1100), spread(1000, 4, 5), 20);
@@ -77,9 +73,8 @@ START_TEST(a_few_samples_far_out_differ_although_ks_is_below_its_limit)
     ck_assert(!distance_of(with_last(spread(20, 4, 5), 1, 1100), spread(1000, 4, 5), 20).differs);
     ck_assert(!distance_of(with_last(spread(24, 4, 5), 5, 25), spread(1000, 4, 5), 20).differs);
 }
-END_TEST
 
-START_TEST(counts_differ_whichever_side_has_the_elections)
+TEST(counts_differ_whichever_side_has_the_elections)
 {
     ck_assert(distance_of(with_last(spread(20, 0, 0), 6, 1), with_last(spread(1000, 0, 0), 1, 1), 0)
                   .large);
@@ -88,7 +83,6 @@ START_TEST(counts_differ_whichever_side_has_the_elections)
         !distance_of(with_last(spread(20, 0, 0), 2, 1), with_last(spread(1000, 0, 0), 50, 1), 0)
              .differs);
 }
-END_TEST
 
 /* ---- verdicts ---- */
 
@@ -109,7 +103,7 @@ static const struct {
     {14, 16, 0, 1500, AGREEMENT_LATE, "in 16 of 30 runs"},
 };
 
-START_TEST(the_verdict_names_the_phase_that_is_farthest_off)
+TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts))
 {
     struct stage stage;
     struct text reason = {0};
@@ -142,9 +136,8 @@ START_TEST(the_verdict_names_the_phase_that_is_farthest_off)
     live_study_close(&study);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
+TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
 {
     struct stage stage;
     struct bytes packed = {0};
@@ -163,9 +156,8 @@ START_TEST(a_run_gives_one_sample_a_failover_and_counts_no_cold_start)
     live_study_close(&study);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(partitions_that_lose_one_broker_give_one_sample)
+TEST(partitions_that_lose_one_broker_give_one_sample)
 {
     struct stage stage;
     struct bytes packed = {0};
@@ -184,7 +176,6 @@ START_TEST(partitions_that_lose_one_broker_give_one_sample)
     live_study_close(&study);
     stage_close(&stage);
 }
-END_TEST
 
 /* Real failovers of 1,000 to 1,020 ms, stretched by a factor. Returns the reason. */
 static struct text judge_stretched(size_t runs, double factor, bool slight)
@@ -206,7 +197,7 @@ static struct text judge_stretched(size_t runs, double factor, bool slight)
     return reason;
 }
 
-START_TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
+TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
 {
     static const struct {
         size_t runs;
@@ -227,7 +218,6 @@ START_TEST(a_difference_has_its_size_and_is_slight_only_with_enough_samples)
         text_close(&reason);
     }
 }
-END_TEST
 
 /* ---- simulated runs in place of real ones ---- */
 
@@ -277,7 +267,7 @@ static uint32_t count_alarms(const char *simulated, const char *real, const char
     return alarms;
 }
 
-START_TEST(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason)
+TEST_EACH(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason, 0, 4)
 {
     static const char *const crash = ETCD WRITER("2s") "'timeline': [" CRASH "]";
     static const char *const lossy =
@@ -301,9 +291,8 @@ START_TEST(twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason)
     ck_assert_uint_ge(alarms, rows[_i].least);
     ck_assert_uint_le(alarms, rows[_i].most);
 }
-END_TEST
 
-START_TEST(a_change_of_members_that_the_server_never_makes_differs)
+TEST(a_change_of_members_that_the_server_never_makes_differs)
 {
     static const char *const made =
         ETCD "'timeline': [{'at': '3s', 'do': 'remove-node', 'node': 'follower'}]";
@@ -323,9 +312,8 @@ START_TEST(a_change_of_members_that_the_server_never_makes_differs)
     stage_close(&stages[0]);
     stage_close(&stages[1]);
 }
-END_TEST
 
-START_TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
+TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
 {
     struct stage stage;
     struct server server = {.system = &system_builtin};
@@ -339,9 +327,8 @@ START_TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
     live_study_close(&study);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
+TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
 {
     struct stage stage;
     struct live_study study = {.scenario = &stage.scenario};
@@ -355,11 +342,10 @@ START_TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
     live_study_close(&study);
     stage_close(&stage);
 }
-END_TEST
 
 #define SPIKE "'timeline': [{'at': '3s', 'do': 'delay', 'add': '3s', 'for': '2s'}]"
 
-START_TEST(outages_are_not_compared_if_the_server_would_not_show_their_beginning)
+TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning, 0, 5)
 {
     const struct {
         const char *plan;
@@ -385,32 +371,4 @@ START_TEST(outages_are_not_compared_if_the_server_would_not_show_their_beginning
     ck_assert(live_study_has(&study, figure_named("elections")));
     live_study_close(&study);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_live_figures(void)
-{
-    Suite *suite = suite_create("live_figures");
-    TCase *tests = tcase_create("live_figures");
-    tcase_add_test(tests, a_shift_by_a_quarter_of_the_width_has_that_distance_either_way);
-    tcase_add_test(tests, equal_values_have_no_distance_however_often_they_repeat);
-    tcase_add_test(tests, a_shift_within_the_slack_does_not_differ);
-    tcase_add_test(tests, outages_that_never_ended_are_longer_than_any_other);
-    tcase_add_loop_test(tests, the_verdict_names_the_phase_that_is_farthest_off, 0,
-                        (int)countof(verdicts));
-    tcase_add_test(tests, a_run_gives_one_sample_a_failover_and_counts_no_cold_start);
-    tcase_add_test(tests, partitions_that_lose_one_broker_give_one_sample);
-    tcase_add_test(tests, a_few_samples_far_out_differ_although_ks_is_below_its_limit);
-    tcase_add_test(tests, counts_differ_whichever_side_has_the_elections);
-    tcase_add_test(tests, a_difference_has_its_size_and_is_slight_only_with_enough_samples);
-    tcase_add_loop_test(tests, twenty_runs_seldom_differ_by_chance_and_nearly_always_for_a_reason,
-                        0, 4);
-    tcase_add_test(tests, a_change_of_members_that_the_server_never_makes_differs);
-    tcase_add_test(tests, failovers_that_never_finish_are_kept_but_prove_no_agreement);
-    tcase_add_test(tests, the_wait_for_the_first_leader_does_not_hide_a_shorter_one);
-    tcase_add_loop_test(
-        tests, outages_are_not_compared_if_the_server_would_not_show_their_beginning, 0, 5);
-    tcase_set_timeout(tests, 60); /* runs by the thousand, on a busy machine */
-    suite_add_tcase(suite, tests);
-    return suite;
 }

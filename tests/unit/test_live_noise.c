@@ -6,7 +6,7 @@
 #include "sim/base/json.h"
 #include "tests/unit/unit.h"
 
-START_TEST(a_stall_that_two_processes_saw_counts_once)
+TEST(a_stall_that_two_processes_saw_counts_once)
 {
     struct machine_stalls stalls = {0};
     const struct interval seen[] = {{100, 150}, {300, 310}, {160, 170}, {10, 20}, {140, 165}};
@@ -18,7 +18,6 @@ START_TEST(a_stall_that_two_processes_saw_counts_once)
     ck_assert_uint_eq(stalls_during_ns(&stalls, (struct interval){30, 90}), 0);
     free(stalls.items);
 }
-END_TEST
 
 /* Twenty real waits, all alike, against simulated ones of 10 ms. */
 static const struct {
@@ -34,7 +33,7 @@ static const struct {
     {900, 150, 150, true, false},
 };
 
-START_TEST(a_difference_that_noise_can_explain_neither_differs_nor_agrees)
+TEST_EACH(a_difference_that_noise_can_explain_neither_differs_nor_agrees, 0, countof(waits))
 {
     struct figure_samples real = {0}, simulated = {0};
     while (real.count < 20)
@@ -49,7 +48,6 @@ START_TEST(a_difference_that_noise_can_explain_neither_differs_nor_agrees)
     figure_samples_close(&real);
     figure_samples_close(&simulated);
 }
-END_TEST
 
 /* ---- recorded samples: tests/live/README.md ---- */
 
@@ -98,7 +96,7 @@ static const struct {
     {RECORDING("crash", "slower-stalls"), &system_etcd, AGREEMENT_DIFFERS},
 };
 
-START_TEST(stalls_are_no_difference_and_do_not_hide_a_longer_timeout)
+TEST_EACH(stalls_are_no_difference_and_do_not_hide_a_longer_timeout, 0, countof(recordings))
 {
     struct scenario scenario;
     struct error error;
@@ -114,11 +112,10 @@ START_TEST(stalls_are_no_difference_and_do_not_hide_a_longer_timeout)
     live_study_close(&study);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* ---- runs at once ---- */
 
-START_TEST(runs_that_were_disturbed_together_halve_the_limit_once)
+TEST(runs_that_were_disturbed_together_halve_the_limit_once)
 {
     struct live_pace pace = live_pace_open(16, 2);
     pace.begun = pace.limit;
@@ -130,30 +127,12 @@ START_TEST(runs_that_were_disturbed_together_halve_the_limit_once)
     live_pace_update(&pace, pace.begun++, 1, true);
     ck_assert_uint_eq(pace.limit, 1);
 }
-END_TEST
 
-START_TEST(steal_time_counts_as_load)
+TEST(steal_time_counts_as_load)
 {
     struct live_pace pace = live_pace_open(16, 2);
     struct system_load load = {.ticks = 100, .idle_ticks = 70, .free_bytes = UINT64_MAX};
     ck_assert(live_pace_admits(&pace, 1, (struct system_load){0}, load));
     load.steal_ticks = 15;
     ck_assert(!live_pace_admits(&pace, 1, (struct system_load){0}, load));
-}
-END_TEST
-
-Suite *suite_live_noise(void)
-{
-    Suite *suite = suite_create("live_noise");
-    TCase *tests = tcase_create("live_noise");
-    tcase_add_test(tests, a_stall_that_two_processes_saw_counts_once);
-    tcase_add_loop_test(tests, a_difference_that_noise_can_explain_neither_differs_nor_agrees, 0,
-                        (int)countof(waits));
-    tcase_add_loop_test(tests, stalls_are_no_difference_and_do_not_hide_a_longer_timeout, 0,
-                        (int)countof(recordings));
-    tcase_add_test(tests, runs_that_were_disturbed_together_halve_the_limit_once);
-    tcase_add_test(tests, steal_time_counts_as_load);
-    tcase_set_timeout(tests, 60);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -46,7 +46,7 @@ static const struct {
      "latency"},
 };
 
-START_TEST(a_core_owes_progress_unless_others_can_keep_it_from_that)
+TEST_EACH(a_core_owes_progress_unless_others_can_keep_it_from_that, 0, countof(outsiders))
 {
     struct stage stage;
     char plan[600];
@@ -59,15 +59,4 @@ START_TEST(a_core_owes_progress_unless_others_can_keep_it_from_that)
     struct liveness_words words = run_liveness(stage.run);
     ck_assert_str_eq(words.text, outsiders[_i].says);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_liveness(void)
-{
-    TCase *liveness = tcase_create("liveness");
-    tcase_add_loop_test(liveness, a_core_owes_progress_unless_others_can_keep_it_from_that, 0,
-                        (int)countof(outsiders));
-    Suite *suite = suite_create("liveness");
-    suite_add_tcase(suite, liveness);
-    return suite;
 }

@@ -55,16 +55,15 @@ static char *page_as(const struct log_format *format)
     return page;
 }
 
-START_TEST(a_new_format_with_names_as_ids_is_not_told_about_gossip_keys)
+TEST(a_new_format_with_names_as_ids_is_not_told_about_gossip_keys)
 {
     char *page = page_as(&with_names);
     ck_assert_msg(strstr(page, "because the credentials are rejected"), "%s", page);
     ck_assert_msg(!strstr(page, "gossip"), "%s", page);
     free(page);
 }
-END_TEST
 
-START_TEST(a_format_says_what_a_refused_login_means)
+TEST(a_format_says_what_a_refused_login_means)
 {
     struct log_format format = with_names;
     format.login_refused = "the tokens differ";
@@ -72,7 +71,6 @@ START_TEST(a_format_says_what_a_refused_login_means)
     ck_assert_msg(strstr(page, "because the tokens differ"), "%s", page);
     free(page);
 }
-END_TEST
 
 static void blame_certificates(struct logs *logs)
 {
@@ -81,23 +79,11 @@ static void blame_certificates(struct logs *logs)
             logs->facts[i].reason = REASON_CERTIFICATE;
 }
 
-START_TEST(the_diagnosis_rests_on_the_facts_as_the_format_refines_them)
+TEST(the_diagnosis_rests_on_the_facts_as_the_format_refines_them)
 {
     struct log_format format = with_names;
     format.refine = blame_certificates;
     char *page = page_as(&format);
     ck_assert_msg(strstr(page, "because a TLS certificate is rejected"), "%s", page);
     free(page);
-}
-END_TEST
-
-Suite *suite_log_format(void)
-{
-    Suite *suite = suite_create("log_format");
-    TCase *cases = tcase_create("log_format");
-    tcase_add_test(cases, a_new_format_with_names_as_ids_is_not_told_about_gossip_keys);
-    tcase_add_test(cases, a_format_says_what_a_refused_login_means);
-    tcase_add_test(cases, the_diagnosis_rests_on_the_facts_as_the_format_refines_them);
-    suite_add_tcase(suite, cases);
-    return suite;
 }

@@ -9,7 +9,7 @@
 /* 2026-12-17 20:24:08 UTC */
 #define THEN (UINT64_C(1797539048) * NS_PER_S)
 
-START_TEST(the_most_precise_time_of_a_line_counts)
+TEST(the_most_precise_time_of_a_line_counts)
 {
     static const struct {
         const char *line;
@@ -35,9 +35,8 @@ START_TEST(the_most_precise_time_of_a_line_counts)
         ck_assert_msg(stamp.grain_ns == rows[i].grain_ns, "%s", rows[i].line);
     }
 }
-END_TEST
 
-START_TEST(a_line_without_year_is_from_the_last_twelve_months)
+TEST(a_line_without_year_is_from_the_last_twelve_months)
 {
     const struct date january = {2027, 1, 3};
     struct stamp stamp;
@@ -45,7 +44,6 @@ START_TEST(a_line_without_year_is_from_the_last_twelve_months)
     ck_assert(stamp.at_ns == THEN);
     ck_assert(!stamp_find("no time here: 12:30", &january, &stamp));
 }
-END_TEST
 
 /* The last fact of a line, but not a list of voters beside it. */
 static void keep(void *context, const struct log_format *format, struct match *match)
@@ -56,7 +54,7 @@ static void keep(void *context, const struct log_format *format, struct match *m
         *(struct match *)context = *match;
 }
 
-START_TEST(the_same_fact_is_read_from_the_lines_of_every_system)
+TEST(the_same_fact_is_read_from_the_lines_of_every_system)
 {
     static const struct {
         const char *line;
@@ -97,9 +95,8 @@ START_TEST(the_same_fact_is_read_from_the_lines_of_every_system)
     }
     matcher_free(matcher);
 }
-END_TEST
 
-START_TEST(lines_that_are_cut_off_say_nothing)
+TEST(lines_that_are_cut_off_say_nothing)
 {
     static const char *const lines[] = {
         "1a became candidate at term ",
@@ -116,17 +113,4 @@ START_TEST(lines_that_are_cut_off_say_nothing)
         ck_assert_msg(matcher_read(matcher, lines[i], &at, &matched) == 0, "%s", lines[i]);
     }
     matcher_free(matcher);
-}
-END_TEST
-
-Suite *suite_log_line(void)
-{
-    Suite *suite = suite_create("log_line");
-    TCase *cases = tcase_create("log_line");
-    tcase_add_test(cases, the_most_precise_time_of_a_line_counts);
-    tcase_add_test(cases, a_line_without_year_is_from_the_last_twelve_months);
-    tcase_add_test(cases, the_same_fact_is_read_from_the_lines_of_every_system);
-    tcase_add_test(cases, lines_that_are_cut_off_say_nothing);
-    suite_add_tcase(suite, cases);
-    return suite;
 }

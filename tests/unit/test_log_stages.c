@@ -58,7 +58,7 @@ static void assert_opened(const struct text *file, size_t size, const char *want
     text_close(&said);
 }
 
-START_TEST(packing_is_undone_up_to_its_limit)
+TEST(packing_is_undone_up_to_its_limit)
 {
     struct text file = {0};
     text_add(&file, "line");
@@ -69,9 +69,8 @@ START_TEST(packing_is_undone_up_to_its_limit)
     assert_opened(&file, file.count, "a has archives nested more than 6 deep: unpack it first");
     text_close(&file);
 }
-END_TEST
 
-START_TEST(gzip_files_may_be_joined_but_not_cut_off)
+TEST(gzip_files_may_be_joined_but_not_cut_off)
 {
     struct text file = {0}, twice = {0};
     text_add(&file, "ab");
@@ -84,11 +83,10 @@ START_TEST(gzip_files_may_be_joined_but_not_cut_off)
     text_close(&file);
     text_close(&twice);
 }
-END_TEST
 
 /* ---- envelopes ---- */
 
-START_TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
+TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
 {
     static const struct {
         const char *wrapped, *label, *unit;
@@ -134,9 +132,8 @@ START_TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
         ck_assert_msg(entry.received.at_ns == (rows[i].has_time ? THEN : 0), "%s", rows[i].wrapped);
     }
 }
-END_TEST
 
-START_TEST(a_programs_own_words_are_no_envelope)
+TEST(a_programs_own_words_are_no_envelope)
 {
     static const char *const lines[] = {
         "2026-12-17T20:24:08.077Z [INFO]  raft: x",
@@ -155,7 +152,6 @@ START_TEST(a_programs_own_words_are_no_envelope)
         ck_assert_str_eq(entry.origin.label, "");
     }
 }
-END_TEST
 
 static bool add_entry(void *context, struct log_entry *entry)
 {
@@ -179,7 +175,7 @@ static void assert_split(const char *file, const char *wanted)
     sieve_free(sieve);
 }
 
-START_TEST(records_are_found_in_any_layout_with_their_line_numbers)
+TEST(records_are_found_in_any_layout_with_their_line_numbers)
 {
     assert_split("a | x\r\n\nb | y", "1 a:x;3 b:y;");
     assert_split("[\n{\"line\": \"x ]} \\\"\",\n\"pod\": \"a\"},\n{\"line\": \"y\\nz\"}]",
@@ -194,9 +190,8 @@ START_TEST(records_are_found_in_any_layout_with_their_line_numbers)
     assert_split("etcd.log\nx,y\n{\"text\":\"z\"}\n", "1 :etcd.log;2 :x,y;3 :{\"text\":\"z\"};");
     assert_split("host;Message\r\na;\"x;\"\"\r\ny\"\r\nb;z", "2 a:x;\";2 a:y;4 b:z;");
 }
-END_TEST
 
-START_TEST(the_parts_of_a_line_are_joined_within_one_stream)
+TEST(the_parts_of_a_line_are_joined_within_one_stream)
 {
 #define CRI "2026-12-17T20:24:08Z std"
     assert_split(CRI "err P term \n" CRI "err P 1\n" CRI "err F 2\n" CRI "err F x\n",
@@ -204,9 +199,8 @@ START_TEST(the_parts_of_a_line_are_joined_within_one_stream)
     assert_split(CRI "err P x\n" CRI "out F y\n" CRI "out P z", "1 :x;2 :y;3 :z;");
 #undef CRI
 }
-END_TEST
 
-START_TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
+TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
 {
     struct text file = {0};
     text_add(&file, "a | first\n%0*d\n", SPLIT_BLOCK - 12, 0);
@@ -215,9 +209,8 @@ START_TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
     assert_split(text_of(&file), "1 a:first;4 a:" LINE "y;5 b:1 became leader at term 2;");
     text_close(&file);
 }
-END_TEST
 
-START_TEST(every_known_text_passes_the_sieve_at_every_place)
+TEST(every_known_text_passes_the_sieve_at_every_place)
 {
     struct sieve *sieve = sieve_new();
     struct text line = {0};
@@ -234,11 +227,10 @@ START_TEST(every_known_text_passes_the_sieve_at_every_place)
     text_close(&line);
     sieve_free(sieve);
 }
-END_TEST
 
 /* ---- the program's line ---- */
 
-START_TEST(the_json_of_hclog_becomes_its_text)
+TEST(the_json_of_hclog_becomes_its_text)
 {
     char line[LINE_SIZE] =
         "{\"@level\":\"error\",\"@message\":\"failed\",\"@module\":\"raft\",\"@timestamp\":\"T\","
@@ -248,7 +240,6 @@ START_TEST(the_json_of_hclog_becomes_its_text)
     ck_assert_str_eq(line,
                      "T [ERROR] raft: failed: target=\"{Voter i h:1}\" error=\"a > b\" time=500ns");
 }
-END_TEST
 
 /* ---- times ---- */
 
@@ -260,7 +251,7 @@ static const struct track *add_line(struct tracks *tracks, const char *line)
     return tracks_add(tracks, &entry);
 }
 
-START_TEST(the_lines_of_an_origin_are_in_one_zone)
+TEST(the_lines_of_an_origin_are_in_one_zone)
 {
     static const struct {
         const char *line;
@@ -279,9 +270,8 @@ START_TEST(the_lines_of_an_origin_are_in_one_zone)
                           THEN + rows[i].after_ms * NS_PER_MS);
     tracks_close(&tracks);
 }
-END_TEST
 
-START_TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
+TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
 {
     static const char *const times[] = {"08.1", "08.3", "08.2", "20.0", "08.4", "09.0", "09.5"};
     for (size_t newest_first = 0; newest_first < 2; newest_first++) {
@@ -297,7 +287,6 @@ START_TEST(a_jump_against_the_order_of_a_file_begins_a_stretch)
         tracks_close(&tracks);
     }
 }
-END_TEST
 
 /* ---- members ---- */
 
@@ -322,40 +311,17 @@ static void assert_owners(const char *facts, const char *wanted)
     logs_close(&logs);
 }
 
-START_TEST(a_line_whose_member_is_unknown_is_given_to_nobody)
+TEST(a_line_whose_member_is_unknown_is_given_to_nobody)
 {
     assert_owners("?1?1?", "11111");
     assert_owners("?1?1?2?", "1111-22");
     assert_owners("1?N?2", "1-222");
     assert_owners("?1?1?2?1?", "-1-1-2-1-");
 }
-END_TEST
 
-START_TEST(rotated_files_have_one_stem)
+TEST(rotated_files_have_one_stem)
 {
     ck_assert_uint_eq(log_stem_size("a.b/m1.previous.log.2.gz"), strlen("a.b/m1"));
     ck_assert_uint_eq(log_stem_size("10.0.0.1.log-20261217"), strlen("10.0.0.1"));
     ck_assert_uint_eq(log_stem_size("etcd.m1"), strlen("etcd.m1"));
-}
-END_TEST
-
-Suite *suite_log_stages(void)
-{
-    Suite *suite = suite_create("log_stages");
-    TCase *cases = tcase_create("log_stages");
-    tcase_add_test(cases, packing_is_undone_up_to_its_limit);
-    tcase_add_test(cases, gzip_files_may_be_joined_but_not_cut_off);
-    tcase_add_test(cases, an_envelope_gives_its_origin_and_time_and_leaves_the_line);
-    tcase_add_test(cases, a_programs_own_words_are_no_envelope);
-    tcase_add_test(cases, records_are_found_in_any_layout_with_their_line_numbers);
-    tcase_add_test(cases, the_parts_of_a_line_are_joined_within_one_stream);
-    tcase_add_test(cases, a_large_file_yields_known_lines_and_the_last_of_each_origin);
-    tcase_add_test(cases, every_known_text_passes_the_sieve_at_every_place);
-    tcase_add_test(cases, the_json_of_hclog_becomes_its_text);
-    tcase_add_test(cases, the_lines_of_an_origin_are_in_one_zone);
-    tcase_add_test(cases, a_jump_against_the_order_of_a_file_begins_a_stretch);
-    tcase_add_test(cases, a_line_whose_member_is_unknown_is_given_to_nobody);
-    tcase_add_test(cases, rotated_files_have_one_stem);
-    suite_add_tcase(suite, cases);
-    return suite;
 }

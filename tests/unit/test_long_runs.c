@@ -20,7 +20,7 @@ struct row {
 static const struct row_type row_type = {.size = sizeof(struct row)};
 
 /* Mostly appends; now and then an old row is changed, or the array is cut. */
-START_TEST(a_packed_array_holds_what_a_plain_one_does)
+TEST_EACH(a_packed_array_holds_what_a_plain_one_does, 0, 4)
 {
     enum { STEPS = 30000 };
     struct arena arena = {0};
@@ -46,10 +46,9 @@ START_TEST(a_packed_array_holds_what_a_plain_one_does)
     arena_close(&arena);
     free(plain);
 }
-END_TEST
 
 /* From nothing to more than a huge page. Each thing is filled with its own number. */
-START_TEST(an_arena_gives_zeroed_memory_that_nothing_else_gets)
+TEST(an_arena_gives_zeroed_memory_that_nothing_else_gets)
 {
     enum { THINGS = 46 };
     struct arena arena = {0};
@@ -67,9 +66,8 @@ START_TEST(an_arena_gives_zeroed_memory_that_nothing_else_gets)
         ck_assert(things[i][0] == i && things[i][sizes[i] - 1] == i);
     arena_close(&arena);
 }
-END_TEST
 
-START_TEST(an_array_that_grows_in_an_arena_keeps_its_items)
+TEST(an_array_that_grows_in_an_arena_keeps_its_items)
 {
     struct arena arena = {0};
     uint32_t *items = NULL;
@@ -82,9 +80,8 @@ START_TEST(an_array_that_grows_in_an_arena_keeps_its_items)
         assert_quietly(items[i] == i);
     arena_close(&arena);
 }
-END_TEST
 
-START_TEST(quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high)
+TEST(quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high)
 {
     struct latencies latencies = {0};
     for (uint64_t i = 1; i <= 2 * (uint64_t)LATENCIES_EXACT; i++) {
@@ -99,14 +96,13 @@ START_TEST(quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_t
     }
     latencies_close(&latencies);
 }
-END_TEST
 
 #define KAFKA                                                                                      \
     "'cluster': {'nodes': 3, 'raft': {'preset': 'kraft-4.0'}}, 'elector': {'rules': 'kraft'}, "    \
     "'topics': [{'name': 'a', 'partitions': 2, 'min_insync_replicas': 2}], "                       \
     "'clients': [{'produce': {'topic': 'a', 'every': '1ms', 'acks': 'all', 'from': '5s'}}]"
 
-START_TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
+TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
 {
     struct stage stage;
     stage_open(&stage, "'duration': '35s', " KAFKA
@@ -125,7 +121,6 @@ START_TEST(a_wiped_broker_fetches_packed_records_from_the_beginning)
     ck_assert(run_metric(stage.run, "produce.lost") == 0);
     stage_close(&stage);
 }
-END_TEST
 
 #if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
 static size_t bytes_in_use(void)
@@ -137,7 +132,7 @@ static size_t bytes_in_use(void)
 /* The second half of each run has 30,000 commands, calls or records; unpacked, one takes 100 to
  * 360 bytes. Calls of two kinds pack to 4, and the latencies of records take up to 16 until there
  * are a million. */
-START_TEST(memory_stays_level_under_load)
+TEST_EACH(memory_stays_level_under_load, 0, 3)
 {
     static const struct {
         const char *plan;
@@ -165,12 +160,11 @@ START_TEST(memory_stays_level_under_load)
     ck_assert_int_eq(stage.run->verdict, VERDICT_PASS);
     stage_close(&stage);
 }
-END_TEST
 #endif
 
 #define HOUR_NS (3600 * NS_PER_S)
 
-START_TEST(a_run_is_stopped_by_its_pace_and_not_by_its_length)
+TEST(a_run_is_stopped_by_its_pace_and_not_by_its_length)
 {
     struct pace pace = {0};
     for (uint64_t i = 1; i <= 100; i++)
@@ -183,23 +177,4 @@ START_TEST(a_run_is_stopped_by_its_pace_and_not_by_its_length)
     pace = (struct pace){0};
     ck_assert(!pace_holds(&pace, (struct pace_point){9, PACE_WAITING_MAX + 1, HOUR_NS, NS_MAX}));
     ck_assert_int_eq(pace.kind, PACE_STORM);
-}
-END_TEST
-
-Suite *suite_long_runs(void)
-{
-    Suite *suite = suite_create("long_runs");
-    TCase *tests = tcase_create("long_runs");
-    tcase_add_loop_test(tests, a_packed_array_holds_what_a_plain_one_does, 0, 4);
-    tcase_add_test(tests, an_arena_gives_zeroed_memory_that_nothing_else_gets);
-    tcase_add_test(tests, an_array_that_grows_in_an_arena_keeps_its_items);
-    tcase_add_test(tests,
-                   quantiles_of_more_than_a_million_latencies_are_at_most_a_thousandth_too_high);
-    tcase_add_test(tests, a_wiped_broker_fetches_packed_records_from_the_beginning);
-#if defined __GLIBC__ && !defined __SANITIZE_ADDRESS__
-    tcase_add_loop_test(tests, memory_stays_level_under_load, 0, 3);
-#endif
-    tcase_add_test(tests, a_run_is_stopped_by_its_pace_and_not_by_its_length);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -252,7 +252,7 @@ static const char *const hosts[] = {
     PATIENT ", 'flavor': 'raft-rs', 'sync_blocks': 'node', 'pre_vote': true",
 };
 
-START_TEST(a_command_outlives_the_leader_that_committed_it)
+TEST_EACH(a_command_outlives_the_leader_that_committed_it, 0, countof(hosts))
 {
     start_all(3, hosts[_i], "");
     elect(1);
@@ -266,9 +266,8 @@ START_TEST(a_command_outlives_the_leader_that_committed_it)
     RUN_UNTIL(seen(1)->applied == 4);
     ck_assert(seen(1)->log[2].id == 42 && seen(1)->log[4].id == 43 && seen(1)->view.lead == 2);
 }
-END_TEST
 
-START_TEST(sender_and_receiver_report_a_message_alike)
+TEST(sender_and_receiver_report_a_message_alike)
 {
     start_all(2, "'election_timeout': ['1h', '1h'], 'heartbeat': '30min', 'flavor': 'etcd'", "");
     elect(1);
@@ -279,9 +278,8 @@ START_TEST(sender_and_receiver_report_a_message_alike)
     ck_assert(got->value == sent->value && got->message == sent->message && got->term == 1);
     ck_assert_uint_ne(seen(2)->latest[RECORD_SENT].value, sent->value);
 }
-END_TEST
 
-START_TEST(a_restart_reports_term_vote_and_a_long_log)
+TEST(a_restart_reports_term_vote_and_a_long_log)
 {
     start_all(1, PATIENT, "");
     elect(1);
@@ -296,9 +294,8 @@ START_TEST(a_restart_reports_term_vote_and_a_long_log)
     ck_assert_uint_eq(seen(1)->last, MEMBER_ENTRIES_MAX + 2);
     ck_assert_uint_eq(seen(1)->log[seen(1)->last].id, 5000);
 }
-END_TEST
 
-START_TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
+TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
 {
     start_all(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
     for (int again = 0; again <= 1; again++) {
@@ -310,9 +307,8 @@ START_TEST(the_planned_log_is_there_at_first_and_gone_after_a_wipe)
     }
     ck_assert(seen(1)->opened && seen(1)->view.term == 0 && seen(1)->last == 0);
 }
-END_TEST
 
-START_TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
+TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
 {
     start_all(1, PATIENT, "");
     elect(1);
@@ -329,9 +325,8 @@ START_TEST(a_torn_tail_is_cut_so_that_later_records_can_be_read)
     start(1);
     ck_assert(seen(1)->last == 3 && seen(1)->log[3].id == 43);
 }
-END_TEST
 
-START_TEST(damage_stops_the_start_with_its_offset)
+TEST(damage_stops_the_start_with_its_offset)
 {
     start_all(1, PATIENT, "");
     elect(1);
@@ -343,9 +338,8 @@ START_TEST(damage_stops_the_start_with_its_offset)
     ck_assert(has_exited_with(1, 1) && !seen(1)->opened);
     ck_assert_ptr_nonnull(strstr(seen(1)->complaint, "is damaged at byte 49"));
 }
-END_TEST
 
-START_TEST(a_follower_that_lost_acknowledged_entries_panics)
+TEST(a_follower_that_lost_acknowledged_entries_panics)
 {
     start_all(2, PATIENT ", 'flavor': 'etcd'", "");
     elect(1);
@@ -354,9 +348,9 @@ START_TEST(a_follower_that_lost_acknowledged_entries_panics)
     start(2);
     ck_assert(has_exited_with(2, 1) && seen(2)->panicked);
 }
-END_TEST
 
-START_TEST(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended)
+TEST_EACH(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended, DISCONNECT_CERTIFICATE,
+          DISCONNECT_VERSION + 1)
 {
     start_all(3, PATIENT, "");
     order(1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
@@ -369,10 +363,9 @@ START_TEST(a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended)
     RUN_UNTIL(seen(1)->counts[RECORD_CONNECTED] > 0 && seen(3)->view.lead == 1);
     ck_assert_uint_eq(seen(1)->counts[RECORD_DISCONNECTED], 1);
 }
-END_TEST
 
 /* An order could arrive after the first dial, whose connection would then stay open. */
-START_TEST(a_node_that_starts_with_spoiled_dials_needs_no_order)
+TEST(a_node_that_starts_with_spoiled_dials_needs_no_order)
 {
     nodes[1].spoiled[2] = DISCONNECT_VERSION;
     start_all(2, PATIENT, "");
@@ -380,9 +373,8 @@ START_TEST(a_node_that_starts_with_spoiled_dials_needs_no_order)
     RUN_UNTIL(seen(1)->counts[RECORD_DISCONNECTED] > 0);
     ck_assert_int_eq(seen(1)->latest[RECORD_DISCONNECTED].detail, DISCONNECT_VERSION);
 }
-END_TEST
 
-START_TEST(a_follower_refuses_only_a_client_that_waits)
+TEST(a_follower_refuses_only_a_client_that_waits)
 {
     start_all(2, PATIENT ", 'followers': 'refuse'", "");
     elect(1);
@@ -391,9 +383,8 @@ START_TEST(a_follower_refuses_only_a_client_that_waits)
     const struct record *dropped = &seen(2)->latest[RECORD_PROPOSAL_DROPPED];
     ck_assert(dropped->value == 41 && dropped->peer == 1 && seen(2)->last == 2);
 }
-END_TEST
 
-START_TEST(a_leader_that_is_stopped_hands_over_if_its_host_does)
+TEST_EACH(a_leader_that_is_stopped_hands_over_if_its_host_does, 0, 2)
 {
     start_all(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
     elect(1);
@@ -402,18 +393,16 @@ START_TEST(a_leader_that_is_stopped_hands_over_if_its_host_does)
     ck_assert(has_exited_with(1, 0));
     ck_assert_int_eq(seen(1)->view.lead != 1, _i);
 }
-END_TEST
 
-START_TEST(a_node_exits_at_the_end_of_its_input)
+TEST(a_node_exits_at_the_end_of_its_input)
 {
     start_all(1, PATIENT, "");
     shutdown(nodes[1].socket, SHUT_WR);
     ck_assert(has_exited_with(1, 0));
 }
-END_TEST
 
 /* Without the skip it would take 100 s. */
-START_TEST(a_single_member_skips_its_first_ticks)
+TEST(a_single_member_skips_its_first_ticks)
 {
     start_all(1,
               "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
@@ -422,9 +411,8 @@ START_TEST(a_single_member_skips_its_first_ticks)
     RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
     ck_assert_uint_eq(seen(1)->campaigns, 1);
 }
-END_TEST
 
-START_TEST(one_of_three_skips_its_first_ticks_once_both_peers_are_up)
+TEST(one_of_three_skips_its_first_ticks_once_both_peers_are_up)
 {
     start_all(3,
               "'tick': '10ms', 'election_ticks': 10000, 'max_election_ticks': 10001, "
@@ -433,10 +421,9 @@ START_TEST(one_of_three_skips_its_first_ticks_once_both_peers_are_up)
     RUN_UNTIL(seen(1)->view.role == RAFT_LEADER);
     ck_assert_uint_eq(seen(1)->campaigns, 1);
 }
-END_TEST
 
 /* The pause makes a burst with more campaigns than one report holds. */
-START_TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
+TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 {
     read_plan(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
     start(1);
@@ -449,9 +436,8 @@ START_TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
     ck_assert_uint_eq(seen(1)->counts[RECORD_SENT], 0);
     ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail, LOSS_NO_TRANSPORT);
 }
-END_TEST
 
-START_TEST(a_node_without_loop_or_voters_neither_sends_nor_writes)
+TEST_EACH(a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2)
 {
     read_plan(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
     start(1);
@@ -462,9 +448,8 @@ START_TEST(a_node_without_loop_or_voters_neither_sends_nor_writes)
     ck_assert(seen(1)->counts[RECORD_SENT] == 0 && seen(1)->writes[1].ticket == 0);
     ck_assert_int_eq(seen(1)->latest[RECORD_LOST].detail == LOSS_DISCARDED, _i);
 }
-END_TEST
 
-START_TEST(host_faults_that_a_live_node_lacks_are_refused_by_their_key)
+TEST(host_faults_that_a_live_node_lacks_are_refused_by_their_key)
 {
     const char *key = NULL;
     struct error error;
@@ -478,31 +463,5 @@ START_TEST(host_faults_that_a_live_node_lacks_are_refused_by_their_key)
             ck_assert_str_eq(key, host_fault_key(fault));
     }
 }
-END_TEST
 
-Suite *suite_member(void)
-{
-    Suite *suite = suite_create("member");
-    TCase *each = tcase_create("processes");
-    tcase_add_checked_fixture(each, set_up, tear_down);
-    tcase_add_loop_test(each, a_command_outlives_the_leader_that_committed_it, 0, countof(hosts));
-    tcase_add_test(each, sender_and_receiver_report_a_message_alike);
-    tcase_add_test(each, a_restart_reports_term_vote_and_a_long_log);
-    tcase_add_test(each, the_planned_log_is_there_at_first_and_gone_after_a_wipe);
-    tcase_add_test(each, a_torn_tail_is_cut_so_that_later_records_can_be_read);
-    tcase_add_test(each, damage_stops_the_start_with_its_offset);
-    tcase_add_test(each, a_follower_that_lost_acknowledged_entries_panics);
-    tcase_add_loop_test(each, a_spoiled_dial_is_reported_with_its_reason_until_it_is_mended,
-                        DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1);
-    tcase_add_test(each, a_node_that_starts_with_spoiled_dials_needs_no_order);
-    tcase_add_test(each, a_follower_refuses_only_a_client_that_waits);
-    tcase_add_loop_test(each, a_leader_that_is_stopped_hands_over_if_its_host_does, 0, 2);
-    tcase_add_test(each, a_node_exits_at_the_end_of_its_input);
-    tcase_add_test(each, a_single_member_skips_its_first_ticks);
-    tcase_add_test(each, one_of_three_skips_its_first_ticks_once_both_peers_are_up);
-    tcase_add_test(each, without_a_transport_terms_rise_and_each_campaign_is_reported);
-    tcase_add_loop_test(each, a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2);
-    tcase_add_test(each, host_faults_that_a_live_node_lacks_are_refused_by_their_key);
-    suite_add_tcase(suite, each);
-    return suite;
-}
+FIXTURE(set_up, tear_down)

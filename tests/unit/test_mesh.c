@@ -136,7 +136,7 @@ static void expect_delivery(void)
     ck_assert_int_eq(sender->failure, DISCONNECT_NONE);
 }
 
-START_TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
+TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
 {
     uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
     for (size_t i = 0; i < FRAME_PAYLOAD_MAX; i++)
@@ -152,7 +152,6 @@ START_TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
     ck_assert(receiver->sender == 1 && sender->changes == 0);
     free(large);
 }
-END_TEST
 
 static void expect_refusal(const struct identity *shown, enum disconnect why)
 {
@@ -167,23 +166,21 @@ static void expect_refusal(const struct identity *shown, enum disconnect why)
     expect_delivery();
 }
 
-START_TEST(a_dialer_learns_why_it_is_refused)
+TEST_EACH(a_dialer_learns_why_it_is_refused, DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
     const struct identity shown = keys_identity(keys, 1, (enum disconnect)_i);
     expect_refusal(&shown, (enum disconnect)_i);
 }
-END_TEST
 
-START_TEST(a_node_cannot_send_with_the_certificate_of_another)
+TEST(a_node_cannot_send_with_the_certificate_of_another)
 {
     struct identity shown = keys_identity(keys, 3, DISCONNECT_NONE);
     shown.id = 1;
     expect_refusal(&shown, DISCONNECT_CERTIFICATE);
 }
-END_TEST
 
 /* The second time it is the right node, of another cluster's authority. */
-START_TEST(nothing_is_sent_to_another_node_at_the_address)
+TEST_EACH(nothing_is_sent_to_another_node_at_the_address, 0, 2)
 {
     struct member_keys *own = keys, *other = member_keys_new(NODES);
     open_as(sender, 1);
@@ -198,9 +195,8 @@ START_TEST(nothing_is_sent_to_another_node_at_the_address)
     receiver->mesh = NULL;
     member_keys_free(other);
 }
-END_TEST
 
-START_TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
+TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
 {
     open_as(sender, 1);
     for (uint32_t tries = 1; tries <= 3; tries++) {
@@ -212,9 +208,8 @@ START_TEST(a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up)
     expect_delivery();
     ck_assert_uint_eq(sender->changes, 2);
 }
-END_TEST
 
-START_TEST(no_dial_is_made_during_the_back_off)
+TEST(no_dial_is_made_during_the_back_off)
 {
     limits.retry_min_ns = 3600 * NS_PER_S;
     open_as(sender, 1);
@@ -226,9 +221,8 @@ START_TEST(no_dial_is_made_during_the_back_off)
     ck_assert_int_eq(poll(&(struct pollfd){.fd = receiver->socket, .events = POLLIN}, 1, 10), 0);
     ck_assert_uint_eq(sender->lost_with_connection, 1);
 }
-END_TEST
 
-START_TEST(a_peer_that_restarts_is_dialed_again)
+TEST(a_peer_that_restarts_is_dialed_again)
 {
     open_both();
     expect_delivery();
@@ -238,9 +232,8 @@ START_TEST(a_peer_that_restarts_is_dialed_again)
     open_as(receiver, 2);
     expect_delivery();
 }
-END_TEST
 
-START_TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
+TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
 {
     limits.dial_ns = 20 * NS_PER_MS;
     open_both();
@@ -252,7 +245,6 @@ START_TEST(a_silent_peer_fills_the_queue_and_the_dial_times_out)
     ck_assert_int_eq(sender->failure, DISCONNECT_DIAL_TIMEOUT);
     ck_assert_uint_eq(sender->lost_with_connection, QUEUE);
 }
-END_TEST
 
 /* Left alone, the kernel grows a socket's buffers until they may hold a whole message. */
 static void shrink_buffers(uv_handle_t *handle, void *unused)
@@ -264,7 +256,7 @@ static void shrink_buffers(uv_handle_t *handle, void *unused)
     ck_assert_int_eq(uv_recv_buffer_size(handle, &(int){1 << 16}), 0);
 }
 
-START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
+TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
 {
     uint8_t *large = allocate(FRAME_PAYLOAD_MAX, 1);
     limits.timeout_ns = 100 * NS_PER_MS;
@@ -280,9 +272,8 @@ START_TEST(a_peer_that_stops_reading_fills_the_queue_and_times_out)
     ck_assert_uint_eq(sender->lost_with_connection, 2);
     free(large);
 }
-END_TEST
 
-START_TEST(a_message_that_makes_no_sense_ends_its_connection)
+TEST(a_message_that_makes_no_sense_ends_its_connection)
 {
     open_both();
     receiver->rejects = true;
@@ -291,7 +282,6 @@ START_TEST(a_message_that_makes_no_sense_ends_its_connection)
     RUN_UNTIL(sender->failure == DISCONNECT_RESET);
     ck_assert_uint_eq(receiver->received.size, 1);
 }
-END_TEST
 
 static int connect_plainly(void)
 {
@@ -307,7 +297,7 @@ static bool is_closed(int client)
            read(client, block, sizeof block) <= 0;
 }
 
-START_TEST(a_client_without_tls_is_closed)
+TEST(a_client_without_tls_is_closed)
 {
     open_both();
     int client = connect_plainly();
@@ -316,9 +306,8 @@ START_TEST(a_client_without_tls_is_closed)
     ck_assert_uint_eq(receiver->received.size, 0);
     close(client);
 }
-END_TEST
 
-START_TEST(silent_clients_do_not_keep_a_peer_out)
+TEST(silent_clients_do_not_keep_a_peer_out)
 {
     int clients[70];
     open_both();
@@ -330,26 +319,5 @@ START_TEST(silent_clients_do_not_keep_a_peer_out)
     for (size_t i = 0; i < countof(clients); i++)
         close(clients[i]);
 }
-END_TEST
 
-Suite *suite_mesh(void)
-{
-    Suite *suite = suite_create("mesh");
-    TCase *each = tcase_create("loopback");
-    tcase_add_checked_fixture(each, set_up, tear_down);
-    tcase_add_test(each, messages_of_any_size_arrive_in_order_and_name_their_sender);
-    tcase_add_loop_test(each, a_dialer_learns_why_it_is_refused, DISCONNECT_CERTIFICATE,
-                        DISCONNECT_VERSION + 1);
-    tcase_add_test(each, a_node_cannot_send_with_the_certificate_of_another);
-    tcase_add_loop_test(each, nothing_is_sent_to_another_node_at_the_address, 0, 2);
-    tcase_add_test(each, a_peer_that_is_down_is_reported_once_and_reached_when_it_is_up);
-    tcase_add_test(each, no_dial_is_made_during_the_back_off);
-    tcase_add_test(each, a_peer_that_restarts_is_dialed_again);
-    tcase_add_test(each, a_silent_peer_fills_the_queue_and_the_dial_times_out);
-    tcase_add_test(each, a_peer_that_stops_reading_fills_the_queue_and_times_out);
-    tcase_add_test(each, a_message_that_makes_no_sense_ends_its_connection);
-    tcase_add_test(each, a_client_without_tls_is_closed);
-    tcase_add_test(each, silent_clients_do_not_keep_a_peer_out);
-    suite_add_tcase(suite, each);
-    return suite;
-}
+FIXTURE(set_up, tear_down)

@@ -55,7 +55,7 @@ static void expect_kinds(const struct stage *stage, const struct recount *counte
 }
 
 /* All are down in the last second, so that nothing is on its way when the run ends. */
-START_TEST(a_message_is_delivered_or_lost_and_so_is_its_copy)
+TEST(a_message_is_delivered_or_lost_and_so_is_its_copy)
 {
     struct stage stage;
     struct recount counted = {0};
@@ -73,14 +73,4 @@ START_TEST(a_message_is_delivered_or_lost_and_so_is_its_copy)
     ck_assert_str_eq(stage_rule(&stage), "holds");
     expect_kinds(&stage, &counted);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_messages(void)
-{
-    TCase *counts = tcase_create("counts");
-    tcase_add_test(counts, a_message_is_delivered_or_lost_and_so_is_its_copy);
-    Suite *suite = suite_create("messages");
-    suite_add_tcase(suite, counts);
-    return suite;
 }

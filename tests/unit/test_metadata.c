@@ -56,7 +56,7 @@ static const struct {
     {"what was decided about a later one", {.expected_epoch = 7, .leader = 3}, 3, 6},
 };
 
-START_TEST(each_change_counts_its_partition_and_each_leader_set_its_leader_epoch)
+TEST(each_change_counts_its_partition_and_each_leader_set_its_leader_epoch)
 {
     struct metadata metadata = opened();
     const struct metadata_partition *is = &metadata.partitions[0];
@@ -71,9 +71,8 @@ START_TEST(each_change_counts_its_partition_and_each_leader_set_its_leader_epoch
     ck_assert_uint_eq(is->elr, 4);
     metadata_close(&metadata);
 }
-END_TEST
 
-START_TEST(of_one_command_each_change_that_still_fits_is_applied)
+TEST(of_one_command_each_change_that_still_fits_is_applied)
 {
     struct metadata metadata = opened();
     struct metadata_change both[] = {
@@ -85,9 +84,8 @@ START_TEST(of_one_command_each_change_that_still_fits_is_applied)
     ck_assert(metadata.partitions[1].assigned);
     metadata_close(&metadata);
 }
-END_TEST
 
-START_TEST(chroniks_writes_are_compared_with_nothing)
+TEST(chroniks_writes_are_compared_with_nothing)
 {
     struct metadata metadata = opened();
     const struct metadata_partition *is = &metadata.partitions[0];
@@ -104,9 +102,8 @@ START_TEST(chroniks_writes_are_compared_with_nothing)
     ck_assert_uint_eq(is->partition_epoch, 3);
     metadata_close(&metadata);
 }
-END_TEST
 
-START_TEST(a_brokers_epoch_is_the_index_that_registered_it_and_it_begins_fenced)
+TEST(a_brokers_epoch_is_the_index_that_registered_it_and_it_begins_fenced)
 {
     struct metadata metadata = opened();
     const struct metadata_broker *is = &metadata.brokers[2];
@@ -122,9 +119,8 @@ START_TEST(a_brokers_epoch_is_the_index_that_registered_it_and_it_begins_fenced)
     ck_assert(is->epoch == 41 && is->fenced);
     metadata_close(&metadata);
 }
-END_TEST
 
-START_TEST(an_entry_that_is_no_command_only_moves_the_index)
+TEST(an_entry_that_is_no_command_only_moves_the_index)
 {
     struct metadata metadata = opened();
     ck_assert_uint_eq(metadata_apply(&metadata, NULL, 7, NULL, NULL), 0);
@@ -133,7 +129,6 @@ START_TEST(an_entry_that_is_no_command_only_moves_the_index)
     ck_assert_uint_eq(metadata.digest, 0);
     metadata_close(&metadata);
 }
-END_TEST
 
 static void count_changed(void *context, uint32_t partition,
                           const struct metadata_partition *before)
@@ -142,7 +137,7 @@ static void count_changed(void *context, uint32_t partition,
     *told = *told * 100 + partition * 10 + before->leader;
 }
 
-START_TEST(who_asks_is_told_of_each_changed_partition_as_it_was)
+TEST(who_asks_is_told_of_each_changed_partition_as_it_was)
 {
     struct metadata metadata = opened();
     uint64_t told = 0;
@@ -156,7 +151,6 @@ START_TEST(who_asks_is_told_of_each_changed_partition_as_it_was)
     ck_assert_uint_eq(told, 10001203);
     metadata_close(&metadata);
 }
-END_TEST
 
 static struct metadata_command any_command(uint64_t n)
 {
@@ -167,7 +161,7 @@ static struct metadata_command any_command(uint64_t n)
                                      .isr = (uint16_t)(bits / 8 % 8)};
 }
 
-START_TEST(equal_states_have_equal_digests_in_whatever_order_they_were_made)
+TEST(equal_states_have_equal_digests_in_whatever_order_they_were_made)
 {
     struct metadata one = opened(), other = opened();
     for (uint64_t n = 0; n < 2; n++) {
@@ -183,7 +177,6 @@ START_TEST(equal_states_have_equal_digests_in_whatever_order_they_were_made)
     metadata_close(&one);
     metadata_close(&other);
 }
-END_TEST
 
 /* Each of these differs from all the others in one thing. */
 static const struct metadata_change unlike[] = {
@@ -195,7 +188,7 @@ static const struct metadata_change unlike[] = {
     {.partition = 1, .leader = 1, .isr = 1},
 };
 
-START_TEST(states_that_differ_in_one_thing_have_other_digests)
+TEST(states_that_differ_in_one_thing_have_other_digests)
 {
     uint64_t digests[countof(unlike)];
     for (size_t i = 0; i < countof(unlike); i++) {
@@ -207,9 +200,8 @@ START_TEST(states_that_differ_in_one_thing_have_other_digests)
         metadata_close(&metadata);
     }
 }
-END_TEST
 
-START_TEST(a_copy_is_equal_and_goes_its_own_way)
+TEST(a_copy_is_equal_and_goes_its_own_way)
 {
     struct metadata one = opened(), other = opened();
     apply(&one, any_command(0));
@@ -224,14 +216,13 @@ START_TEST(a_copy_is_equal_and_goes_its_own_way)
     metadata_close(&one);
     metadata_close(&other);
 }
-END_TEST
 
 static void remember(void *changed, uint32_t partition)
 {
     *(uint32_t *)changed = partition;
 }
 
-START_TEST(an_outcome_is_repeated_only_in_the_state_that_it_came_from)
+TEST(an_outcome_is_repeated_only_in_the_state_that_it_came_from)
 {
     struct metadata first = opened(), equal = opened(), other = opened();
     struct metadata_change one = {.partition = 1, .leader = 2, .isr = 3};
@@ -254,9 +245,8 @@ START_TEST(an_outcome_is_repeated_only_in_the_state_that_it_came_from)
     metadata_close(&equal);
     metadata_close(&other);
 }
-END_TEST
 
-START_TEST(one_opened_again_is_empty)
+TEST(one_opened_again_is_empty)
 {
     struct metadata metadata = opened();
     apply(&metadata, any_command(0));
@@ -266,9 +256,8 @@ START_TEST(one_opened_again_is_empty)
     ck_assert_uint_eq(metadata.partitions[0].partition_epoch, 0);
     metadata_close(&metadata);
 }
-END_TEST
 
-START_TEST(sets_are_bits_of_positions_among_the_replicas)
+TEST(sets_are_bits_of_positions_among_the_replicas)
 {
     ck_assert_uint_eq(metadata_bit(&layout, 0, 1), 1);
     ck_assert_uint_eq(metadata_bit(&layout, 1, 1), 4);
@@ -277,35 +266,12 @@ START_TEST(sets_are_bits_of_positions_among_the_replicas)
     ck_assert_uint_eq(metadata_first(&layout, 1, 0, 6), 3);
     ck_assert_uint_eq(metadata_first(&layout, 1, 0, 0), 0);
 }
-END_TEST
 
-START_TEST(every_rule_set_is_found_by_its_name)
+TEST(every_rule_set_is_found_by_its_name)
 {
     ck_assert_uint_eq(elector_count(), 6);
     for (size_t i = 0; i < elector_count(); i++)
         ck_assert_ptr_eq(elector_find(elector_at(i)->name), elector_at(i));
     ck_assert_ptr_eq(elector_find("chronik-2.2.3"), &elector_chronik_2_2_3);
     ck_assert_ptr_null(elector_find("chronik"));
-}
-END_TEST
-
-Suite *suite_metadata(void)
-{
-    Suite *suite = suite_create("metadata");
-    TCase *tests = tcase_create("metadata");
-    tcase_add_test(tests, each_change_counts_its_partition_and_each_leader_set_its_leader_epoch);
-    tcase_add_test(tests, of_one_command_each_change_that_still_fits_is_applied);
-    tcase_add_test(tests, chroniks_writes_are_compared_with_nothing);
-    tcase_add_test(tests, a_brokers_epoch_is_the_index_that_registered_it_and_it_begins_fenced);
-    tcase_add_test(tests, an_entry_that_is_no_command_only_moves_the_index);
-    tcase_add_test(tests, who_asks_is_told_of_each_changed_partition_as_it_was);
-    tcase_add_test(tests, equal_states_have_equal_digests_in_whatever_order_they_were_made);
-    tcase_add_test(tests, states_that_differ_in_one_thing_have_other_digests);
-    tcase_add_test(tests, a_copy_is_equal_and_goes_its_own_way);
-    tcase_add_test(tests, an_outcome_is_repeated_only_in_the_state_that_it_came_from);
-    tcase_add_test(tests, one_opened_again_is_empty);
-    tcase_add_test(tests, sets_are_bits_of_positions_among_the_replicas);
-    tcase_add_test(tests, every_rule_set_is_found_by_its_name);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -60,7 +60,7 @@ static void expect_known(const struct run *run, const struct story *story)
     }
 }
 
-START_TEST(a_metric_has_the_value_told_by_hand)
+TEST_EACH(a_metric_has_the_value_told_by_hand, 0, countof(stories))
 {
     struct stage stage;
     open_story(&stage, &stories[_i]);
@@ -70,10 +70,9 @@ START_TEST(a_metric_has_the_value_told_by_hand)
     expect_known(stage.run, &stories[_i]);
     stage_close(&stage);
 }
-END_TEST
 
 /* As in a sweep: a run leaves nothing behind that the next one measures. */
-START_TEST(runs_one_after_another_measure_the_same)
+TEST(runs_one_after_another_measure_the_same)
 {
     struct run *run = run_new();
     for (size_t i = 0; i < 2 * countof(stories); i++) {
@@ -87,7 +86,6 @@ START_TEST(runs_one_after_another_measure_the_same)
     }
     run_free(run);
 }
-END_TEST
 
 /* The metric that a key of `expect` is about: without its window, and without its statistic. */
 static const struct metric *metric_of(const char *key)
@@ -130,23 +128,11 @@ static bool is_told_elsewhere(size_t index)
     return family->of_topics || family->of_calls;
 }
 
-START_TEST(every_metric_is_something_in_some_story)
+TEST(every_metric_is_something_in_some_story)
 {
     for (size_t i = 0; i < metric_count(); i++) {
         const struct metric *metric = metric_at(i);
         ck_assert_msg(is_of_one_kind(metric) || is_told_elsewhere(i) || has_a_story(metric), "%s",
                       metric->name);
     }
-}
-END_TEST
-
-Suite *suite_metric(void)
-{
-    TCase *values = tcase_create("values");
-    tcase_add_loop_test(values, a_metric_has_the_value_told_by_hand, 0, (int)countof(stories));
-    tcase_add_test(values, runs_one_after_another_measure_the_same);
-    tcase_add_test(values, every_metric_is_something_in_some_story);
-    Suite *suite = suite_create("metric");
-    suite_add_tcase(suite, values);
-    return suite;
 }

@@ -70,7 +70,7 @@ static const struct {
      CAUSE_LINK, 7900, 8100},
 };
 
-START_TEST(a_stall_is_one_outage_from_its_beginning_with_or_without_clients)
+TEST_EACH(a_stall_is_one_outage_from_its_beginning_with_or_without_clients, 0, 2 * countof(stalls))
 {
     struct stage stage;
     const struct episode *outage;
@@ -82,7 +82,6 @@ START_TEST(a_stall_is_one_outage_from_its_beginning_with_or_without_clients)
     ck_assert_uint_le(outage->end_ns - outage->begin_ns, stalls[_i / 2].most_ms * NS_PER_MS);
     stage_close(&stage);
 }
-END_TEST
 
 static const char *const harmless[] = {
     "{'at': '20s', 'do': 'hold', 'from': 'n3', 'for': '30s'}",
@@ -91,14 +90,13 @@ static const char *const harmless[] = {
     "{'at': '20s', 'do': 'delay', 'add': '500ms', 'for': '30s'}",
 };
 
-START_TEST(a_stall_that_is_short_or_spares_a_quorum_is_no_outage)
+TEST_EACH(a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0, 2 * countof(harmless))
 {
     struct stage stage;
     const struct episode *outage;
     ck_assert_uint_eq(run_faults(&stage, _i % 2, harmless[_i / 2], &outage), 0);
     stage_close(&stage);
 }
-END_TEST
 
 /* TiKV: election timeouts of 10 to 20 s, and a heartbeat every 2 s. */
 static const struct {
@@ -118,7 +116,7 @@ static const struct {
     {"'timeline': [{'at': '40s', 'do': 'loss', 'probability': 0.9999, 'for': '2s'}]", 0, 0},
 };
 
-START_TEST(a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none)
+TEST_EACH(a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none, 0, countof(patient))
 {
     struct stage stage;
     struct text text = {0};
@@ -132,9 +130,8 @@ START_TEST(a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none)
     text_close(&text);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
+TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
 {
     struct stage stage;
     stage_open(
@@ -148,9 +145,8 @@ START_TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
     ck_assert_double_ge(run_metric(stage.run, "outage.total_ms"), deposed * 5900);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
+TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
 {
     struct stage stage;
     const struct episode *episodes;
@@ -163,9 +159,8 @@ START_TEST(a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning)
     ck_assert_uint_eq(episodes[1].begin_ns, 3002 * NS_PER_MS);
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes)
+TEST_EACH(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2)
 {
     struct stage stage;
     stage_open_led(&stage, _i ? "'clients': [{'propose': {'every': '2s'}}]," : "",
@@ -178,9 +173,8 @@ START_TEST(a_leader_works_beside_a_voter_whose_higher_term_nobody_takes)
     ck_assert_str_eq(words.text, "holds");
     stage_close(&stage);
 }
-END_TEST
 
-START_TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
+TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
 {
     struct stage stage = {.run = run_new()};
     struct error error;
@@ -196,7 +190,6 @@ START_TEST(a_stall_by_the_networks_own_loss_is_an_outage_but_no_election)
     ck_assert_double_eq(run_metric(stage.run, "elections.unplanned"), 0);
     stage_close(&stage);
 }
-END_TEST
 
 /* ---- random runs ---- */
 
@@ -380,7 +373,7 @@ static void check_commit(const struct run *run, const struct commit *commit)
                          run->seed, commit->proposed_ns, commit->at_ns);
 }
 
-START_TEST(long_waits_lie_in_outages_and_no_command_gets_through_in_one)
+TEST_EACH(long_waits_lie_in_outages_and_no_command_gets_through_in_one, 0, countof(passes))
 {
     const char *asked = getenv("OUTAGE_SEEDS");
     uint64_t seeds = asked ? strtoull(asked, NULL, 10) : SEEDS;
@@ -408,28 +401,4 @@ START_TEST(long_waits_lie_in_outages_and_no_command_gets_through_in_one)
     free(drawn);
     free(commands);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_outage(void)
-{
-    TCase *single = tcase_create("stalls");
-    tcase_add_loop_test(single, a_stall_is_one_outage_from_its_beginning_with_or_without_clients, 0,
-                        2 * (int)countof(stalls));
-    tcase_add_loop_test(single, a_stall_that_is_short_or_spares_a_quorum_is_no_outage, 0,
-                        2 * (int)countof(harmless));
-    tcase_add_loop_test(single, a_long_election_timeout_hides_no_stall_and_a_slow_cluster_has_none,
-                        0, (int)countof(patient));
-    tcase_add_test(single, each_congested_leader_that_is_deposed_costs_an_election_timeout);
-    tcase_add_test(single, a_leader_deposed_early_in_a_stall_is_lost_from_its_beginning);
-    tcase_add_loop_test(single, a_leader_works_beside_a_voter_whose_higher_term_nobody_takes, 0, 2);
-    tcase_add_test(single, a_stall_by_the_networks_own_loss_is_an_outage_but_no_election);
-    TCase *random = tcase_create("random");
-    tcase_set_timeout(random, 0);
-    tcase_add_loop_test(random, long_waits_lie_in_outages_and_no_command_gets_through_in_one, 0,
-                        (int)countof(passes));
-    Suite *suite = suite_create("outage");
-    suite_add_tcase(suite, single);
-    suite_add_tcase(suite, random);
-    return suite;
 }

@@ -1,7 +1,7 @@
 #include "sim/show/terminal/page.h"
 #include "tests/unit/unit.h"
 
-START_TEST(a_command_breaks_before_the_last_flag_that_fits)
+TEST(a_command_breaks_before_the_last_flag_that_fits)
 {
     static const struct {
         const char *command;
@@ -25,9 +25,8 @@ START_TEST(a_command_breaks_before_the_last_flag_that_fits)
         text_close(&text);
     }
 }
-END_TEST
 
-START_TEST(a_number_stays_with_its_unit)
+TEST(a_number_stays_with_its_unit)
 {
     static const struct {
         const char *words, *wanted;
@@ -45,15 +44,4 @@ START_TEST(a_number_stays_with_its_unit)
         ck_assert_str_eq(text_of(&text), rows[i].wanted);
         text_close(&text);
     }
-}
-END_TEST
-
-Suite *suite_page(void)
-{
-    Suite *suite = suite_create("page");
-    TCase *tests = tcase_create("page");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, a_command_breaks_before_the_last_flag_that_fits);
-    tcase_add_test(tests, a_number_stays_with_its_unit);
-    return suite;
 }

@@ -139,7 +139,8 @@ static struct value measure(const struct figure *figure)
     return value;
 }
 
-START_TEST(each_metric_of_partitions_has_the_value_that_can_be_worked_out)
+TEST_EACH(each_metric_of_partitions_has_the_value_that_can_be_worked_out, 0,
+          sizeof figures / sizeof *figures)
 {
     const struct figure *figure = &figures[_i];
     struct value got = measure(figure);
@@ -149,7 +150,6 @@ START_TEST(each_metric_of_partitions_has_the_value_that_can_be_worked_out)
                   "%s, %s: wanted %g, got %g", figure->name, figure->metric, figure->wanted,
                   got.number);
 }
-END_TEST
 
 /* ---- a leader that runs, and is lost all the same ---- */
 
@@ -186,7 +186,8 @@ static const struct silent {
     {"'do': 'heartbeat-stop', 'node': 'b1'", true},
 };
 
-START_TEST(a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowledgement)
+TEST_EACH(a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowledgement, 0,
+          4 * countof(silents))
 {
     const struct silent *silent = &silents[_i / 4];
     struct scenario scenario;
@@ -206,7 +207,6 @@ START_TEST(a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowl
     run_free(run);
     scenario_close(&scenario);
 }
-END_TEST
 
 static const struct kept {
     const char *fault;
@@ -225,7 +225,8 @@ static const struct kept {
     {"'do': 'cut', 'from': 'b1', 'to': 'b2', 'for': '3s'", 3000, 3000, true},
 };
 
-START_TEST(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge)
+TEST_EACH(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge, 0,
+          2 * countof(kepts))
 {
     const struct kept *kept = &kepts[_i / 2];
     struct scenario scenario;
@@ -240,7 +241,6 @@ START_TEST(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge)
     run_free(run);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* ---- gaps, which are judged by state, against what producers were told ---- */
 
@@ -266,7 +266,7 @@ static void watch_acks(void *context, const struct cluster_state *cluster)
                       (struct subscription){.observe = check_ack, .state = context});
 }
 
-START_TEST(no_record_is_acknowledged_in_a_gap_under_random_faults)
+TEST_EACH(no_record_is_acknowledged_in_a_gap_under_random_faults, 1, 21)
 {
     struct scenario scenario;
     struct error error;
@@ -292,21 +292,4 @@ START_TEST(no_record_is_acknowledged_in_a_gap_under_random_faults)
     ck_assert_double_gt(run_metric(run, "produce.acked"), 0);
     run_free(run);
     scenario_close(&scenario);
-}
-END_TEST
-
-Suite *suite_partition_episode(void)
-{
-    Suite *suite = suite_create("partition_episode");
-    TCase *tcase = tcase_create("values");
-    tcase_add_loop_test(tcase, each_metric_of_partitions_has_the_value_that_can_be_worked_out, 0,
-                        sizeof figures / sizeof *figures);
-    tcase_add_loop_test(
-        tcase, a_failover_counts_from_the_fault_and_its_outage_from_the_last_acknowledgement, 0,
-        4 * countof(silents));
-    tcase_add_loop_test(tcase, a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge,
-                        0, 2 * countof(kepts));
-    tcase_add_loop_test(tcase, no_record_is_acknowledged_in_a_gap_under_random_faults, 1, 21);
-    suite_add_tcase(suite, tcase);
-    return suite;
 }

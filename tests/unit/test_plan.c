@@ -70,7 +70,7 @@ static const struct story {
     {"{'at': '10ms', 'do': 'transfer', 'to': 'n2', 'optional': true}", "10 action_skipped 0\n"},
 };
 
-START_TEST(an_action_begins_acts_and_ends)
+TEST_EACH(an_action_begins_acts_and_ends, 0, countof(stories))
 {
     struct rig rig;
     struct text plan = {0}, told = {0};
@@ -81,14 +81,4 @@ START_TEST(an_action_begins_acts_and_ends)
     text_close(&plan);
     text_close(&told);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_plan(void)
-{
-    Suite *suite = suite_create("plan");
-    TCase *each = tcase_create("stories");
-    tcase_add_loop_test(each, an_action_begins_acts_and_ends, 0, (int)countof(stories));
-    suite_add_tcase(suite, each);
-    return suite;
 }

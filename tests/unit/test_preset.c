@@ -31,7 +31,7 @@ static bool options_with(const char *preset, const char *changes, struct node_op
     return ok;
 }
 
-START_TEST(every_preset_makes_sense)
+TEST(every_preset_makes_sense)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         struct node_options options;
@@ -43,11 +43,10 @@ START_TEST(every_preset_makes_sense)
         ck_assert_ptr_eq(preset_find(preset->name), preset);
     }
 }
-END_TEST
 
 /* Followers hear the leader at the same instant: with one fixed timeout they would campaign
  * together and split the votes. In KRaft they do. */
-START_TEST(every_preset_spreads_its_election_timeouts)
+TEST(every_preset_spreads_its_election_timeouts)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const struct preset *preset = preset_at(i);
@@ -62,9 +61,8 @@ START_TEST(every_preset_spreads_its_election_timeouts)
                       "%s: all candidates time out together", preset->name);
     }
 }
-END_TEST
 
-START_TEST(async_storage_may_stand_beside_every_preset)
+TEST(async_storage_may_stand_beside_every_preset)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         struct node_options options;
@@ -75,9 +73,8 @@ START_TEST(async_storage_may_stand_beside_every_preset)
         ck_assert(options.raft.async_storage && !options.raft.leader_writes_first);
     }
 }
-END_TEST
 
-START_TEST(an_alias_is_the_newest_version)
+TEST(an_alias_is_the_newest_version)
 {
     static const struct {
         const char *alias, *preset;
@@ -89,9 +86,8 @@ START_TEST(an_alias_is_the_newest_version)
     ck_assert_ptr_null(preset_find("no-such-preset"));
     ck_assert_ptr_null(preset_find(""));
 }
-END_TEST
 
-START_TEST(a_version_gets_the_newest_preset_that_is_not_newer)
+TEST(a_version_gets_the_newest_preset_that_is_not_newer)
 {
     static const struct {
         const char *known, *version, *preset;
@@ -107,9 +103,8 @@ START_TEST(a_version_gets_the_newest_preset_that_is_not_newer)
     for (size_t i = 0; i < countof(rows); i++)
         ck_assert_str_eq(preset_of_version(rows[i].known, rows[i].version), rows[i].preset);
 }
-END_TEST
 
-START_TEST(presets_say_what_their_systems_do)
+TEST(presets_say_what_their_systems_do)
 {
     static const struct {
         const char *preset;
@@ -149,9 +144,8 @@ START_TEST(presets_say_what_their_systems_do)
         ck_assert_int_eq(options.burst, rows[i].burst);
     }
 }
-END_TEST
 
-START_TEST(changes_override_only_what_they_give)
+TEST(changes_override_only_what_they_give)
 {
     static const struct {
         const char *preset, *changes;
@@ -180,9 +174,8 @@ START_TEST(changes_override_only_what_they_give)
         ck_assert_uint_eq(options.raft.heartbeat, rows[i].heartbeat);
     }
 }
-END_TEST
 
-START_TEST(candidates_may_have_a_range_of_their_own_in_whole_ticks)
+TEST(candidates_may_have_a_range_of_their_own_in_whole_ticks)
 {
     struct node_options options;
     struct error error;
@@ -193,9 +186,8 @@ START_TEST(candidates_may_have_a_range_of_their_own_in_whole_ticks)
     ck_assert_uint_eq(options.raft.candidate_min, 300 * NS_PER_MS);
     ck_assert(!options_with("etcd-3.5", "{'candidate_timeout': ['30ms', '1s']}", &options, &error));
 }
-END_TEST
 
-START_TEST(a_restart_changes_options_in_force)
+TEST(a_restart_changes_options_in_force)
 {
     struct node_options options;
     struct error error;
@@ -209,9 +201,8 @@ START_TEST(a_restart_changes_options_in_force)
     ck_assert_uint_eq(options.raft.entries_max, 0);
     ck_assert(options.burst);
 }
-END_TEST
 
-START_TEST(options_that_make_no_sense_together_are_refused)
+TEST(options_that_make_no_sense_together_are_refused)
 {
     static const struct {
         const char *preset, *changes, *said;
@@ -251,23 +242,4 @@ START_TEST(options_that_make_no_sense_together_are_refused)
                       rows[i].changes);
         ck_assert_msg(strstr(error.text, rows[i].said), "%s: %s", rows[i].changes, error.text);
     }
-}
-END_TEST
-
-Suite *suite_preset(void)
-{
-    Suite *suite = suite_create("preset");
-    TCase *tests = tcase_create("preset");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, every_preset_makes_sense);
-    tcase_add_test(tests, every_preset_spreads_its_election_timeouts);
-    tcase_add_test(tests, async_storage_may_stand_beside_every_preset);
-    tcase_add_test(tests, an_alias_is_the_newest_version);
-    tcase_add_test(tests, a_version_gets_the_newest_preset_that_is_not_newer);
-    tcase_add_test(tests, presets_say_what_their_systems_do);
-    tcase_add_test(tests, changes_override_only_what_they_give);
-    tcase_add_test(tests, candidates_may_have_a_range_of_their_own_in_whole_ticks);
-    tcase_add_test(tests, a_restart_changes_options_in_force);
-    tcase_add_test(tests, options_that_make_no_sense_together_are_refused);
-    return suite;
 }

@@ -86,7 +86,7 @@ static const char *const transports[] = {"messages", "tcp"};
 #define RUN(produce, timeline) run_seed(transports[_i], produce, timeline, 1)
 #define KILL "{'at': '10s', 'do': 'crash', 'node': 'n1'}"
 
-START_TEST(each_record_is_stored_once_and_in_order_whatever_is_lost)
+TEST_EACH(each_record_is_stored_once_and_in_order_whatever_is_lost, 0, countof(transports))
 {
     struct seen seen = RUN("", "{'at': '10s', 'for': '15s', 'do': 'loss', 'probability': '10 %'},"
                                "{'at': '15s', 'for': '5s', 'do': 'stop', 'node': 'n1'}");
@@ -95,10 +95,9 @@ START_TEST(each_record_is_stored_once_and_in_order_whatever_is_lost)
     ck_assert_uint_eq(seen.stored, seen.records);
     ck_assert_uint_eq(seen.last_acked, seen.records);
 }
-END_TEST
 
 /* It refreshes once a second by then, so the wait is even between 0 and 1 s. */
-START_TEST(after_a_kill_it_finds_the_new_leader_half_a_second_late)
+TEST_EACH(after_a_kill_it_finds_the_new_leader_half_a_second_late, 0, countof(transports))
 {
     enum { SEEDS = 20 };
     uint64_t late_ms = 0;
@@ -114,9 +113,8 @@ START_TEST(after_a_kill_it_finds_the_new_leader_half_a_second_late)
     ck_assert_uint_gt(late_ms / SEEDS, 300);
     ck_assert_uint_lt(late_ms / SEEDS, 800);
 }
-END_TEST
 
-START_TEST(it_backs_off_as_a_whole_however_many_records_wait)
+TEST_EACH(it_backs_off_as_a_whole_however_many_records_wait, 0, countof(transports))
 {
     struct seen seen = RUN("", KILL);
     ck_assert_uint_gt(seen.stall_ms, 7000);
@@ -124,9 +122,9 @@ START_TEST(it_backs_off_as_a_whole_however_many_records_wait)
     ck_assert_uint_gt(seen.refreshes, 7);
     ck_assert_uint_lt(seen.refreshes, 20);
 }
-END_TEST
 
-START_TEST(a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout)
+TEST_EACH(a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout, 0,
+          countof(transports))
 {
     struct seen seen = RUN(", 'timeout': '20s'", "{'at': '10s', 'do': 'pause', 'node': 'n1'}");
     ck_assert_uint_eq(seen.sent[1], 5);
@@ -135,27 +133,24 @@ START_TEST(a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_t
     ck_assert_uint_lt(seen.stall_ms, 20200);
     ck_assert_uint_eq(seen.stored, seen.records);
 }
-END_TEST
 
-START_TEST(a_silent_leader_that_is_killed_resets_the_connection)
+TEST_EACH(a_silent_leader_that_is_killed_resets_the_connection, 0, countof(transports))
 {
     struct seen seen = RUN("", "{'at': '10s', 'do': 'pause', 'node': 'n1'},"
                                "{'at': '22s', 'do': 'crash', 'node': 'n1'}");
     ck_assert_uint_gt(seen.stall_ms, 12000);
     ck_assert_uint_lt(seen.stall_ms, 12300);
 }
-END_TEST
 
-START_TEST(a_short_cut_costs_a_retransmission_and_no_timeout)
+TEST_EACH(a_short_cut_costs_a_retransmission_and_no_timeout, 0, countof(transports))
 {
     struct seen seen = RUN("", "{'at': '10s', 'for': '1s', 'do': 'isolate', 'node': 'n1'}");
     ck_assert_uint_gt(seen.stall_ms, 1000);
     ck_assert_uint_lt(seen.stall_ms, 5000);
     ck_assert_uint_eq(seen.refreshes, 0);
 }
-END_TEST
 
-START_TEST(records_are_given_up_one_by_one_and_later_ones_are_stored)
+TEST_EACH(records_are_given_up_one_by_one_and_later_ones_are_stored, 0, countof(transports))
 {
     struct seen seen = RUN(", 'give_up': '3s'", KILL);
     ck_assert_uint_ge(seen.given_up_ms, 13000);
@@ -164,11 +159,10 @@ START_TEST(records_are_given_up_one_by_one_and_later_ones_are_stored)
     ck_assert_uint_eq(seen.stored + seen.given_up, seen.records);
     ck_assert(!seen.disorder);
 }
-END_TEST
 
 #define ASKS_ONLY_N3 KILL ", {'at': '9s', 'do': 'drop', 'to': 'n2', 'kinds': ['metadata']}"
 
-START_TEST(a_broker_with_stale_metadata_keeps_it_from_the_new_leader)
+TEST_EACH(a_broker_with_stale_metadata_keeps_it_from_the_new_leader, 0, countof(transports))
 {
     struct seen fresh = RUN("", ASKS_ONLY_N3);
     struct seen stale = RUN("", ASKS_ONLY_N3 ", {'at': '15s', 'do': 'drop', 'to': 'n3', 'kinds': "
@@ -177,34 +171,11 @@ START_TEST(a_broker_with_stale_metadata_keeps_it_from_the_new_leader)
     ck_assert_uint_gt(stale.led_ms, 0);
     ck_assert_uint_eq(stale.sent[2], 0);
 }
-END_TEST
 
-START_TEST(without_acknowledgements_it_still_finds_the_new_leader)
+TEST_EACH(without_acknowledgements_it_still_finds_the_new_leader, 0, countof(transports))
 {
     struct seen seen = RUN(", 'acks': 0", KILL);
     ck_assert_uint_eq(seen.last_acked, 0);
     ck_assert_uint_gt(seen.sent[2], 400);
     ck_assert_uint_gt(seen.stored, seen.records - 240); /* those of 12 s */
-}
-END_TEST
-
-Suite *suite_producer(void)
-{
-    Suite *suite = suite_create("producer");
-    TCase *tests = tcase_create("producer");
-    const TTest *each[] = {
-        each_record_is_stored_once_and_in_order_whatever_is_lost,
-        after_a_kill_it_finds_the_new_leader_half_a_second_late,
-        it_backs_off_as_a_whole_however_many_records_wait,
-        a_silent_leader_gets_five_requests_and_holds_the_producer_until_its_timeout,
-        a_silent_leader_that_is_killed_resets_the_connection,
-        a_short_cut_costs_a_retransmission_and_no_timeout,
-        records_are_given_up_one_by_one_and_later_ones_are_stored,
-        a_broker_with_stale_metadata_keeps_it_from_the_new_leader,
-        without_acknowledgements_it_still_finds_the_new_leader,
-    };
-    for (size_t i = 0; i < countof(each); i++)
-        tcase_add_loop_test(tests, each[i], 0, countof(transports));
-    suite_add_tcase(suite, tests);
-    return suite;
 }

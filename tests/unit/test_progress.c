@@ -12,7 +12,7 @@ static struct peer fresh(uint64_t match, uint64_t next, enum progress_state stat
     return peer;
 }
 
-START_TEST(a_probe_pauses_when_entries_have_left_and_goes_on_when_they_are_answered)
+TEST(a_probe_pauses_when_entries_have_left_and_goes_on_when_they_are_answered)
 {
     struct peer peer = fresh(3, 8, PROGRESS_PROBE);
     progress_sent(&peer, 0, 4);
@@ -25,9 +25,8 @@ START_TEST(a_probe_pauses_when_entries_have_left_and_goes_on_when_they_are_answe
     ck_assert_uint_eq(peer.next, 10);
     ck_assert(!progress_matched(&peer, 9));
 }
-END_TEST
 
-START_TEST(replication_runs_ahead_until_its_window_is_full)
+TEST(replication_runs_ahead_until_its_window_is_full)
 {
     struct peer peer = fresh(3, 4, PROGRESS_REPLICATE);
     progress_sent(&peer, 2, 2); /* 4, 5 */
@@ -44,9 +43,8 @@ START_TEST(replication_runs_ahead_until_its_window_is_full)
     ck_assert_uint_eq(peer.inflight.count, 0);
     free(peer.inflight.last);
 }
-END_TEST
 
-START_TEST(the_ring_of_appends_on_their_way_grows_in_order)
+TEST(the_ring_of_appends_on_their_way_grows_in_order)
 {
     struct peer peer = fresh(0, 1, PROGRESS_REPLICATE);
     for (uint64_t index = 1; index <= 100; index++) {
@@ -62,7 +60,6 @@ START_TEST(the_ring_of_appends_on_their_way_grows_in_order)
     ck_assert_uint_eq(peer.next, 1);
     free(peer.inflight.last);
 }
-END_TEST
 
 static const struct {
     enum progress_state state;
@@ -79,7 +76,8 @@ static const struct {
     {PROGRESS_PROBE, 5, 10, 9, 2, true, 6},
 };
 
-START_TEST(a_rejection_moves_back_to_the_hint_but_never_below_the_match)
+TEST_EACH(a_rejection_moves_back_to_the_hint_but_never_below_the_match, 0,
+          sizeof rejections / sizeof *rejections)
 {
     struct peer peer = fresh(rejections[_i].match, rejections[_i].next, rejections[_i].state);
     peer.paused = rejections[_i].state == PROGRESS_PROBE;
@@ -92,28 +90,12 @@ START_TEST(a_rejection_moves_back_to_the_hint_but_never_below_the_match)
         ck_assert_uint_lt(peer.sent_commit, peer.next);
     }
 }
-END_TEST
 
-START_TEST(a_probe_after_a_snapshot_begins_behind_it)
+TEST(a_probe_after_a_snapshot_begins_behind_it)
 {
     struct peer peer = fresh(2, 3, PROGRESS_SNAPSHOT);
     peer.pending_snapshot = 10;
     progress_probe(&peer);
     ck_assert_uint_eq(peer.next, 11);
     ck_assert_uint_eq(peer.pending_snapshot, 0);
-}
-END_TEST
-
-Suite *suite_progress(void)
-{
-    Suite *suite = suite_create("progress");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, a_probe_pauses_when_entries_have_left_and_goes_on_when_they_are_answered);
-    tcase_add_test(tests, replication_runs_ahead_until_its_window_is_full);
-    tcase_add_test(tests, the_ring_of_appends_on_their_way_grows_in_order);
-    tcase_add_loop_test(tests, a_rejection_moves_back_to_the_hint_but_never_below_the_match, 0,
-                        sizeof rejections / sizeof *rejections);
-    tcase_add_test(tests, a_probe_after_a_snapshot_begins_behind_it);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

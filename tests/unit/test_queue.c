@@ -51,7 +51,7 @@ static const struct {
     uint64_t span; /* of times; small: many ties */
 } mixes[] = {{3, 4}, {20, 1000}, {40, 3}, {60, 1 << 30}, {2000, 50}, {2000, 1 << 30}};
 
-START_TEST(any_mix_of_times_pops_in_order)
+TEST_EACH(any_mix_of_times_pops_in_order, 0, countof(mixes))
 {
     struct queue queue = {0};
     struct model *model = allocate(1, sizeof *model);
@@ -70,10 +70,9 @@ START_TEST(any_mix_of_times_pops_in_order)
     queue_close(&queue);
     free(model);
 }
-END_TEST
 
 /* As in a run: each event schedules later ones, some for the ring and some for the heap. */
-START_TEST(near_and_far_events_pop_in_order_as_time_passes)
+TEST_EACH(near_and_far_events_pop_in_order_as_time_passes, 0, 4)
 {
     struct queue queue = {0};
     struct model *model = allocate(1, sizeof *model);
@@ -92,9 +91,8 @@ START_TEST(near_and_far_events_pop_in_order_as_time_passes)
     queue_close(&queue);
     free(model);
 }
-END_TEST
 
-START_TEST(an_order_taken_early_is_kept_at_one_instant)
+TEST(an_order_taken_early_is_kept_at_one_instant)
 {
     struct queue queue = {0};
     struct moment moment;
@@ -108,14 +106,13 @@ START_TEST(an_order_taken_early_is_kept_at_one_instant)
     ck_assert_uint_eq(event.number, 2);
     queue_close(&queue);
 }
-END_TEST
 
 static void count(void *context, struct event *event)
 {
     *(uint64_t *)context += event->number;
 }
 
-START_TEST(clearing_hands_over_each_event_once_and_begins_orders_anew)
+TEST(clearing_hands_over_each_event_once_and_begins_orders_anew)
 {
     struct queue queue = {0};
     uint64_t sum = 0;
@@ -127,7 +124,6 @@ START_TEST(clearing_hands_over_each_event_once_and_begins_orders_anew)
     ck_assert_uint_eq(queue_push(&queue, 5, (struct event){0}).order, 0);
     queue_close(&queue);
 }
-END_TEST
 
 static bool is_odd(const struct event *event, uint32_t one)
 {
@@ -137,7 +133,7 @@ static bool is_odd(const struct event *event, uint32_t one)
 /* As a list, and as a heap with what is near in a ring. */
 static const uint64_t lengths[] = {10, 200};
 
-START_TEST(what_is_brought_forward_happens_next_in_its_order)
+TEST_EACH(what_is_brought_forward_happens_next_in_its_order, 0, countof(lengths))
 {
     struct queue queue = {0};
     struct moment moment;
@@ -155,19 +151,4 @@ START_TEST(what_is_brought_forward_happens_next_in_its_order)
     }
     ck_assert(!queue_pop(&queue, &moment, &event));
     queue_close(&queue);
-}
-END_TEST
-
-Suite *suite_queue(void)
-{
-    Suite *suite = suite_create("queue");
-    TCase *tests = tcase_create("queue");
-    tcase_add_loop_test(tests, any_mix_of_times_pops_in_order, 0, (int)countof(mixes));
-    tcase_add_loop_test(tests, near_and_far_events_pop_in_order_as_time_passes, 0, 4);
-    tcase_add_test(tests, an_order_taken_early_is_kept_at_one_instant);
-    tcase_add_test(tests, clearing_hands_over_each_event_once_and_begins_orders_anew);
-    tcase_add_loop_test(tests, what_is_brought_forward_happens_next_in_its_order, 0,
-                        (int)countof(lengths));
-    suite_add_tcase(suite, tests);
-    return suite;
 }

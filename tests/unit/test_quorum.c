@@ -13,13 +13,12 @@ static const struct {
     {99, 50, 49, QUORUM_WON}, {99, 0, 50, QUORUM_LOST},
 };
 
-START_TEST(a_vote_is_won_lost_or_pending)
+TEST_EACH(a_vote_is_won_lost_or_pending, 0, sizeof votes / sizeof *votes)
 {
     ck_assert_int_eq(quorum_vote(votes[_i].size, votes[_i].yes, votes[_i].no), votes[_i].verdict);
 }
-END_TEST
 
-START_TEST(a_joint_vote_needs_both_halves_and_is_lost_with_either)
+TEST(a_joint_vote_needs_both_halves_and_is_lost_with_either)
 {
     static const enum quorum_verdict joint[3][3] = {
         [QUORUM_PENDING] = {QUORUM_PENDING, QUORUM_LOST, QUORUM_PENDING},
@@ -31,7 +30,6 @@ START_TEST(a_joint_vote_needs_both_halves_and_is_lost_with_either)
             ck_assert_int_eq(quorum_joint((enum quorum_verdict)one, (enum quorum_verdict)other),
                              joint[one][other]);
 }
-END_TEST
 
 static const struct {
     size_t count;
@@ -42,23 +40,10 @@ static const struct {
     {4, {1, 2, 3, 4}, 2}, {5, {5, 1, 4, 2, 3}, 3}, {7, {100, 7, 103, 7, 104, 5, 101}, 100},
 };
 
-START_TEST(an_index_is_reached_by_a_majority)
+TEST_EACH(an_index_is_reached_by_a_majority, 0, sizeof commits / sizeof *commits)
 {
     uint64_t matches[7];
     for (size_t i = 0; i < commits[_i].count; i++)
         matches[i] = commits[_i].matches[i];
     ck_assert_uint_eq(quorum_index(matches, commits[_i].count), commits[_i].index);
-}
-END_TEST
-
-Suite *suite_quorum(void)
-{
-    Suite *suite = suite_create("quorum");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(tests, a_vote_is_won_lost_or_pending, 0, sizeof votes / sizeof *votes);
-    tcase_add_test(tests, a_joint_vote_needs_both_halves_and_is_lost_with_either);
-    tcase_add_loop_test(tests, an_index_is_reached_by_a_majority, 0,
-                        sizeof commits / sizeof *commits);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

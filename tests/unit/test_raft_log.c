@@ -13,7 +13,7 @@ static struct raft_log loaded(void)
     return log;
 }
 
-START_TEST(the_terms_of_its_entries_and_of_the_one_before_are_known)
+TEST(the_terms_of_its_entries_and_of_the_one_before_are_known)
 {
     struct raft_log log = loaded();
     ck_assert_uint_eq(log.last, 14);
@@ -29,9 +29,8 @@ START_TEST(the_terms_of_its_entries_and_of_the_one_before_are_known)
     ck_assert(!log_matches(&log, 15, 6));
     log_close(&log);
 }
-END_TEST
 
-START_TEST(an_empty_log_ends_with_term_0_at_index_0)
+TEST(an_empty_log_ends_with_term_0_at_index_0)
 {
     struct raft_log log = {.first = 1};
     ck_assert_uint_eq(log.last, 0);
@@ -41,10 +40,9 @@ START_TEST(an_empty_log_ends_with_term_0_at_index_0)
     ck_assert_uint_eq(log.last, 4);
     log_close(&log);
 }
-END_TEST
 
 /* An instance is reused: what an earlier life had in its room is not there. */
-START_TEST(a_log_that_begins_elsewhere_has_no_changes_of_the_one_before)
+TEST(a_log_that_begins_elsewhere_has_no_changes_of_the_one_before)
 {
     const struct raft_entry change = {.term = 1, .id = UINT64_C(1) << 63};
     struct raft_log log = {.first = 1};
@@ -54,9 +52,8 @@ START_TEST(a_log_that_begins_elsewhere_has_no_changes_of_the_one_before)
     ck_assert_uint_eq(log.change_count, 0);
     log_close(&log);
 }
-END_TEST
 
-START_TEST(a_cut_forgets_the_entry_and_all_after_it)
+TEST(a_cut_forgets_the_entry_and_all_after_it)
 {
     struct raft_log log = loaded();
     log_cut(&log, 15);
@@ -70,7 +67,6 @@ START_TEST(a_cut_forgets_the_entry_and_all_after_it)
     ck_assert_uint_eq(log_last_term(&log), 1);
     log_close(&log);
 }
-END_TEST
 
 static const struct {
     uint64_t index, term, found;
@@ -80,15 +76,14 @@ static const struct {
     {99, 0, 99}, {10, 1, 10},
 };
 
-START_TEST(a_term_is_sought_downwards_as_far_as_terms_are_known)
+TEST_EACH(a_term_is_sought_downwards_as_far_as_terms_are_known, 0, sizeof seeks / sizeof *seeks)
 {
     struct raft_log log = loaded();
     ck_assert_uint_eq(log_seek_term(&log, seeks[_i].index, seeks[_i].term), seeks[_i].found);
     log_close(&log);
 }
-END_TEST
 
-START_TEST(a_log_loaded_again_keeps_its_room)
+TEST(a_log_loaded_again_keeps_its_room)
 {
     struct raft_log log = loaded();
     for (int n = 0; n < 100; n++)
@@ -101,10 +96,9 @@ START_TEST(a_log_loaded_again_keeps_its_room)
     ck_assert_uint_eq(log.last, 2);
     log_close(&log);
 }
-END_TEST
 
 /* What the disk has there must not even be looked at. */
-START_TEST(a_log_loaded_again_reads_only_what_is_not_unchanged)
+TEST(a_log_loaded_again_reads_only_what_is_not_unchanged)
 {
     struct raft_log log = loaded();
     const struct raft_entry disk[] = {{.id = 91}, {.id = 92}, {.term = 5, .id = 93}};
@@ -117,21 +111,4 @@ START_TEST(a_log_loaded_again_reads_only_what_is_not_unchanged)
                        .first = 12, .count = 3, .entries = disk, .unchanged = UINT64_MAX});
     ck_assert_uint_eq(log.entries[0].id, 91);
     log_close(&log);
-}
-END_TEST
-
-Suite *suite_raft_log(void)
-{
-    Suite *suite = suite_create("raft_log");
-    TCase *tests = tcase_create("core");
-    tcase_add_test(tests, the_terms_of_its_entries_and_of_the_one_before_are_known);
-    tcase_add_test(tests, an_empty_log_ends_with_term_0_at_index_0);
-    tcase_add_test(tests, a_log_that_begins_elsewhere_has_no_changes_of_the_one_before);
-    tcase_add_test(tests, a_cut_forgets_the_entry_and_all_after_it);
-    tcase_add_loop_test(tests, a_term_is_sought_downwards_as_far_as_terms_are_known, 0,
-                        sizeof seeks / sizeof *seeks);
-    tcase_add_test(tests, a_log_loaded_again_keeps_its_room);
-    tcase_add_test(tests, a_log_loaded_again_reads_only_what_is_not_unchanged);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -18,7 +18,7 @@ static void expect_refusal(const char *plan, const char *said)
     scenario_close(&scenario);
 }
 
-START_TEST(what_makes_no_sense_is_refused_with_its_place)
+TEST(what_makes_no_sense_is_refused_with_its_place)
 {
     static const struct {
         const char *members, *said;
@@ -35,9 +35,8 @@ START_TEST(what_makes_no_sense_is_refused_with_its_place)
         text_close(&plan);
     }
 }
-END_TEST
 
-START_TEST(a_cluster_that_cannot_be_is_refused)
+TEST(a_cluster_that_cannot_be_is_refused)
 {
     static const struct {
         const char *cluster, *said;
@@ -51,9 +50,8 @@ START_TEST(a_cluster_that_cannot_be_is_refused)
         text_close(&plan);
     }
 }
-END_TEST
 
-START_TEST(partitions_that_cannot_be_are_refused)
+TEST(partitions_that_cannot_be_are_refused)
 {
 #define ORDERS "'topics': [{'name': 'orders', 'partitions': 6}], "
     static const struct {
@@ -69,9 +67,8 @@ START_TEST(partitions_that_cannot_be_are_refused)
         text_close(&plan);
     }
 }
-END_TEST
 
-START_TEST(a_plan_needs_a_cluster_and_a_duration_above_zero)
+TEST(a_plan_needs_a_cluster_and_a_duration_above_zero)
 {
     expect_refusal("{}", "x.json:1:1: $: missing key \"cluster\"");
     expect_refusal("[]", "x.json:1:1: $: expected an object, got an empty list");
@@ -81,7 +78,6 @@ START_TEST(a_plan_needs_a_cluster_and_a_duration_above_zero)
     expect_refusal("{\n 'duration': 5,\n 'cluster': {'nodes': 3}}",
                    "x.json:2:14: $.duration: missing unit: write \"5ms\" or \"5s\"");
 }
-END_TEST
 
 /* A file in the folder that `path` then names; the caller unlinks it. */
 static void write_file(const char *path, const char *text)
@@ -92,7 +88,7 @@ static void write_file(const char *path, const char *text)
     ck_assert_int_eq(fclose(file), 0);
 }
 
-START_TEST(a_scenario_lists_its_measured_distributions)
+TEST(a_scenario_lists_its_measured_distributions)
 {
     static const char text[] =
         "{\"cluster\": {\"nodes\": 3},"
@@ -112,9 +108,8 @@ START_TEST(a_scenario_lists_its_measured_distributions)
     ck_assert(rates->count == 0 && rates->longest_ns == 2 * NS_PER_MS && !rates->open_ended);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(samples_are_read_beside_the_scenario)
+TEST(samples_are_read_beside_the_scenario)
 {
     char folder[] = "/tmp/raftsim-XXXXXX", plan[64], samples[64];
     struct scenario scenario;
@@ -139,9 +134,8 @@ START_TEST(samples_are_read_beside_the_scenario)
     scenario_close(&scenario);
     ck_assert(remove(samples) == 0 && remove(plan) == 0 && remove(folder) == 0);
 }
-END_TEST
 
-START_TEST(what_cannot_be_read_is_refused)
+TEST(what_cannot_be_read_is_refused)
 {
     struct scenario scenario;
     struct error error;
@@ -154,20 +148,4 @@ START_TEST(what_cannot_be_read_is_refused)
     ck_assert(!scenario_read(&scenario, "/dev/zero", NULL, &error));
     ck_assert_str_eq(error.text, "/dev/zero: the file is larger than the limit of 16 MiB");
     scenario_close(&scenario);
-}
-END_TEST
-
-Suite *suite_refusal(void)
-{
-    Suite *suite = suite_create("refusal");
-    TCase *tests = tcase_create("refusal");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, what_makes_no_sense_is_refused_with_its_place);
-    tcase_add_test(tests, a_cluster_that_cannot_be_is_refused);
-    tcase_add_test(tests, partitions_that_cannot_be_are_refused);
-    tcase_add_test(tests, a_plan_needs_a_cluster_and_a_duration_above_zero);
-    tcase_add_test(tests, a_scenario_lists_its_measured_distributions);
-    tcase_add_test(tests, samples_are_read_beside_the_scenario);
-    tcase_add_test(tests, what_cannot_be_read_is_refused);
-    return suite;
 }

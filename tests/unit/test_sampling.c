@@ -15,30 +15,27 @@ static void expect_same(struct confidence got, struct confidence wanted)
     ck_assert_double_eq_tol(got.high, wanted.high, 1e-9);
 }
 
-START_TEST(with_one_case_per_run_a_share_has_wilsons_interval)
+TEST(with_one_case_per_run_a_share_has_wilsons_interval)
 {
     struct run_hits sums = runs_of(100, 13, 1, 1);
     expect_same(share_by_run(&sums), rate_interval(13, 100));
 }
-END_TEST
 
-START_TEST(cases_that_agree_within_each_run_count_as_one)
+TEST(cases_that_agree_within_each_run_count_as_one)
 {
     struct run_hits sums = runs_of(100, 13, 50, 50);
     expect_same(share_by_run(&sums), rate_interval(13, 100));
     sums = runs_of(100, 0, 0, 50);
     expect_same(share_by_run(&sums), rate_interval(0, 100));
 }
-END_TEST
 
-START_TEST(runs_that_do_not_differ_count_every_case)
+TEST(runs_that_do_not_differ_count_every_case)
 {
     struct run_hits sums = runs_of(20, 20, 5, 50);
     expect_same(share_by_run(&sums), rate_interval(100, 1000));
 }
-END_TEST
 
-START_TEST(a_burst_counts_as_one_event)
+TEST(a_burst_counts_as_one_event)
 {
     struct run_hits single = runs_of(1000, 4, 1, 1);
     struct run_hits bursts = runs_of(1000, 4, 10, 1);
@@ -46,7 +43,6 @@ START_TEST(a_burst_counts_as_one_event)
     expect_same(hits_by_run(&single), four);
     expect_same(hits_by_run(&bursts), (struct confidence){10 * four.low, 10 * four.high});
 }
-END_TEST
 
 enum { RUNS = 20, VALUES = 400 };
 
@@ -63,14 +59,13 @@ static uint64_t worth_in_blocks_of(size_t block)
     return dependence_finish(&dependence);
 }
 
-START_TEST(a_sample_is_worth_less_the_more_its_runs_differ)
+TEST(a_sample_is_worth_less_the_more_its_runs_differ)
 {
     ck_assert_uint_eq(worth_in_blocks_of(VALUES / RUNS), RUNS);
     ck_assert_uint_gt(worth_in_blocks_of(1), 300);
 }
-END_TEST
 
-START_TEST(dependent_values_give_wider_ranks_or_none)
+TEST(dependent_values_give_wider_ranks_or_none)
 {
     struct ranks all;
     struct ranks few;
@@ -79,19 +74,4 @@ START_TEST(dependent_values_give_wider_ranks_or_none)
     ck_assert(few.low < all.low && all.high < few.high && few.high <= VALUES);
     ck_assert(quantile_by_run(VALUES, VALUES, 99, 100, &all));
     ck_assert(!quantile_by_run(VALUES, RUNS, 99, 100, &few));
-}
-END_TEST
-
-Suite *suite_sampling(void)
-{
-    Suite *suite = suite_create("sampling");
-    TCase *each = tcase_create("by run");
-    tcase_add_test(each, with_one_case_per_run_a_share_has_wilsons_interval);
-    tcase_add_test(each, cases_that_agree_within_each_run_count_as_one);
-    tcase_add_test(each, runs_that_do_not_differ_count_every_case);
-    tcase_add_test(each, a_burst_counts_as_one_event);
-    tcase_add_test(each, a_sample_is_worth_less_the_more_its_runs_differ);
-    tcase_add_test(each, dependent_values_give_wider_ranks_or_none);
-    suite_add_tcase(suite, each);
-    return suite;
 }

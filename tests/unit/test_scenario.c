@@ -32,7 +32,7 @@ static void expect_nodes(const struct raft_set *set, const char *expected)
 
 /* ---- clusters ---- */
 
-START_TEST(the_least_plan_has_defaults)
+TEST(the_least_plan_has_defaults)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 3}}", &scenario);
@@ -51,9 +51,8 @@ START_TEST(the_least_plan_has_defaults)
     ck_assert_uint_eq(distribution_high(&scenario.fsync), 0);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(voters_and_learners_are_counted_or_listed)
+TEST(voters_and_learners_are_counted_or_listed)
 {
     static const struct {
         const char *cluster, *voters, *learners;
@@ -80,9 +79,8 @@ START_TEST(voters_and_learners_are_counted_or_listed)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
-START_TEST(names_of_nodes_stay_theirs)
+TEST(names_of_nodes_stay_theirs)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': ['alpha', 'gamma'], 'zones': {'x': 'gamma'}}}", &scenario);
@@ -93,9 +91,8 @@ START_TEST(names_of_nodes_stay_theirs)
     ck_assert_uint_eq(scenario.nodes[2].zone, 1);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(overrides_change_one_node_and_the_preset_in_force_is_known)
+TEST(overrides_change_one_node_and_the_preset_in_force_is_known)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 4, 'zones': {'z': ['n3', 'n4']},"
@@ -113,9 +110,8 @@ START_TEST(overrides_change_one_node_and_the_preset_in_force_is_known)
     ck_assert(scenario.nodes[4].burst && !scenario.nodes[4].tick_phase_given);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(timers_of_ones_own_are_no_preset)
+TEST(timers_of_ones_own_are_no_preset)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 1, 'raft': {'tick': '1ms', 'election_ticks': 9,"
@@ -127,9 +123,8 @@ START_TEST(timers_of_ones_own_are_no_preset)
     ck_assert_str_eq(scenario.preset, "paper");
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(nodes_start_when_and_with_what_they_are_told)
+TEST(nodes_start_when_and_with_what_they_are_told)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 4, 'overrides': {"
@@ -148,7 +143,6 @@ START_TEST(nodes_start_when_and_with_what_they_are_told)
     ck_assert_uint_eq(nodes[4].first_count, 0);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* ---- networks ---- */
 
@@ -157,7 +151,7 @@ static const struct link_class *link_of(const struct scenario *scenario, uint32_
     return &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
 }
 
-START_TEST(later_links_override_only_the_keys_they_give)
+TEST(later_links_override_only_the_keys_they_give)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 4, 'zones': {'a': ['n1', 'n2'], 'b': ['n3', 'n4']}},"
@@ -187,9 +181,8 @@ START_TEST(later_links_override_only_the_keys_they_give)
     ck_assert(scenario.any_fifo);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(links_share_no_memory_of_their_distributions)
+TEST(links_share_no_memory_of_their_distributions)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 3},"
@@ -203,9 +196,8 @@ START_TEST(links_share_no_memory_of_their_distributions)
     }
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(disks_clocks_and_clients_are_read)
+TEST(disks_clocks_and_clients_are_read)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 3, 'zones': {'a': 'n2', 'b': ['n1', 'n3']}, 'step': '2us'},"
@@ -230,11 +222,10 @@ START_TEST(disks_clocks_and_clients_are_read)
     ck_assert_uint_eq(scenario.clients[1].until_ns, 2 * NS_PER_S);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* ---- plans ---- */
 
-START_TEST(items_keep_their_place_their_chance_and_their_parameters)
+TEST(items_keep_their_place_their_chance_and_their_parameters)
 {
     struct scenario scenario;
     read_sound("{'duration': '30s', 'cluster': {'nodes': 5, 'zones': {'a': ['n1', 'n2']}},\n"
@@ -270,9 +261,8 @@ START_TEST(items_keep_their_place_their_chance_and_their_parameters)
     ck_assert_uint_eq(pause->max_down, 2);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(in_chaos_from_is_a_time_or_a_sender)
+TEST(in_chaos_from_is_a_time_or_a_sender)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 3}, 'chaos': ["
@@ -285,9 +275,8 @@ START_TEST(in_chaos_from_is_a_time_or_a_sender)
     ck_assert_uint_eq(scenario.items[1].subject->count, 1);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(an_expectation_is_split_into_metric_statistic_window_and_bounds)
+TEST(an_expectation_is_split_into_metric_statistic_window_and_bounds)
 {
     static const struct {
         const char *key, *metric, *statistic;
@@ -324,9 +313,8 @@ START_TEST(an_expectation_is_split_into_metric_statistic_window_and_bounds)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
-START_TEST(safety_liveness_and_sweeps_are_expected_in_words)
+TEST(safety_liveness_and_sweeps_are_expected_in_words)
 {
     struct scenario scenario;
     read_sound("{'cluster': {'nodes': 3}, 'until': {'record': 'became_leader'},"
@@ -344,7 +332,6 @@ START_TEST(safety_liveness_and_sweeps_are_expected_in_words)
     ck_assert_int_eq(scenario.until.kind, RECORD_BECAME_LEADER);
     scenario_close(&scenario);
 }
-END_TEST
 
 static uint64_t digest_of(const char *plan)
 {
@@ -355,7 +342,7 @@ static uint64_t digest_of(const char *plan)
     return digest;
 }
 
-START_TEST(the_digest_is_of_what_is_said_not_of_how_it_is_spaced)
+TEST(the_digest_is_of_what_is_said_not_of_how_it_is_spaced)
 {
     uint64_t digest = digest_of("{'cluster': {'nodes': 3}, 'network': {'loss': 0.1}}");
     ck_assert_uint_eq(digest, digest_of("{'cluster':{'nodes':3},\n'network':{'loss':0.1}}"));
@@ -364,27 +351,4 @@ START_TEST(the_digest_is_of_what_is_said_not_of_how_it_is_spaced)
     ck_assert_uint_ne(
         digest,
         digest_of("{'cluster': {'nodes': 3}, 'network': {'loss': 0.10000000000000000001}}"));
-}
-END_TEST
-
-Suite *suite_scenario(void)
-{
-    Suite *suite = suite_create("scenario");
-    TCase *tests = tcase_create("scenario");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, the_least_plan_has_defaults);
-    tcase_add_test(tests, voters_and_learners_are_counted_or_listed);
-    tcase_add_test(tests, names_of_nodes_stay_theirs);
-    tcase_add_test(tests, overrides_change_one_node_and_the_preset_in_force_is_known);
-    tcase_add_test(tests, timers_of_ones_own_are_no_preset);
-    tcase_add_test(tests, nodes_start_when_and_with_what_they_are_told);
-    tcase_add_test(tests, later_links_override_only_the_keys_they_give);
-    tcase_add_test(tests, links_share_no_memory_of_their_distributions);
-    tcase_add_test(tests, disks_clocks_and_clients_are_read);
-    tcase_add_test(tests, items_keep_their_place_their_chance_and_their_parameters);
-    tcase_add_test(tests, in_chaos_from_is_a_time_or_a_sender);
-    tcase_add_test(tests, an_expectation_is_split_into_metric_statistic_window_and_bounds);
-    tcase_add_test(tests, safety_liveness_and_sweeps_are_expected_in_words);
-    tcase_add_test(tests, the_digest_is_of_what_is_said_not_of_how_it_is_spaced);
-    return suite;
 }

@@ -49,7 +49,7 @@ static bool find_at(struct server *server, const char *name, const char *path, s
     return server_find(server, choice, error);
 }
 
-START_TEST(a_server_has_the_preset_of_the_version_that_it_prints)
+TEST(a_server_has_the_preset_of_the_version_that_it_prints)
 {
     static const struct {
         const char *name, *script, *version, *preset;
@@ -73,9 +73,8 @@ START_TEST(a_server_has_the_preset_of_the_version_that_it_prints)
         fake_remove(&fake);
     }
 }
-END_TEST
 
-START_TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
+TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
 {
     static const struct {
         const char *name, *script, *why;
@@ -96,9 +95,8 @@ START_TEST(a_program_that_is_not_a_known_version_of_the_server_is_refused)
         fake_remove(&fake);
     }
 }
-END_TEST
 
-START_TEST(a_server_without_a_path_is_found_in_path)
+TEST(a_server_without_a_path_is_found_in_path)
 {
     struct fake fake = fake_new("etcd", "echo 'etcd Version: 3.6.18'");
     struct server etcd, nomad;
@@ -117,9 +115,8 @@ START_TEST(a_server_without_a_path_is_found_in_path)
     assert_has(error.text, "give the path to nomad");
     fake_remove(&fake);
 }
-END_TEST
 
-START_TEST(an_unknown_server_gets_the_nearest_name)
+TEST(an_unknown_server_gets_the_nearest_name)
 {
     struct server server;
     struct error error = {""};
@@ -131,9 +128,8 @@ START_TEST(an_unknown_server_gets_the_nearest_name)
     ck_assert(!server_find(&server, "etcd=", &error));
     assert_has(error.text, "expected a path after etcd=");
 }
-END_TEST
 
-START_TEST(a_program_that_does_not_finish_is_killed)
+TEST(a_program_that_does_not_finish_is_killed)
 {
     struct fake fake = fake_new("endless", "while :; do echo more; done");
     struct text output = {0};
@@ -144,9 +140,8 @@ START_TEST(a_program_that_does_not_finish_is_killed)
     text_close(&output);
     fake_remove(&fake);
 }
-END_TEST
 
-START_TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
+TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
 {
     struct fake fake = fake_new("wrapper", "sleep 600 & echo done");
     struct text output = {0};
@@ -156,7 +151,6 @@ START_TEST(a_child_that_keeps_the_output_open_does_not_hold_up_the_result)
     text_close(&output);
     fake_remove(&fake);
 }
-END_TEST
 
 /* ---- settings ---- */
 
@@ -249,7 +243,7 @@ static const char *refused_key(struct run *run)
     "'preset': 'vault', 'election_timeout': ['1s', '2s'], 'candidate_timeout': ['1s', '2s'], "     \
     "'quorum_timeout': '500ms'"
 
-START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
+TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
 {
     static const struct {
         const char *preset, *raft, *key;
@@ -286,9 +280,8 @@ START_TEST(a_server_accepts_only_the_options_that_it_can_be_set_to)
         ck_assert_msg(strcmp(key, rows[i].key) == 0, "%s: got \"%s\"", rows[i].raft, key);
     }
 }
-END_TEST
 
-START_TEST(a_server_refuses_late_starts_and_commands_that_it_cannot_take)
+TEST(a_server_refuses_late_starts_and_commands_that_it_cannot_take)
 {
     ck_assert_str_eq(refused_key(run_of("nomad",
                                         "'nodes': 3, 'overrides': {'n2': {'start': 'never'}}, "
@@ -300,7 +293,6 @@ START_TEST(a_server_refuses_late_starts_and_commands_that_it_cannot_take)
                                         "'size': '2MB'}}]")),
                      "clients");
 }
-END_TEST
 
 static struct node_options options_with(const struct field *field, uint64_t value)
 {
@@ -311,7 +303,7 @@ static struct node_options options_with(const struct field *field, uint64_t valu
 }
 
 /* A new option must be compared, or be added here. */
-START_TEST(every_option_that_matters_to_a_live_run_is_compared)
+TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
     const char *idle = "tick_phase timer_clock min_voters rejoin restore_blocks";
     for (size_t i = 0; i < option_count(); i++) {
@@ -322,7 +314,6 @@ START_TEST(every_option_that_matters_to_a_live_run_is_compared)
         ck_assert_msg(!option_that_differs(&a, &b) == !!strstr(list, name), "%s", name);
     }
 }
-END_TEST
 
 /* ---- starting ---- */
 
@@ -368,7 +359,7 @@ static void assert_start(struct run *run, const char *script, const char *const 
     run_free(run);
 }
 
-START_TEST(etcd_starts_with_the_timers_of_its_node)
+TEST(etcd_starts_with_the_timers_of_its_node)
 {
     assert_start(
         run_with("etcd-3.6", "'preset': 'kubespray', 'pre_vote': false"), "echo \"$@\"",
@@ -377,9 +368,8 @@ START_TEST(etcd_starts_with_the_timers_of_its_node)
                          "--listen-peer-urls=http://10.77.0.2:2380 ",
                          "=n1=http://10.77.0.1:2380,n2=http://10.77.0.2:2380,n3=http", NULL});
 }
-END_TEST
 
-START_TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
+TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
 {
     assert_start(run_with("nomad", NOMAD_TIMES_3 ", 'heartbeat': '225ms'"),
                  "cat \"${2#*=}\" \"${3#*=}/server/node-id\"",
@@ -387,7 +377,6 @@ START_TEST(nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id)
                                   "retry_join = [\"10.77.0.1\", \"10.77.0.3\", ]",
                                   "00000000-0000-4000-8000-000000000002", NULL});
 }
-END_TEST
 
 /* ---- lines ---- */
 
@@ -434,7 +423,7 @@ static void assert_etcd_lines(const struct line *lines)
     run_free(run);
 }
 
-START_TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
+TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
 {
     assert_etcd_lines((const struct line[]){
         {1, E1 " became pre-candidate at term 4", "n1 became_precandidate 4; "},
@@ -457,7 +446,6 @@ START_TEST(the_lines_of_etcd_tell_an_election_and_a_transfer)
         {0, NULL, NULL},
     });
 }
-END_TEST
 
 #define ADDED(name, node)                                                                          \
     "{\"msg\":\"added member\",\"added-peer-id\":\"" #name                                         \
@@ -466,7 +454,7 @@ END_TEST
 #define SWITCHED(lists) "a1 switched to configuration voters=" lists
 
 /* The raft library prints ids in decimal: a1 is 161, and b3 is 179. */
-START_TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
+TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
 {
     assert_etcd_lines((const struct line[]){
         {1, SWITCHED("(161)"), ""},
@@ -485,9 +473,8 @@ START_TEST(each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it)
         {0, NULL, NULL},
     });
 }
-END_TEST
 
-START_TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
+TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
 {
     assert_etcd_lines((const struct line[]){
         {2, VOTER(E2, E2) "ignored MsgPreVote from " E1 AS_LONG "4: lease is not expired", ""},
@@ -510,7 +497,6 @@ START_TEST(a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign)
         {0, NULL, NULL},
     });
 }
-END_TEST
 
 #define ID(n) "00000000-0000-4000-8000-00000000000" #n
 #define AT(n) "10.77.0." #n ":4647"
@@ -534,7 +520,7 @@ static void assert_nomad_lines(const char *preset, const struct line *lines)
     run_free(run);
 }
 
-START_TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
+TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
 {
     const struct line lines[] = {
         {1, "heartbeat timeout reached, starting election: last-leader-addr=" AT(2),
@@ -567,7 +553,6 @@ START_TEST(the_lines_of_a_nomad_candidate_also_tell_of_its_voters)
     };
     assert_nomad_lines("nomad", lines);
 }
-END_TEST
 
 static void assert_vault_lines(struct run *run, const struct line *lines)
 {
@@ -591,7 +576,7 @@ static void assert_vault_lines(struct run *run, const struct line *lines)
             ""                                                                                     \
     }
 
-START_TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
+TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
 {
     struct run *run = run_with("vault", VAULT_TIMES_1);
     assert_vault_lines(run, (const struct line[]){{1, "initial configuration: index=1 servers=[]",
@@ -612,9 +597,8 @@ START_TEST(vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts)
     ck_assert(system_vault.is_warm(&run->deployment));
     run_free(run);
 }
-END_TEST
 
-START_TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends)
+TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends)
 {
     struct run *run = run_with("vault", VAULT_TIMES_1);
     assert_vault_lines(run, (const struct line[]){
@@ -630,9 +614,8 @@ START_TEST(the_successor_of_vault_is_the_follower_that_campaigns_before_its_time
                                 {0, NULL, NULL}});
     run_free(run);
 }
-END_TEST
 
-START_TEST(a_request_that_failed_is_no_refusal_of_nomad)
+TEST(a_request_that_failed_is_no_refusal_of_nomad)
 {
     const struct line lines[] = {
         {1, CAMPAIGN(1, 3), "n1 became_precandidate 2; "},
@@ -649,9 +632,8 @@ START_TEST(a_request_that_failed_is_no_refusal_of_nomad)
     };
     assert_nomad_lines("nomad", lines);
 }
-END_TEST
 
-START_TEST(a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain)
+TEST(a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain)
 {
     const struct line lines[] = {
         {1, CAMPAIGN(1, 3), "n1 became_candidate 3; "},
@@ -663,33 +645,4 @@ START_TEST(a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain)
         {0, NULL, NULL},
     };
     assert_nomad_lines("nomad-1.8", lines);
-}
-END_TEST
-
-Suite *suite_servers(void)
-{
-    Suite *suite = suite_create("servers");
-    TCase *tests = tcase_create("servers");
-    tcase_add_test(tests, a_server_has_the_preset_of_the_version_that_it_prints);
-    tcase_add_test(tests, a_program_that_is_not_a_known_version_of_the_server_is_refused);
-    tcase_add_test(tests, a_server_without_a_path_is_found_in_path);
-    tcase_add_test(tests, an_unknown_server_gets_the_nearest_name);
-    tcase_add_test(tests, a_program_that_does_not_finish_is_killed);
-    tcase_add_test(tests, a_child_that_keeps_the_output_open_does_not_hold_up_the_result);
-    tcase_add_test(tests, a_server_accepts_only_the_options_that_it_can_be_set_to);
-    tcase_add_test(tests, a_server_refuses_late_starts_and_commands_that_it_cannot_take);
-    tcase_add_test(tests, every_option_that_matters_to_a_live_run_is_compared);
-    tcase_add_test(tests, etcd_starts_with_the_timers_of_its_node);
-    tcase_add_test(tests, nomad_starts_with_the_multiplier_of_its_node_and_a_fixed_id);
-    tcase_add_test(tests, the_lines_of_etcd_tell_an_election_and_a_transfer);
-    tcase_add_test(tests, each_change_of_the_members_of_etcd_counts_once_whoever_repeats_it);
-    tcase_add_test(tests, a_refusal_of_etcd_has_its_reason_and_the_term_of_the_campaign);
-    tcase_add_test(tests, the_lines_of_a_nomad_candidate_also_tell_of_its_voters);
-    tcase_add_test(tests, vault_is_warm_once_all_servers_vote_and_have_their_usual_timeouts);
-    tcase_add_test(tests,
-                   the_successor_of_vault_is_the_follower_that_campaigns_before_its_timer_ends);
-    tcase_add_test(tests, a_request_that_failed_is_no_refusal_of_nomad);
-    tcase_add_test(tests, a_split_vote_of_nomad_is_told_only_if_the_candidate_is_certain);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

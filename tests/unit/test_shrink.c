@@ -30,7 +30,7 @@ static const struct {
                {5037123456, "5.037123456s"},
                {NS_PER_S + 1, "1.000000001s"}};
 
-START_TEST(a_duration_is_written_as_it_is_read)
+TEST_EACH(a_duration_is_written_as_it_is_read, 0, countof(written))
 {
     uint64_t ns;
     struct short_text got = duration_write(written[_i].ns);
@@ -38,7 +38,6 @@ START_TEST(a_duration_is_written_as_it_is_read)
     ck_assert(duration_parse(written[_i].text, &ns));
     ck_assert_uint_eq(ns, written[_i].ns);
 }
-END_TEST
 
 static const struct {
     uint64_t ns;
@@ -52,13 +51,12 @@ static const struct {
                {7, 2, 7, 7, 7},
                {0, 2, 0, 0, 0}};
 
-START_TEST(times_are_rounded_to_so_many_digits)
+TEST_EACH(times_are_rounded_to_so_many_digits, 0, countof(rounded))
 {
     ck_assert_uint_eq(round_down(rounded[_i].ns, rounded[_i].digits), rounded[_i].down);
     ck_assert_uint_eq(round_up(rounded[_i].ns, rounded[_i].digits), rounded[_i].up);
     ck_assert_uint_eq(round_near(rounded[_i].ns, rounded[_i].digits), rounded[_i].near);
 }
-END_TEST
 
 static const struct {
     const char *plan, *ended;
@@ -75,7 +73,7 @@ static const struct {
      "{\"duration\":\"3s\",\"windows\":{\"calm\":[\"2s\",\"3s\"]},\"clients\":[]}"},
 };
 
-START_TEST(a_plan_that_ends_earlier_holds_nothing_that_would_be_refused)
+TEST_EACH(a_plan_that_ends_earlier_holds_nothing_that_would_be_refused, 0, countof(ended))
 {
     cJSON *plan = plan_of(ended[_i].plan);
     plan_end_at(plan, 3 * NS_PER_S);
@@ -84,9 +82,8 @@ START_TEST(a_plan_that_ends_earlier_holds_nothing_that_would_be_refused)
     cJSON_free(text);
     cJSON_Delete(plan);
 }
-END_TEST
 
-START_TEST(a_plan_is_written_as_people_write_it)
+TEST(a_plan_is_written_as_people_write_it)
 {
     static const char plan[] = "{\n"
                                "  \"name\": \"a\",\n"
@@ -104,9 +101,8 @@ START_TEST(a_plan_is_written_as_people_write_it)
     text_close(&text);
     cJSON_Delete(tree);
 }
-END_TEST
 
-START_TEST(what_is_taken_out_takes_what_is_then_empty_with_it)
+TEST(what_is_taken_out_takes_what_is_then_empty_with_it)
 {
     struct walk walk = {0};
     cJSON *plan = plan_of("{\"a\": 1, \"b\": {\"c\": [2]}}");
@@ -119,9 +115,8 @@ START_TEST(what_is_taken_out_takes_what_is_then_empty_with_it)
     walk_close(&walk);
     cJSON_Delete(plan);
 }
-END_TEST
 
-START_TEST(a_member_is_put_where_it_belongs)
+TEST(a_member_is_put_where_it_belongs)
 {
     cJSON *plan = plan_of("{\"name\": \"a\", \"cluster\": {}, \"chaos\": []}");
     tree_insert(plan, "seed", cJSON_CreateRaw("7"), 1);
@@ -129,20 +124,4 @@ START_TEST(a_member_is_put_where_it_belongs)
     ck_assert_str_eq(text, "{\"name\":\"a\",\"seed\":7,\"cluster\":{},\"chaos\":[]}");
     cJSON_free(text);
     cJSON_Delete(plan);
-}
-END_TEST
-
-Suite *suite_shrink(void)
-{
-    Suite *suite = suite_create("shrink");
-    TCase *tests = tcase_create("plans");
-    tcase_add_loop_test(tests, a_duration_is_written_as_it_is_read, 0, countof(written));
-    tcase_add_loop_test(tests, times_are_rounded_to_so_many_digits, 0, countof(rounded));
-    tcase_add_loop_test(tests, a_plan_that_ends_earlier_holds_nothing_that_would_be_refused, 0,
-                        countof(ended));
-    tcase_add_test(tests, a_plan_is_written_as_people_write_it);
-    tcase_add_test(tests, what_is_taken_out_takes_what_is_then_empty_with_it);
-    tcase_add_test(tests, a_member_is_put_where_it_belongs);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

@@ -43,7 +43,8 @@ static const struct {
      "snapshot_restored n3\n"},
 };
 
-START_TEST(a_follower_whose_entries_are_gone_gets_a_snapshot_in_the_time_that_it_takes)
+TEST_EACH(a_follower_whose_entries_are_gone_gets_a_snapshot_in_the_time_that_it_takes, 0,
+          countof(transfers))
 {
     struct rig rig;
     open_lagging(&rig, transfers[_i].snapshot, transfers[_i].network, transfers[_i].timeline);
@@ -51,10 +52,9 @@ START_TEST(a_follower_whose_entries_are_gone_gets_a_snapshot_in_the_time_that_it
     ck_assert_uint_eq(rig.world->nodes[3].state.applied, 5);
     rig_close(&rig);
 }
-END_TEST
 
 /* Each call times out after 5 or 10 s, and the snapshot takes 12 s. */
-START_TEST(over_tcp_a_snapshot_may_take_longer_than_a_call)
+TEST_EACH(over_tcp_a_snapshot_may_take_longer_than_a_call, 0, 2)
 {
     static const char *const networks[] = {
         ", 'bandwidth': '250kB/s', 'transport': 'tcp', 'connections': {'like': 'etcd'}",
@@ -69,9 +69,8 @@ START_TEST(over_tcp_a_snapshot_may_take_longer_than_a_call)
     ck_assert_ptr_null(strstr(text_of(&rig.story), "failed"));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_stored)
+TEST(a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_stored)
 {
     struct rig rig;
     open_lagging(&rig, ", 'make': '500ms'", "",
@@ -88,10 +87,9 @@ START_TEST(a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_sto
     ck_assert_uint_eq(node->view->vote, 1);
     rig_close(&rig);
 }
-END_TEST
 
 /* Node 3 is down for the first 30,000 entries; at the end it is either still down, or has them. */
-START_TEST(without_snapshots_old_entries_take_no_room_and_can_still_be_sent)
+TEST_EACH(without_snapshots_old_entries_take_no_room_and_can_still_be_sent, 0, 2)
 {
     enum { ROOM_MAX = 16384 };
     struct stage stage;
@@ -112,20 +110,4 @@ START_TEST(without_snapshots_old_entries_take_no_room_and_can_still_be_sent)
     ck_assert_uint_le(chains_of(cluster)->entries.count, ROOM_MAX);
     text_close(&plan);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_snapshot(void)
-{
-    Suite *suite = suite_create("snapshot");
-    TCase *tests = tcase_create("core");
-    tcase_add_loop_test(tests,
-                        a_follower_whose_entries_are_gone_gets_a_snapshot_in_the_time_that_it_takes,
-                        0, countof(transfers));
-    tcase_add_loop_test(tests, over_tcp_a_snapshot_may_take_longer_than_a_call, 0, 2);
-    tcase_add_test(tests, a_crash_loses_a_snapshot_that_is_being_made_and_keeps_one_that_is_stored);
-    tcase_add_loop_test(tests, without_snapshots_old_entries_take_no_room_and_can_still_be_sent, 0,
-                        2);
-    suite_add_tcase(suite, tests);
-    return suite;
 }

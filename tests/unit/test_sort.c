@@ -11,7 +11,7 @@ static int by_first_byte(const void *a, const void *b)
 }
 
 /* The first byte of an item is its key; the random bytes after it tell equal items apart. */
-START_TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
+TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
 {
     static const size_t sizes[] = {1, 3, 4, 8, 24, 33, 1100};
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -31,20 +31,8 @@ START_TEST(random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order)
         free(sorted);
     }
 }
-END_TEST
 
-START_TEST(an_empty_array_may_be_null)
+TEST(an_empty_array_may_be_null)
 {
     stable_sort(NULL, 0, 8, by_first_byte);
-}
-END_TEST
-
-Suite *suite_sort(void)
-{
-    Suite *suite = suite_create("sort");
-    TCase *each = tcase_create("stable");
-    tcase_add_test(each, random_items_of_any_size_are_sorted_and_equal_ones_keep_their_order);
-    tcase_add_test(each, an_empty_array_may_be_null);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -40,7 +40,7 @@ static const struct {
     {10000000, 999, 1000, 9989804, 9990196},
 };
 
-START_TEST(a_quantile_lies_between_two_ranks_whatever_the_law)
+TEST(a_quantile_lies_between_two_ranks_whatever_the_law)
 {
     for (size_t i = 0; i < countof(quantile_cases); i++) {
         uint64_t low = 0, high = 0, count = quantile_cases[i].count;
@@ -51,9 +51,8 @@ START_TEST(a_quantile_lies_between_two_ranks_whatever_the_law)
         ck_assert(supported == (high > 0));
     }
 }
-END_TEST
 
-START_TEST(a_stricter_level_needs_more_samples_and_is_wider)
+TEST(a_stricter_level_needs_more_samples_and_is_wider)
 {
     struct ranks strict, usual;
     ck_assert(!quantile_ranks(7, 1, 2, .005, &strict));
@@ -63,9 +62,8 @@ START_TEST(a_stricter_level_needs_more_samples_and_is_wider)
     ck_assert_uint_lt(strict.low, usual.low);
     ck_assert_uint_gt(strict.high, usual.high);
 }
-END_TEST
 
-START_TEST(a_quantile_is_the_least_sample_with_its_share_at_or_below)
+TEST(a_quantile_is_the_least_sample_with_its_share_at_or_below)
 {
     static const struct {
         uint64_t count, share, of, rank;
@@ -76,9 +74,8 @@ START_TEST(a_quantile_is_the_least_sample_with_its_share_at_or_below)
         ck_assert_uint_eq(quantile_rank(cases[i].count, cases[i].share, cases[i].of),
                           cases[i].rank);
 }
-END_TEST
 
-START_TEST(a_rate_has_wilsons_interval)
+TEST(a_rate_has_wilsons_interval)
 {
     static const struct {
         uint64_t hits, count;
@@ -99,9 +96,8 @@ START_TEST(a_rate_has_wilsons_interval)
         expect_close(got.high, cases[i].high);
     }
 }
-END_TEST
 
-START_TEST(a_count_has_garwoods_interval_also_when_nothing_was_seen)
+TEST(a_count_has_garwoods_interval_also_when_nothing_was_seen)
 {
     static const struct {
         uint64_t count;
@@ -121,9 +117,8 @@ START_TEST(a_count_has_garwoods_interval_also_when_nothing_was_seen)
         expect_close(count_below(cases[i].count), cases[i].below);
     }
 }
-END_TEST
 
-START_TEST(students_t_is_that_of_the_tables)
+TEST(students_t_is_that_of_the_tables)
 {
     static const struct {
         uint64_t freedom;
@@ -134,7 +129,6 @@ START_TEST(students_t_is_that_of_the_tables)
     for (size_t i = 0; i < countof(cases); i++)
         ck_assert_double_eq_tol(student_t(cases[i].freedom), cases[i].t, 1e-6);
 }
-END_TEST
 
 static int ascending(const void *a, const void *b)
 {
@@ -153,7 +147,7 @@ static double any_double(uint64_t n)
     return item == item ? item : n % 2 ? INFINITY : -INFINITY;
 }
 
-START_TEST(any_numbers_are_sorted_as_qsort_sorts_them)
+TEST(any_numbers_are_sorted_as_qsort_sorts_them)
 {
     static const size_t counts[] = {0, 1, 2, 47, 48, 49, 50, 1000, 20000};
     for (size_t i = 0; i < countof(counts); i++) {
@@ -170,9 +164,8 @@ START_TEST(any_numbers_are_sorted_as_qsort_sorts_them)
         free(wanted);
     }
 }
-END_TEST
 
-START_TEST(small_whole_numbers_are_sorted_with_any_other_number_among_them)
+TEST(small_whole_numbers_are_sorted_with_any_other_number_among_them)
 {
     enum { COUNT = 300 };
     static const double others[] = {0, 2047, 2048, 0.5, -0.0, -1, 1e300, INFINITY};
@@ -186,10 +179,9 @@ START_TEST(small_whole_numbers_are_sorted_with_any_other_number_among_them)
             ck_assert(items[at] == wanted[at]);
     }
 }
-END_TEST
 
 /* Uniform samples: how often the interval misses what it is of. */
-START_TEST(the_selected_item_is_that_of_the_sorted_ones)
+TEST(the_selected_item_is_that_of_the_sorted_ones)
 {
     enum { COUNT_MAX = 60 };
     for (uint64_t trial = 0; trial < 3000; trial++) {
@@ -202,9 +194,8 @@ START_TEST(the_selected_item_is_that_of_the_sorted_ones)
         ck_assert_double_eq(statistics_select(items, count, rank), sorted[rank - 1]);
     }
 }
-END_TEST
 
-START_TEST(an_interval_of_a_quantile_holds_it_in_95_of_100_samples)
+TEST(an_interval_of_a_quantile_holds_it_in_95_of_100_samples)
 {
     enum { SETS = 2000, COUNT = 400 };
     static const uint64_t shares[] = {50, 90, 99};
@@ -222,23 +213,4 @@ START_TEST(an_interval_of_a_quantile_holds_it_in_95_of_100_samples)
         ck_assert_msg(missed > 20 && missed <= 115, "p%d: %d of 2000 missed", (int)shares[i],
                       (int)missed);
     }
-}
-END_TEST
-
-Suite *suite_statistics(void)
-{
-    Suite *suite = suite_create("statistics");
-    TCase *each = tcase_create("intervals");
-    tcase_add_test(each, a_quantile_lies_between_two_ranks_whatever_the_law);
-    tcase_add_test(each, a_stricter_level_needs_more_samples_and_is_wider);
-    tcase_add_test(each, a_quantile_is_the_least_sample_with_its_share_at_or_below);
-    tcase_add_test(each, a_rate_has_wilsons_interval);
-    tcase_add_test(each, a_count_has_garwoods_interval_also_when_nothing_was_seen);
-    tcase_add_test(each, students_t_is_that_of_the_tables);
-    tcase_add_test(each, any_numbers_are_sorted_as_qsort_sorts_them);
-    tcase_add_test(each, small_whole_numbers_are_sorted_with_any_other_number_among_them);
-    tcase_add_test(each, the_selected_item_is_that_of_the_sorted_ones);
-    tcase_add_test(each, an_interval_of_a_quantile_holds_it_in_95_of_100_samples);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -91,7 +91,7 @@ static const struct pair {
     {"5", "'chaos': [{'every': '1s', 'do': 'campaign', 'node': 'random'}]", false},
 };
 
-START_TEST(what_is_added_moves_no_other_draw)
+TEST_EACH(what_is_added_moves_no_other_draw, 0, countof(pairs))
 {
     struct draws *plain = drawn("5", "'name': 'plain'");
     struct draws *more = drawn(pairs[_i].nodes, pairs[_i].rest);
@@ -100,9 +100,8 @@ START_TEST(what_is_added_moves_no_other_draw)
     free(plain);
     free(more);
 }
-END_TEST
 
-START_TEST(another_seed_moves_the_draws)
+TEST(another_seed_moves_the_draws)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '5s'");
@@ -114,9 +113,8 @@ START_TEST(another_seed_moves_the_draws)
     ck_assert_uint_eq(first, trace_hash_value(&rig.world->stream.hash));
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(watching_changes_no_run)
+TEST(watching_changes_no_run)
 {
     struct rig rig;
     rig_open(&rig, "'duration': '5s', 'timeline': [{'at': '3s', 'do': 'crash', 'node': 'leader'}]");
@@ -126,10 +124,9 @@ START_TEST(watching_changes_no_run)
     ck_assert_uint_eq(blind, trace_hash_value(&rig.world->stream.hash));
     rig_close(&rig);
 }
-END_TEST
 
 /* All metrics, invariants, windows and expectations are at work, and move nothing. */
-START_TEST(measuring_and_judging_change_no_run)
+TEST(measuring_and_judging_change_no_run)
 {
     const char plan[] =
         "'seed': 4, 'duration': '20s', 'windows': {'w': ['4s', '5s']}, 'expect': {'events@w': "
@@ -147,7 +144,6 @@ START_TEST(measuring_and_judging_change_no_run)
     rig_close(&rig);
     stage_close(&stage);
 }
-END_TEST
 
 static const char *crash_of(struct rig *rig, const char *others)
 {
@@ -161,7 +157,7 @@ static const char *crash_of(struct rig *rig, const char *others)
     return rig_run(rig, 5, KINDS(RECORD_CRASHED, RECORD_ACTION_END));
 }
 
-START_TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)
+TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)
 {
     struct rig alone, among;
     const char *first = crash_of(&alone, "");
@@ -173,19 +169,4 @@ START_TEST(an_item_with_an_id_keeps_its_draws_wherever_it_stands)
     ck_assert_str_eq(first, second + strlen("crashed n2\n"));
     rig_close(&alone);
     rig_close(&among);
-}
-END_TEST
-
-Suite *suite_streams(void)
-{
-    Suite *suite = suite_create("streams");
-    TCase *each = tcase_create("streams");
-    tcase_set_timeout(each, 60);
-    tcase_add_loop_test(each, what_is_added_moves_no_other_draw, 0, (int)countof(pairs));
-    tcase_add_test(each, another_seed_moves_the_draws);
-    tcase_add_test(each, watching_changes_no_run);
-    tcase_add_test(each, measuring_and_judging_change_no_run);
-    tcase_add_test(each, an_item_with_an_id_keeps_its_draws_wherever_it_stands);
-    suite_add_tcase(suite, each);
-    return suite;
 }

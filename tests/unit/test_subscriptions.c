@@ -36,7 +36,7 @@ static void expect_heard(const struct cluster_state *cluster, struct calls_seen 
 }
 
 /* One stream serves all counts, as it serves the runs of a sweep. */
-START_TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscription)
+TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscription)
 {
     struct stream *stream = allocate(1, sizeof *stream);
     struct cluster_state cluster = {.stream = stream};
@@ -65,9 +65,8 @@ START_TEST(any_number_of_observers_get_their_own_records_in_the_order_of_subscri
     stream_free(stream);
     free(stream);
 }
-END_TEST
 
-START_TEST(a_run_continues_after_any_number_of_broken_rules)
+TEST(a_run_continues_after_any_number_of_broken_rules)
 {
     struct stream *stream = allocate(1, sizeof *stream);
     struct node_plan nodes[2] = {0};
@@ -88,16 +87,4 @@ START_TEST(a_run_continues_after_any_number_of_broken_rules)
     stream_free(stream);
     free(stream);
     free(scenario.continue_after.items);
-}
-END_TEST
-
-Suite *suite_subscriptions(void)
-{
-    TCase *many = tcase_create("many");
-    tcase_add_test(many,
-                   any_number_of_observers_get_their_own_records_in_the_order_of_subscription);
-    tcase_add_test(many, a_run_continues_after_any_number_of_broken_rules);
-    Suite *suite = suite_create("subscriptions");
-    suite_add_tcase(suite, many);
-    return suite;
 }

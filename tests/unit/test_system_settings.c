@@ -12,16 +12,15 @@ static struct raft_options options_of(const char *preset)
     return preset_options(preset_find(preset)).raft;
 }
 
-START_TEST(every_preset_says_what_its_users_can_set)
+TEST(every_preset_says_what_its_users_can_set)
 {
     for (size_t i = 0; i < preset_count(); i++)
         ck_assert_msg(system_known(preset_at(i)->name),
                       "%s: add what its users can set to its file in sim/scenario/systems",
                       preset_at(i)->name);
 }
-END_TEST
 
-START_TEST(timers_have_the_names_that_a_system_gives_them)
+TEST(timers_have_the_names_that_a_system_gives_them)
 {
     static const struct {
         const char *preset, *names;
@@ -53,7 +52,6 @@ START_TEST(timers_have_the_names_that_a_system_gives_them)
         text_close(&names);
     }
 }
-END_TEST
 
 /* The options of a preset with one change, and what its users do for it; NULL: they cannot. */
 static const struct {
@@ -93,7 +91,7 @@ static const struct {
     {"paper", "", 0, 0, true, true},
 };
 
-START_TEST(a_system_offers_what_its_users_can_set)
+TEST(a_system_offers_what_its_users_can_set)
 {
     for (size_t i = 0; i < countof(changes); i++) {
         struct raft_options from = options_of(changes[i].preset), to = from;
@@ -110,18 +108,16 @@ START_TEST(a_system_offers_what_its_users_can_set)
         text_close(&names);
     }
 }
-END_TEST
 
-START_TEST(what_a_preset_has_can_always_be_had_again)
+TEST(what_a_preset_has_can_always_be_had_again)
 {
     struct raft_options was = options_of("consul"), older = was;
     older.pre_vote = false;
     ck_assert(system_can_set("consul", &older, &was));
     ck_assert(!system_can_set("consul", &was, &older));
 }
-END_TEST
 
-START_TEST(a_setting_that_was_not_checked_is_not_advised)
+TEST(a_setting_that_was_not_checked_is_not_advised)
 {
     struct raft_options from = options_of("cockroachdb-22.2"), to = from;
     to.tick_ns /= 2;
@@ -130,7 +126,6 @@ START_TEST(a_setting_that_was_not_checked_is_not_advised)
     to.tick_ns /= 2;
     ck_assert(system_can_set("cockroachdb-23.1", &from, &to));
 }
-END_TEST
 
 /* Sets the preset up with "name=value, name=value", or with "name = 5 ms" as advice has it. */
 static bool set_up(const char *preset, const char *words, struct system_setup *setup,
@@ -156,7 +151,7 @@ static bool set_up(const char *preset, const char *words, struct system_setup *s
     return system_set_up(preset, values, setup, error);
 }
 
-START_TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
+TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
 {
     static const struct {
         const char *preset, *words, *blamed, *why;
@@ -202,9 +197,8 @@ START_TEST(settings_that_a_system_refuses_are_refused_with_the_rule)
         ck_assert_str_eq(system_setting_at(rows[i].preset, setup.blamed), rows[i].blamed);
     }
 }
-END_TEST
 
-START_TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
+TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
 {
     static const struct {
         const char *preset, *words, *option;
@@ -250,9 +244,8 @@ START_TEST(settings_that_a_system_takes_become_the_options_that_it_runs_with)
         text_close(&options);
     }
 }
-END_TEST
 
-START_TEST(every_preset_starts_and_its_defaults_give_its_options)
+TEST(every_preset_starts_and_its_defaults_give_its_options)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const char *preset = preset_at(i)->name;
@@ -270,9 +263,8 @@ START_TEST(every_preset_starts_and_its_defaults_give_its_options)
             "%s", preset);
     }
 }
-END_TEST
 
-START_TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers)
+TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers)
 {
     static const uint64_t sixteenths[] = {1, 4, 8, 11, 24, 32, 80, 640};
     uint32_t tried = 0;
@@ -297,23 +289,4 @@ START_TEST(advice_written_under_the_names_of_the_system_starts_it_with_the_advis
         tried++;
     }
     ck_assert_uint_gt(tried, 200);
-}
-END_TEST
-
-Suite *suite_system_settings(void)
-{
-    Suite *suite = suite_create("system_settings");
-    TCase *claims = tcase_create("claims");
-    tcase_add_test(claims, every_preset_says_what_its_users_can_set);
-    tcase_add_test(claims, timers_have_the_names_that_a_system_gives_them);
-    tcase_add_test(claims, a_system_offers_what_its_users_can_set);
-    tcase_add_test(claims, what_a_preset_has_can_always_be_had_again);
-    tcase_add_test(claims, a_setting_that_was_not_checked_is_not_advised);
-    tcase_add_test(claims, settings_that_a_system_refuses_are_refused_with_the_rule);
-    tcase_add_test(claims, settings_that_a_system_takes_become_the_options_that_it_runs_with);
-    tcase_add_test(claims, every_preset_starts_and_its_defaults_give_its_options);
-    tcase_add_test(claims,
-                   advice_written_under_the_names_of_the_system_starts_it_with_the_advised_timers);
-    suite_add_tcase(suite, claims);
-    return suite;
 }

@@ -61,7 +61,7 @@ static bool are_systems(const char *systems)
     return known;
 }
 
-START_TEST(every_row_is_for_systems_that_have_a_preset)
+TEST(every_row_is_for_systems_that_have_a_preset)
 {
     ck_assert(are_systems("etcd nomad-1.8") && !are_systems("etcd nomads") && !are_systems("etc"));
     for (size_t i = 0; i < countof(rows); i++)
@@ -74,9 +74,8 @@ START_TEST(every_row_is_for_systems_that_have_a_preset)
                       "%s: unknown system in versions_of", style->name);
     }
 }
-END_TEST
 
-START_TEST(every_member_that_names_a_preset_names_a_known_one)
+TEST(every_member_that_names_a_preset_names_a_known_one)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const struct preset *preset = preset_at(i);
@@ -93,9 +92,8 @@ START_TEST(every_member_that_names_a_preset_names_a_known_one)
     for (size_t i = 0; i < countof(logs); i++)
         ck_assert_msg(is_preset(logs[i].preset), "logs of %s: unknown preset", logs[i].system);
 }
-END_TEST
 
-START_TEST(each_version_selects_its_own_preset)
+TEST(each_version_selects_its_own_preset)
 {
     for (size_t i = 0; i < countof(versions); i++) {
         struct text version = {0};
@@ -108,9 +106,8 @@ START_TEST(each_version_selects_its_own_preset)
         text_close(&version);
     }
 }
-END_TEST
 
-START_TEST(a_system_has_one_base_and_a_base_has_none)
+TEST(a_system_has_one_base_and_a_base_has_none)
 {
     for (size_t i = 0; i < countof(built_on); i++) {
         const char *base = built_on[i].base;
@@ -121,9 +118,8 @@ START_TEST(a_system_has_one_base_and_a_base_has_none)
                 ck_assert_str_eq(preset_base(preset_at(j)->name, INHERITS_BEHAVIOUR), base);
     }
 }
-END_TEST
 
-START_TEST(own_settings_stand_before_inherited_ones)
+TEST(own_settings_stand_before_inherited_ones)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const char *preset = preset_at(i)->name;
@@ -137,9 +133,8 @@ START_TEST(own_settings_stand_before_inherited_ones)
         }
     }
 }
-END_TEST
 
-START_TEST(each_program_of_a_log_format_belongs_to_one_system)
+TEST(each_program_of_a_log_format_belongs_to_one_system)
 {
     size_t programs = 0;
     for (size_t i = 0; i < log_format_count(); i++) {
@@ -160,9 +155,8 @@ START_TEST(each_program_of_a_log_format_belongs_to_one_system)
     }
     ck_assert_msg(programs == countof(logs), "a LOGS row names an unknown format or program");
 }
-END_TEST
 
-START_TEST(a_system_inherits_only_what_it_does_not_say_itself)
+TEST(a_system_inherits_only_what_it_does_not_say_itself)
 {
     ck_assert_str_eq(system_commands("k3s").hand_over, "etcdctl move-leader");
     ck_assert_str_eq(system_commands("k3s").leave, "kubectl delete node");
@@ -174,29 +168,11 @@ START_TEST(a_system_inherits_only_what_it_does_not_say_itself)
     ck_assert_uint_eq(system_preset("pd").host.snapshot.every, 100000);
     ck_assert_uint_eq(system_preset("rke2").host.snapshot.every, 100);
 }
-END_TEST
 
-START_TEST(a_program_does_not_inherit_the_interface_of_its_library)
+TEST(a_program_does_not_inherit_the_interface_of_its_library)
 {
     ck_assert_ptr_null(system_commands("rqlite").hand_over);
     ck_assert_ptr_null(system_commands("chronik-2.2.3").hand_over);
     ck_assert_ptr_null(system_remedy("pd", "", HOW_RESTORE));
     ck_assert(system_preset("hashicorp").host.refuses && !system_preset("nomad").host.refuses);
-}
-END_TEST
-
-Suite *suite_systems(void)
-{
-    Suite *suite = suite_create("systems");
-    TCase *tests = tcase_create("systems");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, every_row_is_for_systems_that_have_a_preset);
-    tcase_add_test(tests, every_member_that_names_a_preset_names_a_known_one);
-    tcase_add_test(tests, each_version_selects_its_own_preset);
-    tcase_add_test(tests, a_system_has_one_base_and_a_base_has_none);
-    tcase_add_test(tests, own_settings_stand_before_inherited_ones);
-    tcase_add_test(tests, each_program_of_a_log_format_belongs_to_one_system);
-    tcase_add_test(tests, a_system_inherits_only_what_it_does_not_say_itself);
-    tcase_add_test(tests, a_program_does_not_inherit_the_interface_of_its_library);
-    return suite;
 }

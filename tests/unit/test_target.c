@@ -36,7 +36,7 @@ static uint32_t one(struct rig *rig, uint64_t key, enum target_kind kind)
     return raft_set_next(&nodes, 0);
 }
 
-START_TEST(every_running_node_is_drawn_alike)
+TEST(every_running_node_is_drawn_alike)
 {
     struct rig rig;
     uint32_t times[6] = {0};
@@ -48,9 +48,8 @@ START_TEST(every_running_node_is_drawn_alike)
         ck_assert(times[id] > DEEDS / 5 * 4 / 5 && times[id] < DEEDS / 5 * 6 / 5);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(another_node_changes_a_draw_only_by_winning_it)
+TEST(another_node_changes_a_draw_only_by_winning_it)
 {
     struct rig five, six;
     uint32_t won = 0;
@@ -65,9 +64,8 @@ START_TEST(another_node_changes_a_draw_only_by_winning_it)
     rig_close(&five);
     rig_close(&six);
 }
-END_TEST
 
-START_TEST(only_running_nodes_are_drawn)
+TEST(only_running_nodes_are_drawn)
 {
     struct rig rig;
     open_quiet(&rig, 3);
@@ -83,9 +81,8 @@ START_TEST(only_running_nodes_are_drawn)
     ck_assert_uint_eq(one(&rig, 1, TARGET_RANDOM), RAFT_NONE);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(the_leader_is_no_follower)
+TEST(the_leader_is_no_follower)
 {
     struct rig rig;
     open_quiet(&rig, 3);
@@ -97,9 +94,8 @@ START_TEST(the_leader_is_no_follower)
         ck_assert_uint_ne(one(&rig, key, TARGET_FOLLOWER), 2);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(minority_and_majority_are_each_others_rest)
+TEST_EACH(minority_and_majority_are_each_others_rest, 0, 5)
 {
     struct rig rig;
     struct raft_set few, many;
@@ -114,9 +110,8 @@ START_TEST(minority_and_majority_are_each_others_rest)
     }
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(two_voters_have_no_minority)
+TEST(two_voters_have_no_minority)
 {
     struct rig rig;
     struct raft_set nodes;
@@ -126,9 +121,8 @@ START_TEST(two_voters_have_no_minority)
     ck_assert_uint_eq(raft_set_count(&nodes), 2);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(what_is_drawn_for_one_end_is_not_drawn_for_the_other)
+TEST(what_is_drawn_for_one_end_is_not_drawn_for_the_other)
 {
     struct rig rig;
     struct target any = {.kind = TARGET_RANDOM};
@@ -142,9 +136,8 @@ START_TEST(what_is_drawn_for_one_end_is_not_drawn_for_the_other)
     }
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(others_are_all_that_no_other_list_names)
+TEST(others_are_all_that_no_other_list_names)
 {
     struct rig rig;
     struct target named = {.kind = TARGET_NODES}, others = {.kind = TARGET_OTHERS};
@@ -162,9 +155,8 @@ START_TEST(others_are_all_that_no_other_list_names)
     free(deed.sides);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(all_leaves_room_for_a_draw_and_for_others)
+TEST(all_leaves_room_for_a_draw_and_for_others)
 {
     struct rig rig;
     struct target all = {.kind = TARGET_ALL}, any = {.kind = TARGET_RANDOM};
@@ -176,9 +168,8 @@ START_TEST(all_leaves_room_for_a_draw_and_for_others)
     ck_assert_uint_eq(raft_set_count(&deed.to), 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_link_to_itself_is_no_link)
+TEST(a_link_to_itself_is_no_link)
 {
     struct rig rig;
     struct target named = {.kind = TARGET_NODES};
@@ -188,23 +179,4 @@ START_TEST(a_link_to_itself_is_no_link)
     raft_set_add(&named.nodes, 2);
     ck_assert(!deed_aim_links(rig.world, &deed, &link));
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_target(void)
-{
-    Suite *suite = suite_create("target");
-    TCase *each = tcase_create("target");
-    tcase_add_test(each, every_running_node_is_drawn_alike);
-    tcase_add_test(each, another_node_changes_a_draw_only_by_winning_it);
-    tcase_add_test(each, only_running_nodes_are_drawn);
-    tcase_add_test(each, the_leader_is_no_follower);
-    tcase_add_loop_test(each, minority_and_majority_are_each_others_rest, 0, 5);
-    tcase_add_test(each, two_voters_have_no_minority);
-    tcase_add_test(each, what_is_drawn_for_one_end_is_not_drawn_for_the_other);
-    tcase_add_test(each, others_are_all_that_no_other_list_names);
-    tcase_add_test(each, all_leaves_room_for_a_draw_and_for_others);
-    tcase_add_test(each, a_link_to_itself_is_no_link);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -63,7 +63,7 @@ static void run_to(struct pair *pair, uint64_t ms)
     }
 }
 
-START_TEST(bytes_written_during_the_handshake_arrive_after_it)
+TEST(bytes_written_during_the_handshake_arrive_after_it)
 {
     struct pair pair = {0};
     tcp_dial(&pair.ends[0], 0);
@@ -74,9 +74,8 @@ START_TEST(bytes_written_during_the_handshake_arrive_after_it)
     ck_assert_uint_eq(tcp_deadline_ns(&pair.ends[0]), NS_MAX);
     close_pair(&pair);
 }
-END_TEST
 
-START_TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
+TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
 {
     struct pair pair = {.loss_percent = {100}};
     tcp_dial(&pair.ends[0], 0);
@@ -86,10 +85,9 @@ START_TEST(a_dial_repeats_each_second_then_backs_off_and_gives_up)
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
     close_pair(&pair);
 }
-END_TEST
 
 /* _i: the end whose packets are lost. */
-START_TEST(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost)
+TEST_EACH(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost, 0, 2)
 {
     struct pair pair = established();
     pair.loss_percent[_i] = 100;
@@ -102,9 +100,8 @@ START_TEST(the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost
     ck_assert_int_eq(pair.ends[0].state, TCP_CLOSED);
     close_pair(&pair);
 }
-END_TEST
 
-START_TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
+TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
 {
     struct pair pair = established();
     pair.loss_percent[1] = 100;
@@ -120,9 +117,8 @@ START_TEST(without_acknowledgements_nothing_new_leaves_after_the_first_timeout)
     ck_assert_uint_eq(pair.ends[1].received, 20);
     close_pair(&pair);
 }
-END_TEST
 
-START_TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged)
+TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged)
 {
     struct pair pair = established();
     pair.loss_percent[0] = 100;
@@ -136,9 +132,8 @@ START_TEST(a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledg
     ck_assert_uint_eq(pair.ends[1].received, 20);
     close_pair(&pair);
 }
-END_TEST
 
-START_TEST(an_end_that_replies_delays_its_acknowledgements)
+TEST(an_end_that_replies_delays_its_acknowledgements)
 {
     struct pair pair = established();
     for (uint64_t turn = 0; turn < 3; turn++) {
@@ -151,9 +146,8 @@ START_TEST(an_end_that_replies_delays_its_acknowledgements)
     ck_assert_uint_eq(pair.ends[0].acked, 20);
     close_pair(&pair);
 }
-END_TEST
 
-START_TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
+TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered)
 {
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct pair pair = established();
@@ -180,7 +174,6 @@ START_TEST(every_byte_arrives_once_however_packets_are_lost_repeated_and_reorder
         close_pair(&pair);
     }
 }
-END_TEST
 
 /* As scripts/measure/measure-tcp: 200 messages, one each 100 ms. Returns the percentage that is
  * late. */
@@ -204,7 +197,7 @@ static double late_percent(uint64_t loss_percent, uint64_t late_ms)
     return 100.0 * (double)late / CONNECTIONS / MESSAGES;
 }
 
-START_TEST(messages_are_as_late_as_over_the_tcp_of_linux)
+TEST(messages_are_as_late_as_over_the_tcp_of_linux)
 {
     char *table = file_text("reports/data/network/linux-tcp.csv");
     uint32_t rows = 0;
@@ -216,23 +209,4 @@ START_TEST(messages_are_as_late_as_over_the_tcp_of_linux)
     }
     ck_assert_uint_eq(rows, 20);
     free(table);
-}
-END_TEST
-
-Suite *suite_tcp(void)
-{
-    Suite *suite = suite_create("tcp");
-    TCase *each = tcase_create("tcp");
-    tcase_set_timeout(each, 60);
-    tcase_add_test(each, bytes_written_during_the_handshake_arrive_after_it);
-    tcase_add_test(each, a_dial_repeats_each_second_then_backs_off_and_gives_up);
-    tcase_add_loop_test(each, the_timeout_doubles_whether_the_packet_or_its_acknowledgement_is_lost,
-                        0, 2);
-    tcase_add_test(each, without_acknowledgements_nothing_new_leaves_after_the_first_timeout);
-    tcase_add_test(each, a_lost_packet_holds_up_the_next_and_is_resent_when_that_is_acknowledged);
-    tcase_add_test(each, an_end_that_replies_delays_its_acknowledgements);
-    tcase_add_test(each, every_byte_arrives_once_however_packets_are_lost_repeated_and_reordered);
-    tcase_add_test(each, messages_are_as_late_as_over_the_tcp_of_linux);
-    suite_add_tcase(suite, each);
-    return suite;
 }

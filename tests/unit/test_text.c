@@ -4,7 +4,7 @@
 
 #include "tests/unit/unit.h"
 
-START_TEST(control_characters_and_overrides_are_escaped_once)
+TEST(control_characters_and_overrides_are_escaped_once)
 {
     static const struct {
         const char *words, *shown;
@@ -33,18 +33,16 @@ START_TEST(control_characters_and_overrides_are_escaped_once)
         text_close(&twice);
     }
 }
-END_TEST
 
-START_TEST(several_lines_keep_their_ends_and_tabs)
+TEST(several_lines_keep_their_ends_and_tabs)
 {
     struct text text = {0};
     text_escape_lines(&text, "a\n\tb\033\n\n");
     ck_assert_str_eq(text_of(&text), "a\n\tb\\u001b\n\n");
     text_close(&text);
 }
-END_TEST
 
-START_TEST(an_error_is_one_line_whatever_it_quotes)
+TEST(an_error_is_one_line_whatever_it_quotes)
 {
     struct error error;
     char path[600];
@@ -55,9 +53,8 @@ START_TEST(an_error_is_one_line_whatever_it_quotes)
     refuse(&error, "%s", path);
     ck_assert_str_eq(error.text + (sizeof error.text - sizeof " ...") / 6 * 6 - 6, "\\u000a ...");
 }
-END_TEST
 
-START_TEST(a_shell_word_is_quoted_only_when_it_must_be)
+TEST(a_shell_word_is_quoted_only_when_it_must_be)
 {
     static const struct {
         const char *word, *quoted;
@@ -76,9 +73,8 @@ START_TEST(a_shell_word_is_quoted_only_when_it_must_be)
         text_close(&text);
     }
 }
-END_TEST
 
-START_TEST(a_file_named_after_anything_stays_in_its_folder)
+TEST(a_file_named_after_anything_stays_in_its_folder)
 {
     static const struct {
         const char *name, *file;
@@ -98,9 +94,8 @@ START_TEST(a_file_named_after_anything_stays_in_its_folder)
         text_close(&text);
     }
 }
-END_TEST
 
-START_TEST(a_wide_character_takes_two_columns_and_an_accent_none)
+TEST(a_wide_character_takes_two_columns_and_an_accent_none)
 {
     static const char tokyo[] = "\xe6\x9d\xb1\xe4\xba\xac";
     ck_assert_uint_eq(text_width(tokyo), 4);
@@ -114,19 +109,4 @@ START_TEST(a_wide_character_takes_two_columns_and_an_accent_none)
         ck_assert_msg(got <= width && got + 2 >= width, "%zu columns in %zu", got, width);
     }
     text_close(&name);
-}
-END_TEST
-
-Suite *suite_text(void)
-{
-    Suite *suite = suite_create("text");
-    TCase *cases = tcase_create("text");
-    tcase_add_test(cases, control_characters_and_overrides_are_escaped_once);
-    tcase_add_test(cases, several_lines_keep_their_ends_and_tabs);
-    tcase_add_test(cases, an_error_is_one_line_whatever_it_quotes);
-    tcase_add_test(cases, a_shell_word_is_quoted_only_when_it_must_be);
-    tcase_add_test(cases, a_file_named_after_anything_stays_in_its_folder);
-    tcase_add_test(cases, a_wide_character_takes_two_columns_and_an_accent_none);
-    suite_add_tcase(suite, cases);
-    return suite;
 }

@@ -5,7 +5,7 @@
 static const struct ticker start = {
     .tick_ns = 100, .phase_ns = 30, .now_ns = 100, .behind_ns = 5000};
 
-START_TEST(a_reader_that_wakes_for_each_tick_loses_no_time)
+TEST(a_reader_that_wakes_for_each_tick_loses_no_time)
 {
     struct ticker ticker = start;
     for (uint64_t tick_ns = 130; tick_ns < 1000; tick_ns += 100) {
@@ -13,43 +13,27 @@ START_TEST(a_reader_that_wakes_for_each_tick_loses_no_time)
         ck_assert_uint_eq(ticker_read(&ticker, 5000 + tick_ns + 99), tick_ns + 99);
     }
 }
-END_TEST
 
-START_TEST(a_late_reader_gets_one_tick_and_keeps_its_phase)
+TEST(a_late_reader_gets_one_tick_and_keeps_its_phase)
 {
     struct ticker ticker = start;
     ck_assert_uint_eq(ticker_read(&ticker, 9050), 150);
     ck_assert_uint_eq(ticker_next(&ticker, 1030), 9130);
     ck_assert_uint_eq(ticker_read(&ticker, 9130), 230);
 }
-END_TEST
 
-START_TEST(without_ticks_all_time_counts_and_only_deadlines_wake)
+TEST(without_ticks_all_time_counts_and_only_deadlines_wake)
 {
     struct ticker ticker = {.now_ns = 100, .behind_ns = 5000};
     ck_assert_uint_eq(ticker_next(&ticker, UINT64_MAX), UINT64_MAX);
     ck_assert_uint_eq(ticker_next(&ticker, 777), 5777);
     ck_assert_uint_eq(ticker_read(&ticker, 9050), 4050);
 }
-END_TEST
 
-START_TEST(ticks_that_are_skipped_on_purpose_all_count)
+TEST(ticks_that_are_skipped_on_purpose_all_count)
 {
     struct ticker ticker = start;
     ticker_advance(&ticker, 8000);
     ck_assert_uint_eq(ticker_next(&ticker, 1030), 5100);
     ck_assert_uint_eq(ticker_read(&ticker, 5110), 8110);
-}
-END_TEST
-
-Suite *suite_ticker(void)
-{
-    Suite *suite = suite_create("ticker");
-    TCase *each = tcase_create("ticks");
-    tcase_add_test(each, a_reader_that_wakes_for_each_tick_loses_no_time);
-    tcase_add_test(each, a_late_reader_gets_one_tick_and_keeps_its_phase);
-    tcase_add_test(each, without_ticks_all_time_counts_and_only_deadlines_wake);
-    tcase_add_test(each, ticks_that_are_skipped_on_purpose_all_count);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -17,7 +17,7 @@ static void read_topics_of(const char *cluster, const char *members, struct scen
 
 #define ORDERS "'topics': [{'name': 'orders', 'partitions': 6}]"
 
-START_TEST(a_topic_has_kafkas_defaults_and_the_fixed_rules)
+TEST(a_topic_has_kafkas_defaults_and_the_fixed_rules)
 {
     static const struct {
         const char *cluster;
@@ -35,9 +35,8 @@ START_TEST(a_topic_has_kafkas_defaults_and_the_fixed_rules)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
-START_TEST(a_plan_without_topics_has_no_elector)
+TEST(a_plan_without_topics_has_no_elector)
 {
     struct scenario scenario;
     read_topics_of("{'nodes': 3}", "'seed': 1", &scenario);
@@ -45,9 +44,8 @@ START_TEST(a_plan_without_topics_has_no_elector)
     ck_assert_ptr_null(scenario.elector);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(replicas_go_round_the_nodes_and_begin_anew_with_each_topic)
+TEST(replicas_go_round_the_nodes_and_begin_anew_with_each_topic)
 {
     static const struct {
         uint32_t partition, replicas[3];
@@ -74,10 +72,9 @@ START_TEST(replicas_go_round_the_nodes_and_begin_anew_with_each_topic)
     ck_assert(layout->topics[1].unclean);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* Brokers first, then three controllers. */
-START_TEST(partitions_lie_on_brokers_only_and_the_other_nodes_vote)
+TEST(partitions_lie_on_brokers_only_and_the_other_nodes_vote)
 {
     struct scenario scenario;
     read_topics_of("{'nodes': ['b1', 'b2', 'b3', 'b4', 'c1', 'c2', 'c3'], 'brokers': 4}",
@@ -92,7 +89,6 @@ START_TEST(partitions_lie_on_brokers_only_and_the_other_nodes_vote)
                               (partition + at) % 4 + 1);
     scenario_close(&scenario);
 }
-END_TEST
 
 static void bits_are(const struct raft_set *set, uint32_t count, const char *expected,
                      const char *what)
@@ -103,7 +99,7 @@ static void bits_are(const struct raft_set *set, uint32_t count, const char *exp
     ck_assert_msg(strcmp(bits, expected) == 0, "%s: %s", what, bits);
 }
 
-START_TEST(controllers_vote_and_the_other_nodes_are_brokers)
+TEST(controllers_vote_and_the_other_nodes_are_brokers)
 {
     static const struct {
         const char *cluster, *voters, *learners, *brokers;
@@ -125,10 +121,9 @@ START_TEST(controllers_vote_and_the_other_nodes_are_brokers)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
 /* Racks a: 1 2, b: 3 4, c: 5 6. */
-START_TEST(kafka_spreads_replicas_over_racks_which_are_zones)
+TEST(kafka_spreads_replicas_over_racks_which_are_zones)
 {
     static const uint32_t replicas[][3] = {{1, 3, 5}, {4, 6, 2}, {5, 1, 3}, {2, 4, 6}};
     struct scenario scenario;
@@ -148,9 +143,8 @@ START_TEST(kafka_spreads_replicas_over_racks_which_are_zones)
     }
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(an_elector_has_its_rules_settings_and_what_the_plan_changes)
+TEST(an_elector_has_its_rules_settings_and_what_the_plan_changes)
 {
     struct scenario scenario;
     read_topics_of("{'nodes': 3}",
@@ -167,9 +161,8 @@ START_TEST(an_elector_has_its_rules_settings_and_what_the_plan_changes)
     ck_assert_uint_eq(got->lag_ns, expected.lag_ns);
     scenario_close(&scenario);
 }
-END_TEST
 
-START_TEST(the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does)
+TEST(the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does)
 {
     static const struct {
         const char *preset, *elector;
@@ -197,9 +190,8 @@ START_TEST(the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does)
         text_close(&members);
     }
 }
-END_TEST
 
-START_TEST(a_client_that_produces_says_how_safely_and_how_patiently)
+TEST(a_client_that_produces_says_how_safely_and_how_patiently)
 {
     static const struct {
         const char *settings;
@@ -236,9 +228,8 @@ START_TEST(a_client_that_produces_says_how_safely_and_how_patiently)
         scenario_close(&scenario);
     }
 }
-END_TEST
 
-START_TEST(a_partitions_leader_is_a_target_by_its_number_over_all_topics)
+TEST(a_partitions_leader_is_a_target_by_its_number_over_all_topics)
 {
     struct scenario scenario;
     read_topics_of("{'nodes': 3}",
@@ -253,7 +244,6 @@ START_TEST(a_partitions_leader_is_a_target_by_its_number_over_all_topics)
     ck_assert_uint_eq(targets->items[1].partition, 5);
     scenario_close(&scenario);
 }
-END_TEST
 
 /* Which partitions got a record between 5.5 and 6.5 s, a bit each. */
 static void see_appended(void *state, const struct cluster_state *cluster,
@@ -264,7 +254,7 @@ static void see_appended(void *state, const struct cluster_state *cluster,
         *(uint32_t *)state |= UINT32_C(1) << record->index;
 }
 
-START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
+TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
 {
     static const struct {
         const char *what;
@@ -301,24 +291,4 @@ START_TEST(produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads)
         text_close(&plan);
         rig_close(&rig);
     }
-}
-END_TEST
-
-Suite *suite_topics(void)
-{
-    Suite *suite = suite_create("topics");
-    TCase *tests = tcase_create("topics");
-    suite_add_tcase(suite, tests);
-    tcase_add_test(tests, a_topic_has_kafkas_defaults_and_the_fixed_rules);
-    tcase_add_test(tests, a_plan_without_topics_has_no_elector);
-    tcase_add_test(tests, replicas_go_round_the_nodes_and_begin_anew_with_each_topic);
-    tcase_add_test(tests, partitions_lie_on_brokers_only_and_the_other_nodes_vote);
-    tcase_add_test(tests, controllers_vote_and_the_other_nodes_are_brokers);
-    tcase_add_test(tests, kafka_spreads_replicas_over_racks_which_are_zones);
-    tcase_add_test(tests, an_elector_has_its_rules_settings_and_what_the_plan_changes);
-    tcase_add_test(tests, the_version_of_kafka_sets_checks_and_elr_unless_the_scenario_does);
-    tcase_add_test(tests, a_client_that_produces_says_how_safely_and_how_patiently);
-    tcase_add_test(tests, a_partitions_leader_is_a_target_by_its_number_over_all_topics);
-    tcase_add_test(tests, produce_stop_silences_a_partition_a_topic_or_what_a_broker_leads);
-    return suite;
 }

@@ -83,7 +83,7 @@ static void assert_near(uint64_t ms, uint64_t wanted_ms)
     ck_assert_double_eq_tol((double)ms, (double)wanted_ms, 150);
 }
 
-START_TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order)
+TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order)
 {
     struct seen seen = run(LIKE("plain") ", 'loss': 0.05",
                            "{'at': '2s', 'do': 'duplicate', 'probability': 0.5, 'add': '150ms'},"
@@ -92,10 +92,9 @@ START_TEST(lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order
     ck_assert_uint_lt(seen.silence_ms, 3000);
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
-END_TEST
 
 /* The `delay` keeps the route awake, so that every packet is simulated. */
-START_TEST(a_rare_loss_delays_as_many_messages_on_a_calm_route)
+TEST_EACH(a_rare_loss_delays_as_many_messages_on_a_calm_route, 0, 2)
 {
     const char *timelines[] = {"{'at': '2s', 'do': 'heal'}",
                                "{'at': '2s', 'do': 'delay', 'add': '1ns'}"};
@@ -104,9 +103,8 @@ START_TEST(a_rare_loss_delays_as_many_messages_on_a_calm_route)
     ck_assert_double_eq_tol(seen.pauses, 0.004 * 28000 / 3, 18);
     ck_assert_uint_eq(seen.lost + seen.disordered, 0);
 }
-END_TEST
 
-START_TEST(a_cut_delays_messages_until_the_next_retransmission)
+TEST(a_cut_delays_messages_until_the_next_retransmission)
 {
     struct seen seen = run(LIKE("plain"), CUT("'for': '4s'"));
     assert_near(seen.silence_ms, 6490);
@@ -114,24 +112,21 @@ START_TEST(a_cut_delays_messages_until_the_next_retransmission)
     ck_assert_uint_eq(seen.stall.detail, STALL_PACKET);
     ck_assert_uint_eq(seen.stall.index, 5);
 }
-END_TEST
 
-START_TEST(a_cut_of_the_way_back_stops_messages_too)
+TEST(a_cut_of_the_way_back_stops_messages_too)
 {
     struct seen seen =
         run(LIKE("plain"), "{'at': '2s', 'do': 'cut', 'from': 'n2', 'to': 'n1', 'for': '4s'}");
     assert_near(seen.silence_ms, 6290);
     ck_assert_uint_eq(seen.stall.detail, STALL_ACK);
 }
-END_TEST
 
-START_TEST(a_cut_that_resets_is_over_as_soon_as_it_ends)
+TEST(a_cut_that_resets_is_over_as_soon_as_it_ends)
 {
     struct seen seen = run(LIKE("plain"), CUT("'for': '4s', 'reset': true"));
     assert_near(seen.silence_ms, 4050);
     ck_assert_uint_eq(seen.disconnect.detail, DISCONNECT_RESET);
 }
-END_TEST
 
 static const struct {
     const char *network;
@@ -144,7 +139,7 @@ static const struct {
     {"'transport': 'tcp', 'connections': {'read_timeout': '3s'}", 3000, 1},
 };
 
-START_TEST(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost)
+TEST_EACH(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0, countof(timeouts))
 {
     struct seen seen = run(timeouts[_i].network, CUT("'for': '15s'"));
     assert_near(seen.disconnect.at_ns / NS_PER_MS, 2000 + timeouts[_i].after_ms);
@@ -153,23 +148,20 @@ START_TEST(the_dialer_closes_a_stalled_connection_and_its_queue_is_lost)
     ck_assert_uint_gt(seen.lost, 15);
     ck_assert_uint_lt(seen.silence_ms, 17500);
 }
-END_TEST
 
-START_TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
+TEST(etcd_without_its_read_timeout_waits_for_the_next_retransmission)
 {
     ck_assert_uint_lt(run(LIKE("etcd"), CUT("'for': '14s'")).silence_ms, 18200);
     assert_near(run(LIKE("etcd-no-timeout"), CUT("'for': '14s'")).silence_ms, 26460);
 }
-END_TEST
 
-START_TEST(keepalives_hold_the_idle_streams_of_etcd_open)
+TEST(keepalives_hold_the_idle_streams_of_etcd_open)
 {
     struct seen seen = run(LIKE("etcd"), "{'at': '2s', 'do': 'delay', 'add': '1ms'}");
     ck_assert_uint_eq(seen.disconnect.at_ns, 0);
 }
-END_TEST
 
-START_TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent)
+TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent)
 {
     struct seen killed =
         run(LIKE("plain"), "{'at': '2s', 'do': 'crash', 'node': 'n2', 'for': '4s'}");
@@ -181,29 +173,26 @@ START_TEST(a_killed_process_resets_its_connections_and_a_machine_without_power_i
     assert_near(dark.disconnect.at_ns / NS_PER_MS, 8490);
     ck_assert_uint_eq(dark.disconnect.detail, DISCONNECT_RESET);
 }
-END_TEST
 
-START_TEST(a_message_to_an_earlier_process_does_not_reach_the_next)
+TEST(a_message_to_an_earlier_process_does_not_reach_the_next)
 {
     struct seen seen =
         run(LIKE("etcd") ", 'latency': '200ms'", "{'at': '3s', 'do': 'restart', 'node': 'n2'}");
     ck_assert_uint_ge(seen.lost, 4); /* two under way, two before the reset arrives */
 }
-END_TEST
 
 #define NO_DIAL "{'at': '2s', 'do': 'block-dial', 'from': 'n1', 'to': 'n2', 'by': 'certificate'}"
 #define RESET ", {'at': '10s', 'do': 'reset-connection', 'from': 'n1', 'to': 'n2', 'both': true}"
 
-START_TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
+TEST(a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset)
 {
     ck_assert_uint_le(run(LIKE("plain"), NO_DIAL).silence_ms, 101);
     struct seen seen = run(LIKE("plain"), NO_DIAL RESET);
     assert_near(seen.silence_ms, 20000);
     ck_assert_uint_eq(seen.last_disconnect.detail, DISCONNECT_CERTIFICATE);
 }
-END_TEST
 
-START_TEST(etcd_needs_only_one_of_two_members_to_dial)
+TEST(etcd_needs_only_one_of_two_members_to_dial)
 {
     struct seen seen =
         run_with(LIKE("etcd"), NO_DIAL RESET ", {'at': '2s', 'do': 'crash', 'node': 'n3'}",
@@ -211,97 +200,57 @@ START_TEST(etcd_needs_only_one_of_two_members_to_dial)
     ck_assert_uint_lt(seen.silence_ms, 250);
     ck_assert_uint_eq(seen.failed_ms, 0);
 }
-END_TEST
 
-START_TEST(a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself)
+TEST(a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself)
 {
     const char *moves = "{'at': '2s', 'do': 'new-address', 'node': 'n2', 'for': '3s'}";
     assert_near(run(LIKE("plain"), moves).silence_ms, 3100);
     ck_assert_uint_lt(run(LIKE("etcd"), moves).silence_ms, 250);
 }
-END_TEST
 
-START_TEST(a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it)
+TEST_EACH(a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it, 0, 2)
 {
     const char *networks[] = {"'bandwidth': '1Mbit/s'", LIKE("plain") ", 'bandwidth': '1Mbit/s'"};
     struct seen seen = run(networks[_i], LARGE_COMMAND);
     assert_near(seen.silence_ms, _i ? 8000 * 1500 / 1448 : 8000);
     ck_assert_uint_eq(seen.stall.detail, _i ? STALL_BANDWIDTH : STALL_NONE);
 }
-END_TEST
 
-START_TEST(the_followers_share_the_bandwidth_of_their_leader)
+TEST(the_followers_share_the_bandwidth_of_their_leader)
 {
     struct seen seen =
         run(LIKE("plain") ", 'interfaces': [{'node': 'n1', 'bandwidth': '1MB/s'}]", LARGE_COMMAND);
     ck_assert_uint_gt(seen.appended_ms, 3900);
     ck_assert_uint_lt(seen.appended_ms, 4100);
 }
-END_TEST
 
-START_TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
+TEST(a_transfer_fills_the_link_although_a_small_buffer_drops_packets)
 {
     struct seen seen = run(LIKE("plain") ", 'bandwidth': '1MB/s', 'buffer': '30kB'", LARGE_COMMAND);
     assert_near(seen.appended_ms, 3100);
 }
-END_TEST
 
 #define CLIENT "{'propose': {'every': '100ms', 'from': '1500ms'}, 'timeout': '3s', 'at': 'n3'}"
 
-START_TEST(the_commands_of_a_client_are_retransmitted)
+TEST(the_commands_of_a_client_are_retransmitted)
 {
     const char *cut = "{'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '1s'}";
     ck_assert_uint_eq(run_with(LIKE("plain"), cut, CLIENT).failed_ms, 0);
     assert_near(run_with("", cut, CLIENT).failed_ms, 5000);
 }
-END_TEST
 
-START_TEST(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout)
+TEST_EACH(a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout, 0, 3)
 {
     const char *faults[] = {"{'at': '2s', 'do': 'crash', 'node': 'n1'}",
                             "{'at': '2s', 'do': 'isolate', 'node': 'n1', 'reset': true}",
                             "{'at': '2s', 'do': 'crash', 'node': 'n1', 'power': true}"};
     assert_near(run_with(LIKE("plain"), faults[_i], CLIENT).failed_ms, _i < 2 ? 2000 : 5000);
 }
-END_TEST
 
-START_TEST(a_dial_timeout_below_the_round_trip_lets_nobody_connect)
+TEST(a_dial_timeout_below_the_round_trip_lets_nobody_connect)
 {
     struct seen seen =
         run("'transport': 'tcp', 'latency': '30ms', 'connections': {'dial_timeout': '50ms'}",
             "{'at': '2s', 'do': 'campaign', 'node': 'n1'}");
     ck_assert_uint_eq(seen.silence_ms, 28000);
-}
-END_TEST
-
-Suite *suite_transport(void)
-{
-    Suite *suite = suite_create("transport");
-    TCase *each = tcase_create("transport");
-    tcase_add_test(each, lost_repeated_and_reordered_packets_leave_messages_whole_and_in_order);
-    tcase_add_loop_test(each, a_rare_loss_delays_as_many_messages_on_a_calm_route, 0, 2);
-    tcase_add_test(each, a_cut_delays_messages_until_the_next_retransmission);
-    tcase_add_test(each, a_cut_of_the_way_back_stops_messages_too);
-    tcase_add_test(each, a_cut_that_resets_is_over_as_soon_as_it_ends);
-    tcase_add_loop_test(each, the_dialer_closes_a_stalled_connection_and_its_queue_is_lost, 0,
-                        countof(timeouts));
-    tcase_add_test(each, etcd_without_its_read_timeout_waits_for_the_next_retransmission);
-    tcase_add_test(each, keepalives_hold_the_idle_streams_of_etcd_open);
-    tcase_add_test(each,
-                   a_killed_process_resets_its_connections_and_a_machine_without_power_is_silent);
-    tcase_add_test(each, a_message_to_an_earlier_process_does_not_reach_the_next);
-    tcase_add_test(each, a_node_that_cannot_dial_keeps_its_connection_until_that_is_reset);
-    tcase_add_test(each, etcd_needs_only_one_of_two_members_to_dial);
-    tcase_add_test(each, a_node_with_a_new_address_is_reached_only_over_what_it_dials_itself);
-    tcase_add_loop_test(
-        each, a_large_command_takes_its_size_over_the_bandwidth_and_heartbeats_wait_behind_it, 0,
-        2);
-    tcase_add_test(each, the_followers_share_the_bandwidth_of_their_leader);
-    tcase_add_test(each, a_transfer_fills_the_link_although_a_small_buffer_drops_packets);
-    tcase_add_test(each, the_commands_of_a_client_are_retransmitted);
-    tcase_add_loop_test(
-        each, a_client_learns_of_a_reset_at_once_and_of_a_power_failure_by_its_timeout, 0, 3);
-    tcase_add_test(each, a_dial_timeout_below_the_round_trip_lets_nobody_connect);
-    suite_add_tcase(suite, each);
-    return suite;
 }

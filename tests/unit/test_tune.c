@@ -99,7 +99,7 @@ static const struct {
       {400, 600, 7, 0, false, FLAW_UNPLANNED, false}}},
 };
 
-START_TEST(the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands)
+TEST(the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands)
 {
     for (size_t row = 0; row < countof(choices); row++) {
         struct candidate candidates[4];
@@ -115,12 +115,11 @@ START_TEST(the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands)
         }
     }
 }
-END_TEST
 
 /* ---- the calculation ---- */
 
 /* 150-300 ms, a heartbeat of 75 ms and a loss of 0.1: a follower gives up every 15.1 s. */
-START_TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
+TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
 {
     const struct raft_options timers = {.election_base = 150 * NS_PER_MS,
                                         .election_min = 150 * NS_PER_MS,
@@ -130,7 +129,6 @@ START_TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
                                         .longest_ns = INFINITY};
     ck_assert_double_eq_tol(86400 / timeouts_a_day(&path, &timers), 15.1, 0.1);
 }
-END_TEST
 
 /* ---- options ---- */
 
@@ -166,7 +164,7 @@ static void check_candidate(const struct scenario *plan, const struct candidate 
     scenario_close(&changed);
 }
 
-START_TEST(timers_of_every_preset_are_written_as_options_that_give_them)
+TEST(timers_of_every_preset_are_written_as_options_that_give_them)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         struct scenario plan;
@@ -182,9 +180,8 @@ START_TEST(timers_of_every_preset_are_written_as_options_that_give_them)
         scenario_close(&plan);
     }
 }
-END_TEST
 
-START_TEST(a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender)
+TEST(a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender)
 {
     struct scenario plan, changed;
     struct error error;
@@ -198,17 +195,4 @@ START_TEST(a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender)
     ck_assert_ptr_null(strstr(changed.text, "until"));
     scenario_close(&plan);
     scenario_close(&changed);
-}
-END_TEST
-
-Suite *suite_tune(void)
-{
-    Suite *suite = suite_create("tune");
-    TCase *claims = tcase_create("claims");
-    tcase_add_test(claims, the_choice_is_the_longest_of_the_fast_ones_that_meet_the_demands);
-    tcase_add_test(claims, lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says);
-    tcase_add_test(claims, timers_of_every_preset_are_written_as_options_that_give_them);
-    tcase_add_test(claims, a_link_from_a_node_that_is_called_like_a_time_keeps_its_sender);
-    suite_add_tcase(suite, claims);
-    return suite;
 }

@@ -5,7 +5,7 @@
 /* What did not happen is missed, whatever is expected of it. */
 static const char *const bounds[] = {"<= 1h", "< 1h", ">= 0", "> 0ms", "== 0", "!= 0"};
 
-START_TEST(an_expectation_on_nothing_is_missed)
+TEST_EACH(an_expectation_on_nothing_is_missed, 0, countof(bounds))
 {
     struct stage stage;
     struct text more = {0};
@@ -20,7 +20,6 @@ START_TEST(an_expectation_on_nothing_is_missed)
     text_close(&more);
     stage_close(&stage);
 }
-END_TEST
 
 /* n1 leads; the graver verdict counts, but what was not put to the test was not missed. */
 static const struct {
@@ -40,7 +39,7 @@ static const struct {
      "{'at': '500ms', 'do': 'crash', 'node': 'leader', 'optional': true}", VERDICT_PASS, 0},
 };
 
-START_TEST(a_run_has_the_gravest_verdict_that_applies)
+TEST_EACH(a_run_has_the_gravest_verdict_that_applies, 0, countof(verdicts))
 {
     struct stage stage;
     stage_open_led(&stage, verdicts[_i].more, verdicts[_i].timeline);
@@ -48,16 +47,4 @@ START_TEST(a_run_has_the_gravest_verdict_that_applies)
     ck_assert_str_eq(verdict_name(stage.run->verdict), verdict_name(verdicts[_i].verdict));
     ck_assert_int_eq(verdict_status(stage.run->verdict), verdicts[_i].status);
     stage_close(&stage);
-}
-END_TEST
-
-Suite *suite_verdict(void)
-{
-    TCase *verdict = tcase_create("verdict");
-    tcase_add_loop_test(verdict, an_expectation_on_nothing_is_missed, 0, (int)countof(bounds));
-    tcase_add_loop_test(verdict, a_run_has_the_gravest_verdict_that_applies, 0,
-                        (int)countof(verdicts));
-    Suite *suite = suite_create("verdict");
-    suite_add_tcase(suite, verdict);
-    return suite;
 }

@@ -47,7 +47,7 @@ static size_t sound_within(const struct example *example, size_t size)
     return size < example->ends[0] ? 0 : example->ends[records_within(example, size)];
 }
 
-START_TEST(records_add_up_to_the_last_state)
+TEST(records_add_up_to_the_last_state)
 {
     struct example whole = example();
     struct wal wal;
@@ -62,10 +62,9 @@ START_TEST(records_add_up_to_the_last_state)
     ck_assert_uint_eq(durable->vote, 3);
     free(whole.file.data);
 }
-END_TEST
 
 /* The second time, zeros follow the cut. */
-START_TEST(a_file_cut_anywhere_keeps_its_whole_records)
+TEST_EACH(a_file_cut_anywhere_keeps_its_whole_records, 0, 2)
 {
     struct example whole = example();
     size_t zeros = _i ? 512 : 0;
@@ -82,10 +81,9 @@ START_TEST(a_file_cut_anywhere_keeps_its_whole_records)
     }
     free(whole.file.data);
 }
-END_TEST
 
 /* But for the last byte becoming 0, which looks exactly like a write that was cut there. */
-START_TEST(any_change_of_any_byte_is_damage_at_its_record)
+TEST(any_change_of_any_byte_is_damage_at_its_record)
 {
     struct example whole = example();
     uint8_t *bytes = whole.file.data;
@@ -102,9 +100,8 @@ START_TEST(any_change_of_any_byte_is_damage_at_its_record)
         }
     free(bytes);
 }
-END_TEST
 
-START_TEST(zeros_before_a_good_record_are_damage)
+TEST(zeros_before_a_good_record_are_damage)
 {
     struct example whole = example();
     struct wal wal;
@@ -114,9 +111,8 @@ START_TEST(zeros_before_a_good_record_are_damage)
     free(wal.entries);
     free(whole.file.data);
 }
-END_TEST
 
-START_TEST(entries_that_leave_a_gap_are_damage)
+TEST(entries_that_leave_a_gap_are_damage)
 {
     struct example whole = example();
     struct wal wal;
@@ -126,18 +122,4 @@ START_TEST(entries_that_leave_a_gap_are_damage)
     ck_assert_uint_eq(wal.sound, whole.ends[countof(writes)]);
     free(wal.entries);
     free(whole.file.data);
-}
-END_TEST
-
-Suite *suite_wal(void)
-{
-    Suite *suite = suite_create("wal");
-    TCase *each = tcase_create("records");
-    tcase_add_test(each, records_add_up_to_the_last_state);
-    tcase_add_loop_test(each, a_file_cut_anywhere_keeps_its_whole_records, 0, 2);
-    tcase_add_test(each, any_change_of_any_byte_is_damage_at_its_record);
-    tcase_add_test(each, zeros_before_a_good_record_are_damage);
-    tcase_add_test(each, entries_that_leave_a_gap_are_damage);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -64,7 +64,7 @@ static uint64_t run(struct book *book, uint32_t count)
                                          .tick = book->enough ? tick : NULL});
 }
 
-START_TEST(every_job_is_done_once_however_many_workers_there_are)
+TEST(every_job_is_done_once_however_many_workers_there_are)
 {
     for (uint32_t count = 0; count <= 7; count++) {
         struct book book = {.deadly = JOBS};
@@ -73,9 +73,8 @@ START_TEST(every_job_is_done_once_however_many_workers_there_are)
             ck_assert_uint_eq(book.taken[job], 1);
     }
 }
-END_TEST
 
-START_TEST(a_worker_that_dies_costs_only_the_job_that_it_died_at)
+TEST(a_worker_that_dies_costs_only_the_job_that_it_died_at)
 {
     for (uint64_t deadly = 0; deadly < JOBS; deadly += 83) {
         struct book book = {.deadly = deadly};
@@ -87,7 +86,6 @@ START_TEST(a_worker_that_dies_costs_only_the_job_that_it_died_at)
         ck_assert_str_eq(book.why, "signal 9");
     }
 }
-END_TEST
 
 /* Jobs that take time, so that the first tick comes before the last job. */
 static void dawdle(void *context, void *state, uint64_t job, struct bytes *result)
@@ -96,7 +94,7 @@ static void dawdle(void *context, void *state, uint64_t job, struct bytes *resul
     square(context, state, job, result);
 }
 
-START_TEST(who_has_enough_gets_the_first_jobs_without_gaps)
+TEST(who_has_enough_gets_the_first_jobs_without_gaps)
 {
     struct book book = {.deadly = JOBS, .enough = 1};
     uint64_t done = workers_run(&(struct workers){.count = 2,
@@ -111,7 +109,6 @@ START_TEST(who_has_enough_gets_the_first_jobs_without_gaps)
     for (uint64_t job = 0; job < JOBS; job++)
         ck_assert_uint_eq(book.taken[job], job < done);
 }
-END_TEST
 
 /* The first job's worker dies, the second is under way when there is enough. */
 static void die_or_wait(void *context, void *state, uint64_t job, struct bytes *result)
@@ -132,7 +129,7 @@ static enum workers_stop stop_after_the_death(void *context)
     return WORKERS_ENOUGH;
 }
 
-START_TEST(who_has_enough_does_not_wait_for_the_dead)
+TEST(who_has_enough_does_not_wait_for_the_dead)
 {
     struct book book = {.deadly = 0};
     ck_assert_int_eq(pipe(book.release), 0);
@@ -147,17 +144,4 @@ START_TEST(who_has_enough_does_not_wait_for_the_dead)
     ck_assert_uint_le(book.idle_ticks, 1);
     close(book.release[0]);
     close(book.release[1]);
-}
-END_TEST
-
-Suite *suite_workers(void)
-{
-    Suite *suite = suite_create("workers");
-    TCase *each = tcase_create("jobs");
-    tcase_add_test(each, every_job_is_done_once_however_many_workers_there_are);
-    tcase_add_test(each, a_worker_that_dies_costs_only_the_job_that_it_died_at);
-    tcase_add_test(each, who_has_enough_gets_the_first_jobs_without_gaps);
-    tcase_add_test(each, who_has_enough_does_not_wait_for_the_dead);
-    suite_add_tcase(suite, each);
-    return suite;
 }

@@ -40,7 +40,7 @@ static void expect_story(struct rig *rig, const char *story)
     ck_assert_str_eq(text_of(&rig->story), story);
 }
 
-START_TEST(a_message_waits_for_its_write)
+TEST(a_message_waits_for_its_write)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", TELL);
@@ -50,9 +50,8 @@ START_TEST(a_message_waits_for_its_write)
     ck_assert_uint_eq(probe->heard[RAFT_PERSISTED], 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_message_that_need_not_wait_leaves_before_the_write_is_durable)
+TEST(a_message_that_need_not_wait_leaves_before_the_write_is_durable)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", TELL);
@@ -61,9 +60,8 @@ START_TEST(a_message_that_need_not_wait_leaves_before_the_write_is_durable)
     expect_story(&rig, "1 sent n1\n2 delivered n2\n11 durable n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_disk_that_takes_no_time_is_durable_before_anything_leaves)
+TEST(a_disk_that_takes_no_time_is_durable_before_anything_leaves)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '0s'}", TELL);
@@ -73,9 +71,8 @@ START_TEST(a_disk_that_takes_no_time_is_durable_before_anything_leaves)
     ck_assert_uint_eq(rig.world->nodes[1].state.disk.durable.count, 2);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_crash_loses_the_write_and_what_waited_for_it)
+TEST(a_crash_loses_the_write_and_what_waited_for_it)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", TELL);
@@ -89,9 +86,8 @@ START_TEST(a_crash_loses_the_write_and_what_waited_for_it)
     ck_assert_uint_eq(probe->heard[RAFT_PERSISTED], 0);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(what_is_durable_survives_a_crash)
+TEST(what_is_durable_survives_a_crash)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", 0);
@@ -104,9 +100,8 @@ START_TEST(what_is_durable_survives_a_crash)
     ck_assert_uint_eq(probe->durable.vote, 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(writes_issued_during_a_sync_share_the_next_one)
+TEST(writes_issued_during_a_sync_share_the_next_one)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", KINDS(RECORD_DURABLE));
@@ -118,9 +113,8 @@ START_TEST(writes_issued_during_a_sync_share_the_next_one)
     expect_story(&rig, "11 durable n1\n21 durable n1\n21 durable n1\n21 durable n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_lying_disk_forgets_at_a_crash_what_it_called_durable)
+TEST(a_lying_disk_forgets_at_a_crash_what_it_called_durable)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", TELL);
@@ -133,9 +127,8 @@ START_TEST(a_lying_disk_forgets_at_a_crash_what_it_called_durable)
     ck_assert_uint_eq(probe->durable.count, 0);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_lie_that_ends_in_time_has_done_no_harm)
+TEST(a_lie_that_ends_in_time_has_done_no_harm)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", 0);
@@ -150,10 +143,9 @@ START_TEST(a_lie_that_ends_in_time_has_done_no_harm)
     ck_assert_uint_eq(probe->durable.count, 2);
     rig_close(&rig);
 }
-END_TEST
 
 /* A torn write keeps its vote and a part of its entries, never all. */
-START_TEST(a_torn_write_keeps_part_of_its_entries)
+TEST(a_torn_write_keeps_part_of_its_entries)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'disk': {'fsync': '10ms'}", 0);
@@ -165,9 +157,8 @@ START_TEST(a_torn_write_keeps_part_of_its_entries)
     ck_assert_uint_eq(probe->durable.vote, 1);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_stalled_disk_finishes_when_the_stall_ends)
+TEST(a_stalled_disk_finishes_when_the_stall_ends)
 {
     struct rig rig;
     struct probe *probe = begin(&rig,
@@ -179,9 +170,8 @@ START_TEST(a_stalled_disk_finishes_when_the_stall_ends)
     expect_story(&rig, "102 durable n1\n102 sent n1\n103 delivered n2\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_whose_disk_is_full_stops_until_there_is_room)
+TEST(a_node_whose_disk_is_full_stops_until_there_is_room)
 {
     struct rig rig;
     struct probe *probe =
@@ -196,9 +186,8 @@ START_TEST(a_node_whose_disk_is_full_stops_until_there_is_room)
     expect_story(&rig, "2 crashed n1\n51 started n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_node_held_by_its_disk_receives_when_the_write_is_durable)
+TEST(a_node_held_by_its_disk_receives_when_the_write_is_durable)
 {
     struct rig rig;
     struct probe *probe =
@@ -211,9 +200,8 @@ START_TEST(a_node_held_by_its_disk_receives_when_the_write_is_durable)
     expect_story(&rig, "11 delivered n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_timer_moved_later_or_earlier_fires_once_when_it_is_due)
+TEST(a_timer_moved_later_or_earlier_fires_once_when_it_is_due)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'seed': 1", 0);
@@ -228,9 +216,8 @@ START_TEST(a_timer_moved_later_or_earlier_fires_once_when_it_is_due)
     ck_assert_uint_eq(probe->last_ns, own + 700 * NS_PER_MS);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(what_reaches_a_paused_node_waits_for_it)
+TEST(what_reaches_a_paused_node_waits_for_it)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'seed': 1", TELL);
@@ -243,10 +230,9 @@ START_TEST(what_reaches_a_paused_node_waits_for_it)
     expect_story(&rig, "1 sent n1\n20 delivered n2\n");
     rig_close(&rig);
 }
-END_TEST
 
 /* Each of some 600 writes holds the node again. */
-START_TEST(what_waits_for_a_node_is_not_gone_through_each_time_that_its_disk_holds_it)
+TEST(what_waits_for_a_node_is_not_gone_through_each_time_that_its_disk_holds_it)
 {
     struct rig rig;
     rig_open_led(&rig,
@@ -257,9 +243,8 @@ START_TEST(what_waits_for_a_node_is_not_gone_through_each_time_that_its_disk_hol
     ck_assert_uint_lt(rig.world->state.popped, 2 * rig.world->state.events);
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_crash_loses_what_waited_for_a_paused_node)
+TEST(a_crash_loses_what_waited_for_a_paused_node)
 {
     struct rig rig;
     struct probe *probe = begin(&rig, THREE "'seed': 1", TELL);
@@ -274,9 +259,8 @@ START_TEST(a_crash_loses_what_waited_for_a_paused_node)
     expect_story(&rig, "1 sent n1\n20 lost n1\n");
     rig_close(&rig);
 }
-END_TEST
 
-START_TEST(a_backend_is_opened_with_its_context_and_told_of_a_crash)
+TEST(a_backend_is_opened_with_its_context_and_told_of_a_crash)
 {
     struct rig rig;
     struct probe *probe =
@@ -287,31 +271,4 @@ START_TEST(a_backend_is_opened_with_its_context_and_told_of_a_crash)
     ck_assert_uint_eq(probe->crashes, 1);
     ck_assert_uint_eq(probe_of(rig.world, 2)->crashes, 0);
     rig_close(&rig);
-}
-END_TEST
-
-Suite *suite_world(void)
-{
-    Suite *suite = suite_create("world");
-    TCase *tests = tcase_create("world");
-    tcase_add_test(tests, a_message_waits_for_its_write);
-    tcase_add_test(tests, a_message_that_need_not_wait_leaves_before_the_write_is_durable);
-    tcase_add_test(tests, a_disk_that_takes_no_time_is_durable_before_anything_leaves);
-    tcase_add_test(tests, a_crash_loses_the_write_and_what_waited_for_it);
-    tcase_add_test(tests, what_is_durable_survives_a_crash);
-    tcase_add_test(tests, writes_issued_during_a_sync_share_the_next_one);
-    tcase_add_test(tests, a_lying_disk_forgets_at_a_crash_what_it_called_durable);
-    tcase_add_test(tests, a_lie_that_ends_in_time_has_done_no_harm);
-    tcase_add_test(tests, a_torn_write_keeps_part_of_its_entries);
-    tcase_add_test(tests, a_stalled_disk_finishes_when_the_stall_ends);
-    tcase_add_test(tests, a_node_whose_disk_is_full_stops_until_there_is_room);
-    tcase_add_test(tests, a_node_held_by_its_disk_receives_when_the_write_is_durable);
-    tcase_add_test(tests, a_timer_moved_later_or_earlier_fires_once_when_it_is_due);
-    tcase_add_test(tests, what_reaches_a_paused_node_waits_for_it);
-    tcase_add_test(tests,
-                   what_waits_for_a_node_is_not_gone_through_each_time_that_its_disk_holds_it);
-    tcase_add_test(tests, a_crash_loses_what_waited_for_a_paused_node);
-    tcase_add_test(tests, a_backend_is_opened_with_its_context_and_told_of_a_crash);
-    suite_add_tcase(suite, tests);
-    return suite;
 }
