@@ -1,20 +1,21 @@
-/* What would have helped. A setting is run on the logged faults before it
- * is recommended. */
+/* Writes advice for each cause of an outage. A setting is simulated with the logged faults before
+ * it is recommended. */
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/analysis/explain/explain.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
 
-enum { EVENTS_BUDGET = 2000000 }; /* so a long scenario gets fewer seeds */
+enum { EVENTS_BUDGET = 2000000 }; /* limits the work, so a long scenario gets fewer seeds */
 
-struct attempt {
+/* The result of simulating the logged faults before and after a change of settings. */
+struct simulation {
     uint64_t before_ns, after_ns; /* time in outages, summed over the seeds */
-    uint32_t seeds;               /* whose two runs had the same faults; 0: nothing could be run */
-    struct text setting;          /* in the words of the system */
+    uint32_t seeds;      /* seeds whose two runs had the same faults; 0 if nothing could run */
+    struct text setting; /* the change, in the real system's configuration syntax */
 };
 
-/* The longest stall that cost a leader for that reason. */
+/* Returns the longest stall among the outages with that cause. */
 static uint64_t longest_stall_ns(const struct incident *incident, enum lost_cause cause)
 {
     uint64_t most_ns = 0;
@@ -29,8 +30,8 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     return most_ns;
 }
 
-static void run_pairs(const struct scenario *logged, struct trial_variant *with, uint32_t seeds,
-                      struct attempt *attempt)
+static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
+                                 uint32_t seeds, struct simulation *simulation)
 {
     struct trials trials = {logged, .aim = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
                             .jobs = 1, .event_limit = EVENTS_BUDGET};
@@ -40,85 +41,87 @@ static void run_pairs(const struct scenario *logged, struct trial_variant *with,
         trials_run(&trials, with, i + 1);
         const struct score *before = &without.scores[i], *after = &with->scores[i];
         if (before->decided && after->decided && after->fired >= before->fired) {
-            attempt->before_ns += before->amount;
-            attempt->after_ns += after->amount;
-            attempt->seeds++;
+            simulation->before_ns += before->amount;
+            simulation->after_ns += after->amount;
+            simulation->seeds++;
         }
     }
     variant_close(&without);
 }
 
-/* Against a stall: a timeout twice as long, plus the stall. */
-static struct attempt try_change(const struct incident *incident, enum lost_cause cause,
-                                 uint32_t seeds)
+/* Simulates the setting that should prevent this cause. For a stall, that is an election timeout of
+ * about twice its current length plus the stall. */
+static struct simulation simulate_fix(const struct incident *incident, enum lost_cause cause,
+                                      uint32_t seeds)
 {
     enum { STALLED_MAX = 48 };
-    struct attempt attempt = {0};
+    struct simulation simulation = {0};
     struct scenario logged = {0}, changed = {0};
-    struct trial_variant cure = {0};
+    struct trial_variant fix = {0};
     uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
     if (stalled <= STALLED_MAX && replay_scenario(incident, &logged)) {
         if (cause == LOST_REJOIN)
-            variant_set(&cure, "cluster.raft.pre_vote=true");
+            variant_set(&fix, "cluster.raft.pre_vote=true");
         else if (cause == LOST_STARTER)
-            variant_set(&cure, "cluster.raft.skip_first_ticks=false");
+            variant_set(&fix, "cluster.raft.skip_first_ticks=false");
         else
-            scale_timeouts(&cure, &logged, stalled + 2, 1);
+            scale_timeouts(&fix, &logged, stalled + 2, 1);
     }
-    if (cure.count && variant_scenario(&cure, &logged, &changed)) {
+    if (fix.count && variant_scenario(&fix, &logged, &changed)) {
         const struct raft_options *was = &usual_node(&logged)->options,
                                   *is = &usual_node(&changed)->options;
-        system_add_settings(logged.preset, was, is, &attempt.setting);
+        system_add_settings(logged.preset, was, is, &simulation.setting);
         if (system_can_set(logged.preset, was, is))
-            run_pairs(&logged, &cure, seeds, &attempt);
+            run_before_and_after(&logged, &fix, seeds, &simulation);
     }
-    variant_close(&cure);
+    variant_close(&fix);
     scenario_close(&logged);
     scenario_close(&changed);
-    return attempt;
+    return simulation;
 }
 
-static bool helps(const struct attempt *attempt)
+static bool reduces_outage_time(const struct simulation *simulation)
 {
-    return attempt->seeds && attempt->after_ns * 10 < attempt->before_ns * 9;
+    return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
 }
 
-static void add_figures(const struct attempt *attempt, struct text *text)
+static void add_outage_comparison(const struct simulation *simulation, struct text *text)
 {
     text_add(text, "the cluster had no working leader for %s instead of %s (mean of %s).",
-             short_span(attempt->after_ns / attempt->seeds).text,
-             short_span(attempt->before_ns / attempt->seeds).text,
-             short_counted(attempt->seeds, "run").text);
+             short_span(simulation->after_ns / simulation->seeds).text,
+             short_span(simulation->before_ns / simulation->seeds).text,
+             short_counted(simulation->seeds, "run").text);
 }
 
-static void add_flag(struct attempt attempt, const char *flag, const char *effect,
-                     struct text *text)
+static void add_flag_advice(struct simulation simulation, const char *flag, const char *effect,
+                            struct text *text)
 {
-    if (helps(&attempt)) {
+    if (reduces_outage_time(&simulation)) {
         text_add(text,
                  "Start every member with %s, so that %s. In a simulation of the logged faults, ",
                  flag, effect);
-        add_figures(&attempt, text);
+        add_outage_comparison(&simulation, text);
     } else {
         text_add(
             text,
             "With %s, %s. This may help, but a simulation of the logged faults did not confirm it.",
             flag, effect);
     }
-    text_close(&attempt.setting);
+    text_close(&simulation.setting);
 }
 
-static void add_longer_timeout(struct attempt attempt, struct text *text)
+static void add_timeout_advice(struct simulation simulation, struct text *text)
 {
-    if (attempt.seeds && attempt.setting.count) {
+    if (simulation.seeds && simulation.setting.count) {
         text_add(text, " %s In a simulation with %s, ",
-                 helps(&attempt) ? "A longer timeout helps, but crashes take longer to detect."
-                                 : "A longer timeout does not help, because clients keep waiting "
-                                   "for the stalled leader.",
-                 text_of(&attempt.setting));
-        add_figures(&attempt, text);
+                 reduces_outage_time(&simulation)
+                     ? "A longer timeout helps, but crashes take longer to detect."
+                     : "A longer timeout does not help, because clients keep waiting "
+                       "for the stalled leader.",
+                 text_of(&simulation.setting));
+        add_outage_comparison(&simulation, text);
     }
-    text_close(&attempt.setting);
+    text_close(&simulation.setting);
 }
 
 static void add_advice(const struct incident *incident, enum lost_cause cause, uint32_t seeds,
@@ -129,24 +132,24 @@ static void add_advice(const struct incident *incident, enum lost_cause cause, u
     switch (cause) {
     case LOST_REJOIN:
         if (has_flags && logs->format->prevote && !logs->prevote)
-            add_flag(
-                try_change(incident, cause, seeds), logs->format->prevote,
+            add_flag_advice(
+                simulate_fix(incident, cause, seeds), logs->format->prevote,
                 "an isolated member keeps its term and does not disrupt the leader when it rejoins",
                 text);
         break;
     case LOST_STARTER:
         if (has_flags && logs->format->full_timeout)
-            add_flag(try_change(incident, cause, seeds), logs->format->full_timeout,
-                     "a member waits a full election timeout after startup before it campaigns",
-                     text);
+            add_flag_advice(
+                simulate_fix(incident, cause, seeds), logs->format->full_timeout,
+                "a member waits a full election timeout after startup before it campaigns", text);
         break;
     case LOST_DISK:
         text_add(text, "Put the Raft log on a faster, dedicated disk.");
-        add_longer_timeout(try_change(incident, cause, seeds), text);
+        add_timeout_advice(simulate_fix(incident, cause, seeds), text);
         break;
     case LOST_PAUSE:
         text_add(text, "Check for CPU starvation, memory pressure or a paused virtual machine.");
-        add_longer_timeout(try_change(incident, cause, seeds), text);
+        add_timeout_advice(simulate_fix(incident, cause, seeds), text);
         break;
     case LOST_REMOVAL:
         text_add(text, "Transfer leadership to another member before you remove the leader.");

@@ -1,4 +1,4 @@
-/* Kafka's brokers and partitions as sentences, as sections of the page, and as JSON. */
+/* Formats Kafka's brokers and partitions as sentences, as sections of the page, and as JSON. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -31,7 +31,7 @@ static struct short_text time_of(const struct logs *logs, const struct fact *fac
     return time_text(logs, instant_of(fact));
 }
 
-static size_t existing(const struct logged_brokers *brokers)
+static size_t count_existing_partitions(const struct logged_brokers *brokers)
 {
     return brokers->partition_count - brokers->healths[HEALTH_COUNT];
 }
@@ -49,18 +49,19 @@ static void begin_sentence(struct text *text)
 
 /* ---- what is missing ---- */
 
-static bool has_open_cause(const struct handover *handover)
+static bool has_unknown_cause(const struct handover *handover)
 {
     return handover->broker != KAFKA_NOBODY && !causes[handover->cause].name;
 }
 
-/* Does any broker's log tell of partitions? A controller's does only at level DEBUG. */
+/* Returns true if the logs show partition leaders. Brokers log them, but a controller does so only
+ * at level DEBUG. */
 static bool shows_leaders(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; i < brokers->handover_count; i++)
         if (brokers->handovers[i].led)
             return true;
-    return existing(brokers) >
+    return count_existing_partitions(brokers) >
            brokers->healths[HEALTH_UNKNOWN] + brokers->healths[HEALTH_LEADERLESS];
 }
 
@@ -75,17 +76,17 @@ bool brokers_have_trouble(const struct logged_brokers *brokers)
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
         if (brokers->handovers[i].cause != HANDOVER_MOVE)
             return true;
-    return brokers &&
-           existing(brokers) > brokers->healths[HEALTH_WELL] + brokers->healths[HEALTH_UNKNOWN];
+    return brokers && count_existing_partitions(brokers) >
+                          brokers->healths[HEALTH_HEALTHY] + brokers->healths[HEALTH_UNKNOWN];
 }
 
-bool brokers_are_open(const struct logged_brokers *brokers)
+bool brokers_need_more_logs(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
-        if (has_open_cause(&brokers->handovers[i]))
+        if (has_unknown_cause(&brokers->handovers[i]))
             return true;
     return brokers && brokers_have_trouble(brokers) &&
-           (!existing(brokers) || brokers->healths[HEALTH_UNKNOWN]);
+           (!count_existing_partitions(brokers) || brokers->healths[HEALTH_UNKNOWN]);
 }
 
 /* ---- handovers ---- */
@@ -98,32 +99,32 @@ static void add_partitions(const struct handover *handover, struct text *text)
         text_add(text, "%s partitions", short_count(handover->led).text);
 }
 
-static void add_takers(const struct handover *handover, struct text *text)
+static void add_new_leaders(const struct handover *handover, struct text *text)
 {
-    size_t shown = min_u64(handover->taker_count, NAMES_SHOWN), rest = handover->led;
-    size_t count = shown + (shown < handover->taker_count);
+    size_t shown = min_u64(handover->successor_count, NAMES_SHOWN), rest = handover->led;
+    size_t count = shown + (shown < handover->successor_count);
     add_partitions(handover, text);
-    if (handover->taker_count == 1 && handover->takers[0].broker == KAFKA_NOBODY) {
+    if (handover->successor_count == 1 && handover->successors[0].broker == KAFKA_NOBODY) {
         text_add(text, " %s left without a leader", handover->led == 1 ? "was" : "were");
         return;
     }
     text_add(text, " moved to ");
     for (size_t i = 0; i < shown; i++) {
-        const struct taker *taker = &handover->takers[i];
+        const struct successor *successor = &handover->successors[i];
         text_add(text, "%s", separator(i, count));
-        if (taker->broker == KAFKA_NOBODY)
+        if (successor->broker == KAFKA_NOBODY)
             text_add(text, "no broker");
         else
-            text_add(text, "broker %" PRId32, taker->broker);
+            text_add(text, "broker %" PRId32, successor->broker);
         if (count > 1)
-            text_add(text, i ? " (%s)" : " (%s of them)", short_count(taker->count).text);
-        rest -= taker->count;
+            text_add(text, i ? " (%s)" : " (%s of them)", short_count(successor->count).text);
+        rest -= successor->count;
     }
     if (rest)
         text_add(text, " and others (%s)", short_count(rest).text);
 }
 
-/* `dated`: the text says when it happened. */
+/* Appends a description of the handover, with its time if `dated` is true. */
 static void handover_text(const struct logs *logs, const struct handover *handover, bool dated,
                           struct text *text)
 {
@@ -131,7 +132,7 @@ static void handover_text(const struct logs *logs, const struct handover *handov
     bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;
     if (handover->broker == KAFKA_NOBODY) {
         text_add(text, "After a period without a leader, ");
-        add_takers(handover, text);
+        add_new_leaders(handover, text);
         text_add(text, ".");
     } else {
         text_add(text, "Broker %" PRId32 " %s", handover->broker,
@@ -148,7 +149,7 @@ static void handover_text(const struct logs *logs, const struct handover *handov
         text_add(text, handover->led ? ". " : ".");
     }
     if (handover->led && handover->broker != KAFKA_NOBODY) {
-        add_takers(handover, text);
+        add_new_leaders(handover, text);
         text_add(text, ".");
     } else if (handover->changed > 0) {
         text_add(text, " The leader or ISR of %s partition%s changed.",
@@ -167,13 +168,13 @@ static void handover_text(const struct logs *logs, const struct handover *handov
         text_add(text, " Broker %" PRId32 " is still fenced at the end.", handover->broker);
 }
 
-/* Which log would show the cause. */
-static void handover_fetch_text(const struct logged_brokers *brokers,
-                                const struct handover *handover, struct text *text)
+/* If the handover's cause is unknown, appends which log would show it. */
+static void handover_logs_to_collect_text(const struct logged_brokers *brokers,
+                                          const struct handover *handover, struct text *text)
 {
     const struct incident *incident = brokers->incident;
     uint64_t at_ns = handover->at->low_ns, active = active_controller(incident, at_ns);
-    if (!has_open_cause(handover))
+    if (!has_unknown_cause(handover))
         return;
     if (!handover->timed_out) {
         text_add(text, "Collect controller.log from the active controller");
@@ -197,9 +198,9 @@ static void handover_fetch_text(const struct logged_brokers *brokers,
 
 /* ---- the answer ---- */
 
-static const struct logged_partition *next_with(const struct logged_brokers *brokers,
-                                                enum logged_health health,
-                                                const struct logged_partition *after)
+static const struct logged_partition *
+next_partition_with_health(const struct logged_brokers *brokers, enum logged_health health,
+                           const struct logged_partition *after)
 {
     size_t i = after ? (size_t)(after - brokers->partitions) + 1 : 0;
     while (i < brokers->partition_count && brokers->partitions[i].health != health)
@@ -207,18 +208,19 @@ static const struct logged_partition *next_with(const struct logged_brokers *bro
     return i < brokers->partition_count ? &brokers->partitions[i] : NULL;
 }
 
-/* "orders-0 has", "7 of 50 partitions have" */
+/* Appends the start of a sentence about the partitions in that state, such as "7 of 50 partitions
+ * have". */
 static void add_subject(const struct logged_brokers *brokers, enum logged_health health,
                         struct text *text)
 {
     if (brokers->healths[health] == 1)
-        text_add(text, "partition %s has", next_with(brokers, health, NULL)->name);
+        text_add(text, "partition %s has", next_partition_with_health(brokers, health, NULL)->name);
     else
         text_add(text, "%s of %s partitions have", short_count(brokers->healths[health]).text,
-                 short_count(existing(brokers)).text);
+                 short_count(count_existing_partitions(brokers)).text);
 }
 
-static void state_text(const struct logged_brokers *brokers, struct text *text)
+static void partition_health_text(const struct logged_brokers *brokers, struct text *text)
 {
     static const char *const lacks[] = {
         [HEALTH_LEADERLESS] = "no leader",
@@ -227,9 +229,9 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
         [HEALTH_UNKNOWN] = "a leader or ISR that these logs do not show",
     };
     size_t count = 0, position = 0;
-    for (enum logged_health health = 0; health < HEALTH_WELL; health++)
+    for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++)
         count += brokers->healths[health] > 0;
-    bool none_known = existing(brokers) == brokers->healths[HEALTH_UNKNOWN];
+    bool none_known = count_existing_partitions(brokers) == brokers->healths[HEALTH_UNKNOWN];
     if ((count == 0 || none_known) && lacks_controller(brokers)) {
         text_add(text, "Some partitions may be offline, because they cannot fail over without an "
                        "active controller.");
@@ -247,14 +249,14 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
         return;
     }
     text_add(text, "At the end, ");
-    if (count == 0 && existing(brokers) == 1)
+    if (count == 0 && count_existing_partitions(brokers) == 1)
         text_add(text,
                  "%s, the only partition in these logs, has a leader and all replicas in sync",
-                 next_with(brokers, HEALTH_WELL, NULL)->name);
+                 next_partition_with_health(brokers, HEALTH_HEALTHY, NULL)->name);
     else if (count == 0)
         text_add(text, "all %s partitions in these logs have a leader and all replicas in sync",
-                 short_count(existing(brokers)).text);
-    for (enum logged_health health = 0; health < HEALTH_WELL; health++) {
+                 short_count(count_existing_partitions(brokers)).text);
+    for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++) {
         if (!brokers->healths[health])
             continue;
         text_add(text, "%s", separator(position++, count));
@@ -267,7 +269,7 @@ static void state_text(const struct logged_brokers *brokers, struct text *text)
                          "controller.log from the active controller.");
 }
 
-static bool is_out(const struct handover *handover)
+static bool is_still_fenced(const struct handover *handover)
 {
     return handover->fenced && !handover->back;
 }
@@ -277,7 +279,7 @@ static void add_fenced(const struct logged_brokers *brokers, size_t count, struc
     size_t position = 0, shown = min_u64(count, NAMES_SHOWN);
     text_add(text, count == 1 ? " Broker " : " Brokers ");
     for (size_t i = 0; i < brokers->handover_count && position < shown; i++)
-        if (is_out(&brokers->handovers[i]))
+        if (is_still_fenced(&brokers->handovers[i]))
             text_add(text, "%s%" PRId32, separator(position++, shown + (shown < count)),
                      brokers->handovers[i].broker);
     if (shown < count)
@@ -292,7 +294,7 @@ static void history_text(const struct logged_brokers *brokers, struct text *text
     for (size_t i = 0; i < brokers->handover_count; i++) {
         const struct handover *handover = &brokers->handovers[i];
         fenced += handover->fenced;
-        out += is_out(handover);
+        out += is_still_fenced(handover);
         moves += handover->led && handover->broker >= 0 && handover->cause != HANDOVER_MOVE;
         if (handover->fenced ||
             (!fenced && handover->cause != HANDOVER_MOVE && handover->broker >= 0))
@@ -300,7 +302,7 @@ static void history_text(const struct logged_brokers *brokers, struct text *text
     }
     if (!last)
         return;
-    if (out > (size_t)is_out(last))
+    if (out > (size_t)is_still_fenced(last))
         add_fenced(brokers, out, text);
     if (fenced > 1)
         text_add(text, " Brokers were fenced %s", short_times(fenced).text);
@@ -323,7 +325,7 @@ void brokers_answer(const struct logged_brokers *brokers, struct text *text)
     if (!brokers)
         return;
     begin_sentence(text);
-    state_text(brokers, text);
+    partition_health_text(brokers, text);
     history_text(brokers, text);
 }
 
@@ -368,7 +370,7 @@ static void print_advice(struct doc *doc, const struct logged_brokers *brokers)
             doc_paragraph(doc, "  advice", TEXT_COLUMN),
             "Start or reconnect the replicas that are not in sync. Lowering min.insync.replicas "
             "allows writes again, but one more failure can then lose those writes.");
-    if (brokers->healths[HEALTH_UNKNOWN] || !existing(brokers))
+    if (brokers->healths[HEALTH_UNKNOWN] || !count_existing_partitions(brokers))
         text_add(doc_paragraph(doc, "  next", TEXT_COLUMN),
                  "Collect state-change.log from %s. At INFO level, only the replicas log a "
                  "partition's leader and ISR.",
@@ -382,15 +384,16 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
 {
     static const char *const labels[] = {"  no leader", "  under min ISR", "  out of sync",
                                          "  unknown"};
-    if (existing(brokers) && existing(brokers) == brokers->healths[HEALTH_WELL])
+    if (count_existing_partitions(brokers) &&
+        count_existing_partitions(brokers) == brokers->healths[HEALTH_HEALTHY])
         return;
     doc_heading(doc, "PARTITIONS");
     doc_print(doc, " at the end\n");
-    for (enum logged_health health = 0; health < HEALTH_WELL; health++) {
+    for (enum logged_health health = 0; health < HEALTH_HEALTHY; health++) {
         const struct logged_partition *partition = NULL;
         size_t shown = min_u64(brokers->healths[health], verbose ? PARTITIONS_SHOWN : 1);
         for (size_t i = 0; i < shown; i++) {
-            partition = next_with(brokers, health, partition);
+            partition = next_partition_with_health(brokers, health, partition);
             partition_text(brokers->incident->logs, partition,
                            doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
         }
@@ -402,7 +405,8 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
     print_advice(doc, brokers);
 }
 
-static void add_places(const struct logs *logs, const struct handover *handover, struct text *text)
+static void add_line_references(const struct logs *logs, const struct handover *handover,
+                                struct text *text)
 {
     text_add(text, " (");
     place_text(logs, handover->at, text);
@@ -416,7 +420,7 @@ static void add_places(const struct logs *logs, const struct handover *handover,
 static void print_handovers(struct doc *doc, const struct logged_brokers *brokers)
 {
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
-    struct map said = {0};
+    struct map already_printed = {0};
     doc_heading(doc, "BROKERS");
     if (first)
         doc_print(doc, ": the last %d of %s events; --format json lists them all", HANDOVERS_SHOWN,
@@ -431,16 +435,16 @@ static void print_handovers(struct doc *doc, const struct logged_brokers *broker
         snprintf(label, sizeof label, "  %s", clock_text(at).text);
         struct text *text = doc_paragraph(doc, label, TEXT_COLUMN);
         handover_text(brokers->incident->logs, &brokers->handovers[i], false, text);
-        add_places(brokers->incident->logs, &brokers->handovers[i], text);
+        add_line_references(brokers->incident->logs, &brokers->handovers[i], text);
     }
     for (size_t i = first; i < count; i++) {
         struct text text = {0};
-        handover_fetch_text(brokers, &brokers->handovers[i], &text);
-        if (text.count && (*map_put(&said, name_hash(text_of(&text)), 0, 0))++ == 0)
+        handover_logs_to_collect_text(brokers, &brokers->handovers[i], &text);
+        if (text.count && (*map_put(&already_printed, name_hash(text_of(&text)), 0, 0))++ == 0)
             text_add(doc_paragraph(doc, "  next", TEXT_COLUMN), "%s", text_of(&text));
         text_close(&text);
     }
-    map_close(&said);
+    map_close(&already_printed);
 }
 
 void brokers_page(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
@@ -448,12 +452,13 @@ void brokers_page(struct doc *doc, const struct logged_brokers *brokers, bool ve
     if (!brokers || (!brokers_have_trouble(brokers) && !shows_leaders(brokers)))
         return;
     print_partitions(doc, brokers, verbose);
-    /* The answer has the latest event. Data loss, failed disks and unknown causes need the list. */
+    /* The answer already gives the latest event. List all of them only in verbose mode, or for data
+     * loss, a failed disk or an unknown cause. */
     bool is_needed = false;
     for (size_t i = 0; i < brokers->handover_count; i++)
         is_needed |= verbose || brokers->handovers[i].unclean ||
                      brokers->handovers[i].cause == HANDOVER_DISK ||
-                     has_open_cause(&brokers->handovers[i]);
+                     has_unknown_cause(&brokers->handovers[i]);
     if (is_needed)
         print_handovers(doc, brokers);
 }
@@ -505,18 +510,18 @@ static cJSON *tree_of_handover(const struct logged_brokers *brokers,
     tree_add_text(tree, "cause", causes[handover->cause].name);
     add_line(tree, "evidence", logs, handover->sign);
     add_line(tree, "unfenced", logs, handover->back);
-    cJSON *takers = cJSON_AddArrayToObject(tree, "new_leaders");
-    for (size_t i = 0; i < handover->taker_count; i++) {
-        cJSON *taker = cJSON_CreateObject();
-        add_broker(taker, "broker", handover->takers[i].broker);
-        tree_add_count(taker, "partitions", handover->takers[i].count);
-        cJSON_AddItemToArray(takers, taker);
+    cJSON *successors = cJSON_AddArrayToObject(tree, "new_leaders");
+    for (size_t i = 0; i < handover->successor_count; i++) {
+        cJSON *successor = cJSON_CreateObject();
+        add_broker(successor, "broker", handover->successors[i].broker);
+        tree_add_count(successor, "partitions", handover->successors[i].count);
+        cJSON_AddItemToArray(successors, successor);
     }
     tree_add_count(tree, "unclean", handover->unclean);
     handover_text(brokers->incident->logs, handover, true, &text);
     tree_add_text(tree, "text", text_of(&text));
     text_clear(&text);
-    handover_fetch_text(brokers, handover, &text);
+    handover_logs_to_collect_text(brokers, handover, &text);
     tree_add_text(tree, "fetch", text.count ? text_of(&text) : NULL);
     text_close(&text);
     return tree;

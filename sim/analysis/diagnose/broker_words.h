@@ -1,5 +1,5 @@
-/* Kafka's brokers and partitions in a diagnosis. For a NULL `brokers` these functions do nothing.
- */
+/* Writes the part of a diagnosis about Kafka's brokers and partitions. If `brokers` is NULL, these
+ * functions do nothing or return false. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_BROKER_WORDS_H
 #define SIM_ANALYSIS_DIAGNOSE_BROKER_WORDS_H
 
@@ -8,15 +8,15 @@
 #include "sim/analysis/diagnose/infer/brokers.h"
 #include "sim/show/document.h"
 
-/* Was a broker fenced, or is a partition in trouble? Then brokers_answer belongs before a sentence
- * that says that the controllers are well. */
+/* Returns true if a broker was fenced or a partition is unhealthy. The caller should then print
+ * brokers_answer before it says that the controllers are healthy. */
 bool brokers_have_trouble(const struct logged_brokers *brokers);
-/* Would another log tell more? */
-bool brokers_are_open(const struct logged_brokers *brokers);
-/* Adds the state of the partitions at the end and what happened to brokers, in a few sentences. A
- * blank comes first if `text` is not empty. */
+/* Returns true if a cause or a partition's state is unknown, so that more logs would help. */
+bool brokers_need_more_logs(const struct logged_brokers *brokers);
+/* Appends a few sentences on the state of the partitions at the end and on what happened to the
+ * brokers. A space comes first if `text` is not empty. */
 void brokers_answer(const struct logged_brokers *brokers, struct text *text);
-/* The sections PARTITIONS and BROKERS. */
+/* Prints the sections PARTITIONS and BROKERS. */
 void brokers_page(struct doc *doc, const struct logged_brokers *brokers, bool verbose);
 /* Adds "partitions" and "handovers" to the object. */
 void brokers_json(cJSON *object, const struct logged_brokers *brokers);

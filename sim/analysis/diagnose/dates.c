@@ -11,7 +11,7 @@ static void widen(struct instant *span, uint64_t first_ns, uint64_t last_ns)
     span->high_ns = max_u64(span->high_ns, last_ns);
 }
 
-static struct instant span_of(const struct logs *logs)
+static struct instant logged_time_span(const struct logs *logs)
 {
     struct instant span = {UINT64_MAX, 0};
     for (size_t i = 0; i < logs->source_count; i++) {
@@ -28,7 +28,7 @@ static struct instant span_of(const struct logs *logs)
 
 bool spans_days(const struct logs *logs)
 {
-    struct instant span = span_of(logs);
+    struct instant span = logged_time_span(logs);
     return span.low_ns / DAY_NS < span.high_ns / DAY_NS;
 }
 
@@ -58,7 +58,7 @@ static struct instant second_of(uint64_t at_ns)
 
 struct short_text days_text(const struct logs *logs)
 {
-    struct instant span = span_of(logs);
+    struct instant span = logged_time_span(logs);
     struct short_text first = date_text(second_of(span.low_ns)), both;
     snprintf(both.text, sizeof both.text, "%.10s to %.10s", first.text,
              date_text(second_of(span.high_ns)).text);

@@ -1,4 +1,5 @@
-/* Why the members of a real cluster elected a new leader, found out from their logs. */
+/* Explains from a real cluster's logs why it elected a new leader, as text, JSON, HTML or a
+ * scenario. Build the incident with incident_open first. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
 #define SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
 
@@ -8,37 +9,41 @@
 
 struct diagnosis {
     const struct incident *incident;
-    size_t columns; /* of the page */
+    size_t columns; /* the width of the page */
     bool colour;
     FILE *out;
     bool verbose;
 };
 
-/* A cause that unread errors contradict is no longer sure. */
+/* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
 void diagnose_lower(struct incident *incident);
 
-/* Finds the advice for each cause, and simulates its settings on at most so many seeds. */
+/* Stores advice for each cause in the incident. A setting is first simulated on up to `seeds`
+ * seeds. */
 void diagnose_advise(struct incident *incident, uint32_t seeds);
 
-/* The answer, the remedies and the warnings. Verbose: also all evidence, tables and a timeline. */
+/* Prints the answer, the remedies and the warnings. In verbose mode it adds all evidence, the
+ * tables and a timeline. */
 void diagnose_page(const struct diagnosis *diagnosis);
-/* The same facts for programs: raftsim-diagnose/1. */
+/* Prints the diagnosis as JSON with the schema raftsim-diagnose/1. */
 void diagnose_json(const struct diagnosis *diagnosis);
-/* Of logs that allow no diagnosis: the errors and warnings that no rule reads. */
+/* These print only the unrecognized errors and warnings, for logs that allow no diagnosis. */
 void diagnose_unread_page(const struct logs *logs, FILE *out);
 void diagnose_unread_json(const struct logs *logs, FILE *out);
 
-/* The text of a scenario that behaves like the logged cluster; `told` says how alike it is. False:
- * `error` says why not. */
-bool replay_text(const struct incident *incident, struct text *text, struct text *told,
+/* Writes to `text` a scenario that behaves like the logged cluster, and to `match_summary` how well
+ * it matches. Returns false and sets `error` on failure. */
+bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
                  struct error *error);
-#define REPLAY_NAME "logged" /* of that scenario */
+#define REPLAY_NAME "logged" /* the name of that scenario */
 
-/* A page for browsers; `command` is what made it. False: `error` says why there is none. */
+/* Writes the diagnosis as an HTML page that shows `command` as its origin. Returns false and sets
+ * `error` on failure. */
 bool diagnose_picture(const struct incident *incident, const char *command, const char *path,
                       struct error *error);
 
-/* Is a cause open, or does no line show a leader at the end? */
+/* Returns true if an outage's cause or a partition's state is unknown, or no line shows a leader at
+ * the end. */
 bool diagnosis_is_open(const struct incident *incident);
 
 #endif

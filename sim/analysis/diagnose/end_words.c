@@ -1,5 +1,5 @@
-/* The state at the end of the logs, as the first sentence, as a section of the page, and as JSON.
- */
+/* Formats the state at the end of the logs as the answer's first sentences, as a section of the
+ * page, and as JSON. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/show/json/tree.h"
 
-static struct short_text second_text(const struct logs *logs, uint64_t at_ns)
+static struct short_text whole_second_text(const struct logs *logs, uint64_t at_ns)
 {
     at_ns -= at_ns % NS_PER_S;
     return time_text(logs, (struct instant){at_ns, at_ns + NS_PER_S - 1});
@@ -15,15 +15,15 @@ static struct short_text second_text(const struct logs *logs, uint64_t at_ns)
 
 /* ---- the first sentences ---- */
 
-static void add_leading(const struct incident *incident, bool has_obstacle, struct text *text)
+static void add_leader_status(const struct incident *incident, bool has_obstacle, struct text *text)
 {
     const struct end *end = &incident->end;
     const char *when =
         incident->logs->until.grain_ns ? "at the --until time" : "at the end of these logs";
     struct text names = {0};
-    size_t seeking = stance_names_text(incident, STANCE_SEEKS, &names);
+    size_t seeking = names_by_activity_text(incident, ACTIVITY_LEADERLESS, &names);
     if (!seeking && has_obstacle)
-        seeking = stance_names_text(incident, STANCE_WAITS, &names);
+        seeking = names_by_activity_text(incident, ACTIVITY_NOT_VOTER, &names);
     if (end->leading == LEADING_YES)
         text_add(text, "%s is the %s %s", name_text(incident->logs, end->leader).text,
                  incident->brokers ? "active controller" : "leader", when);
@@ -34,12 +34,12 @@ static void add_leading(const struct incident *incident, bool has_obstacle, stru
     else
         text_add(text, "No line shows whether there is a leader %s", when);
     if (end->at_ns)
-        text_add(text, " (%s)", second_text(incident->logs, end->at_ns).text);
+        text_add(text, " (%s)", whole_second_text(incident->logs, end->at_ns).text);
     text_close(&names);
 }
 
-/* Is this stall told already, as the cause of an outage? */
-static bool cost_leadership(const struct incident *incident, uint64_t id)
+/* Returns true if a stall of this member is already reported as the cause of an outage. */
+static bool stall_caused_outage(const struct incident *incident, uint64_t id)
 {
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
@@ -50,19 +50,20 @@ static bool cost_leadership(const struct incident *incident, uint64_t id)
     return false;
 }
 
-/* The member's slow writes, else its late heartbeats; NULL: there is nothing to tell. */
-static const struct stalls *stalls_of(const struct incident *incident,
-                                      const struct standing *standing)
+/* Returns the member's slow writes, or else its late heartbeats. Returns NULL if it had none or
+ * they are already reported with an outage. */
+static const struct stalls *unreported_stalls(const struct incident *incident,
+                                              const struct member_state *state)
 {
-    const struct stalls *stalls = standing->disk.count ? &standing->disk : &standing->late;
-    return stalls->count && !cost_leadership(incident, standing->id) ? stalls : NULL;
+    const struct stalls *stalls = state->disk.count ? &state->disk : &state->late;
+    return stalls->count && !stall_caused_outage(incident, state->id) ? stalls : NULL;
 }
 
 static void add_stall(const struct incident *incident, struct text *text)
 {
     const struct stalls *worst = NULL;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
-        const struct stalls *stalls = stalls_of(incident, &incident->end.standings[i]);
+        const struct stalls *stalls = unreported_stalls(incident, &incident->end.member_states[i]);
         if (stalls && (!worst || stalls->longest->took_ns > worst->longest->took_ns))
             worst = stalls;
     }
@@ -74,45 +75,47 @@ static void add_stall(const struct incident *incident, struct text *text)
              disk ? "Disk writes on" : "Heartbeats from",
              name_text(incident->logs, fact->node).text, disk ? "stalled for" : "were late by",
              worst->count > 1 ? "up to " : "", short_span(fact->took_ns).text,
-             second_text(incident->logs, fact->low_ns).text,
+             whole_second_text(incident->logs, fact->low_ns).text,
              short_duration(incident->election_ns).text);
 }
 
-static void add_naming(const struct logs *logs, const struct fact *naming, struct text *text)
+static void add_last_known_leader(const struct logs *logs, const struct fact *naming,
+                                  struct text *text)
 {
     text_add(text, " According to %s, the last known leader was %s (%s).",
              name_text(logs, naming->node).text,
              name_text(logs, naming->kind == FACT_FOLLOWS ? naming->peer : naming->old).text,
-             second_text(logs, naming->low_ns).text);
+             whole_second_text(logs, naming->low_ns).text);
 }
 
 /* If no leader is known at the end, reports the last sign of one. */
-static void add_hint(const struct incident *incident, struct text *text)
+static void add_leader_hint(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
     const struct fact *later =
         incident->outage_count ? incident->outages[incident->outage_count - 1].later_naming : NULL;
     if (later && later->low_ns <= incident->end.at_ns) {
-        add_naming(logs, later, text);
+        add_last_known_leader(logs, later, text);
         return;
     }
     for (size_t i = 0; incident->end.leading == LEADING_UNKNOWN && i < logs->member_count; i++) {
-        const struct standing *standing = &incident->end.standings[i];
-        const struct fact *naming = standing->naming;
+        const struct member_state *state = &incident->end.member_states[i];
+        const struct fact *naming = state->naming;
         if (naming)
-            add_naming(logs, naming, text);
-        else if (standing->has_settled)
+            add_last_known_leader(logs, naming, text);
+        else if (state->has_settled)
             text_add(text,
                      " %s stopped campaigning at %s, so it probably follows a leader that its log "
                      "does not name.",
-                     name_text(logs, standing->id).text,
-                     second_text(incident->logs, standing->sought_ns).text);
-        if (naming || standing->has_settled)
+                     name_text(logs, state->id).text,
+                     whole_second_text(incident->logs, state->last_leaderless_ns).text);
+        if (naming || state->has_settled)
             return;
     }
 }
 
-/* The latest wipe after which terms began again, else the latest. */
+/* Reports the latest data loss after which the term numbers restarted, or else the latest data
+ * loss. */
 static void add_wipe(const struct incident *incident, struct text *text)
 {
     const struct wipe *wipe = NULL;
@@ -123,7 +126,7 @@ static void add_wipe(const struct incident *incident, struct text *text)
         return;
     text_add(text, " %s lost its data: it started with an empty or older data directory at %s",
              name_text(incident->logs, wipe->start->node).text,
-             second_text(incident->logs, wipe->start->low_ns).text);
+             whole_second_text(incident->logs, wipe->start->low_ns).text);
     if (wipe->term)
         text_add(text, ", after it had reached term %" PRIu64, wipe->term);
     text_add(text, wipe->begins_era ? ". Term numbers then started over, so the new leader does "
@@ -149,13 +152,13 @@ static void add_reboots(const struct incident *incident, struct text *text)
 void end_text(const struct incident *incident, struct text *text)
 {
     const struct obstacle obstacle = obstacle_of(incident);
-    add_leading(incident, obstacle.kind != OBSTACLE_NONE, text);
+    add_leader_status(incident, obstacle.kind != OBSTACLE_NONE, text);
     if (obstacle.kind != OBSTACLE_NONE)
         text_add(text, incident->end.leading == LEADING_YES ? ", but " : ": ");
     obstacle_text(incident, &obstacle, text);
     text_add(text, ".");
     misconfiguration_text(incident, text);
-    add_hint(incident, text);
+    add_leader_hint(incident, text);
     add_reboots(incident, text);
     add_wipe(incident, text);
     add_stall(incident, text);
@@ -167,102 +170,105 @@ void end_text(const struct incident *incident, struct text *text)
 
 /* ---- the section ---- */
 
-static const char *stance_name(enum stance stance)
+static const char *activity_name(enum activity activity)
 {
-    static const char *const names[] = {
-        [STANCE_UNKNOWN] = "unknown", [STANCE_QUIET] = "running",    [STANCE_FOLLOWS] = "follower",
-        [STANCE_LEADS] = "leader",    [STANCE_SEEKS] = "leaderless", [STANCE_WAITS] = "no-voter",
-        [STANCE_DOWN] = "down"};
-    return names[stance];
+    static const char *const names[] = {[ACTIVITY_UNKNOWN] = "unknown",
+                                        [ACTIVITY_QUIET] = "running",
+                                        [ACTIVITY_FOLLOWING] = "follower",
+                                        [ACTIVITY_LEADING] = "leader",
+                                        [ACTIVITY_LEADERLESS] = "leaderless",
+                                        [ACTIVITY_NOT_VOTER] = "no-voter",
+                                        [ACTIVITY_DOWN] = "down"};
+    return names[activity];
 }
 
-static void add_stance(const struct incident *incident, const struct standing *standing,
-                       struct text *text)
+static void add_activity(const struct incident *incident, const struct member_state *state,
+                         struct text *text)
 {
-    const struct fact *since = standing->since;
-    switch (standing->stance) {
-    case STANCE_UNKNOWN:
+    const struct fact *since = state->since;
+    switch (state->activity) {
+    case ACTIVITY_UNKNOWN:
         text_add(text, "log is missing");
         return;
-    case STANCE_QUIET:
-        if (standing->sought_ns)
+    case ACTIVITY_QUIET:
+        if (state->last_leaderless_ns)
             text_add(text, "no campaign logged after %s",
-                     second_text(incident->logs, standing->sought_ns).text);
+                     whole_second_text(incident->logs, state->last_leaderless_ns).text);
         else
             text_add(text, "no campaign logged");
         return;
-    case STANCE_FOLLOWS:
-        text_add(text, "follower of %s",
-                 name_text(incident->logs, since->node == standing->id ? since->peer : since->node)
-                     .text);
+    case ACTIVITY_FOLLOWING:
+        text_add(
+            text, "follower of %s",
+            name_text(incident->logs, since->node == state->id ? since->peer : since->node).text);
         break;
-    case STANCE_LEADS:
-        text_add(text, standing->id == incident->end.leader
+    case ACTIVITY_LEADING:
+        text_add(text, state->id == incident->end.leader
                            ? "leader"
                            : "has not logged a step-down and has considered itself leader");
         break;
-    case STANCE_SEEKS:
+    case ACTIVITY_LEADERLESS:
         text_add(text, "leaderless");
         break;
-    case STANCE_WAITS:
+    case ACTIVITY_NOT_VOTER:
         text_add(text, "not listed as a voter");
         break;
-    case STANCE_DOWN:
+    case ACTIVITY_DOWN:
         text_add(text, "%s",
                  since->kind == FACT_STOPPED ? "stopped"
                  : since->kind == FACT_FATAL ? "down with a fatal error"
                                              : "down");
         break;
     }
-    text_add(text, " since %s", second_text(incident->logs, since->low_ns).text);
+    text_add(text, " since %s", whole_second_text(incident->logs, since->low_ns).text);
 }
 
 /* Does the failure add nothing to the fact that its peer is down? */
-static bool is_expected(const struct incident *incident, const struct broken_link *link)
+static bool is_implied_by_down_peer(const struct incident *incident, const struct broken_link *link)
 {
-    const struct standing *peer = standing_of(&incident->end, incident->logs, link->peer);
-    return peer && peer->stance == STANCE_DOWN && !reason_is_specific(link->shown->reason);
+    const struct member_state *peer = member_state_of(&incident->end, incident->logs, link->peer);
+    return peer && peer->activity == ACTIVITY_DOWN && !reason_is_specific(link->shown->reason);
 }
 
-static void member_text(const struct incident *incident, const struct standing *standing,
+static void member_text(const struct incident *incident, const struct member_state *state,
                         bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = obstacle_of(incident);
-    add_stance(incident, standing, text);
-    if (final_reboot(incident, standing->id).line)
+    add_activity(incident, state, text);
+    if (final_reboot(incident, state->id).line)
         text_add(text, "; then its host rebooted");
-    if (standing->voter_count && standing->stance != STANCE_DOWN &&
+    if (state->voter_count && state->activity != ACTIVITY_DOWN &&
         (verbose || obstacle.kind == OBSTACLE_VOTERS)) {
         const char *separator = "; its voter list is";
         for (size_t i = 0; i < logs->member_count; i++)
-            for (uint32_t j = 0; j < standing->voter_count; j++)
-                if (standing->voters[j] == logs->members[i].id) {
-                    text_add(text, "%s %s", separator, name_text(logs, standing->voters[j]).text);
+            for (uint32_t j = 0; j < state->voter_count; j++)
+                if (state->voters[j] == logs->members[i].id) {
+                    text_add(text, "%s %s", separator, name_text(logs, state->voters[j]).text);
                     separator = ",";
                 }
     }
 }
 
 /* The short page lists a broken link only if the answer and the members' states do not imply it. */
-static bool is_news(const struct incident *incident, const struct broken_link *link)
+static bool adds_information(const struct incident *incident, const struct broken_link *link)
 {
     const struct obstacle obstacle = obstacle_of(incident);
     bool is_in_answer = obstacle.kind == OBSTACLE_LINKS && link->shown->reason == obstacle.reason &&
                         incident->end.leading != LEADING_YES;
-    return !is_in_answer && !is_expected(incident, link);
+    return !is_in_answer && !is_implied_by_down_peer(incident, link);
 }
 
 static void print_member(struct doc *doc, const struct incident *incident,
-                         const struct standing *standing, bool verbose)
+                         const struct member_state *state, bool verbose)
 {
     const struct logs *logs = incident->logs;
     char label[60];
-    snprintf(label, sizeof label, "  %s", name_text(logs, standing->id).text);
-    member_text(incident, standing, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
+    snprintf(label, sizeof label, "  %s", name_text(logs, state->id).text);
+    member_text(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
-        if (link->node != standing->id || (!verbose && !is_news(incident, link)))
+        if (link->node != state->id || (!verbose && !adds_information(incident, link)))
             continue;
         struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
         text_add(text,
@@ -278,8 +284,9 @@ struct end_lines {
     size_t count;
 };
 
-/* One line for each reason, and those with which members lost data, were held up or ended. */
-static struct end_lines end_lines_of(const struct incident *incident)
+/* Collects the evidence for the end state: one line per failure reason, and the lines that show
+ * members losing data, stalling, exiting or listening on loopback. */
+static struct end_lines collect_end_evidence(const struct incident *incident)
 {
     const struct fact *by_reason[REASON_COUNT] = {0};
     const struct obstacle obstacle = obstacle_of(incident);
@@ -292,12 +299,12 @@ static struct end_lines end_lines_of(const struct incident *incident)
         if (by_reason[i])
             lines.facts[lines.count++] = by_reason[i];
     for (size_t i = 0; i < incident->logs->member_count; i++) {
-        const struct standing *standing = &incident->end.standings[i];
-        const struct stalls *stalls = stalls_of(incident, standing);
-        bool ended = standing->stance == STANCE_DOWN && standing->since->node == standing->id &&
-                     standing->since != obstacle.fact;
-        const struct fact *own[] = {standing->wiped, stalls ? stalls->longest : NULL,
-                                    ended ? standing->since : NULL,
+        const struct member_state *state = &incident->end.member_states[i];
+        const struct stalls *stalls = unreported_stalls(incident, state);
+        bool ended = state->activity == ACTIVITY_DOWN && state->since->node == state->id &&
+                     state->since != obstacle.fact;
+        const struct fact *own[] = {state->wiped, stalls ? stalls->longest : NULL,
+                                    ended ? state->since : NULL,
                                     loopback_listener(incident, &incident->logs->members[i])};
         for (size_t j = 0; j < countof(own) && lines.count < countof(lines.facts); j++)
             if (own[j])
@@ -307,9 +314,9 @@ static struct end_lines end_lines_of(const struct incident *incident)
 }
 
 /* The short page omits shutdowns, and ordinary link failures other than the obstacle. */
-static void print_lines(struct doc *doc, const struct incident *incident, bool verbose)
+static void print_end_evidence(struct doc *doc, const struct incident *incident, bool verbose)
 {
-    const struct end_lines lines = end_lines_of(incident);
+    const struct end_lines lines = collect_end_evidence(incident);
     for (size_t i = 0, printed = 0; i < lines.count; i++) {
         bool is_plain = lines.facts[i]->kind == FACT_STOPPED;
         for (size_t j = 0; j < incident->end.link_count; j++)
@@ -322,18 +329,19 @@ static void print_lines(struct doc *doc, const struct incident *incident, bool v
     }
 }
 
-static bool is_well(const struct incident *incident)
+static bool is_cluster_healthy(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        if (stalls_of(incident, &incident->end.standings[i]) || incident->end.standings[i].wiped ||
-            incident->end.standings[i].stance == STANCE_SEEKS)
+        if (unreported_stalls(incident, &incident->end.member_states[i]) ||
+            incident->end.member_states[i].wiped ||
+            incident->end.member_states[i].activity == ACTIVITY_LEADERLESS)
             return false;
     return incident->end.leading == LEADING_YES && obstacle_of(incident).kind == OBSTACLE_NONE;
 }
 
 /* Would the short page say the same about each of these members? */
-static bool are_alike(const struct incident *incident, const struct standing *const *members,
-                      size_t count)
+static bool have_same_description(const struct incident *incident,
+                                  const struct member_state *const *members, size_t count)
 {
     struct text first = {0}, other = {0};
     bool alike = true;
@@ -344,7 +352,7 @@ static bool are_alike(const struct incident *incident, const struct standing *co
         alike = strcmp(text_of(&first), text_of(&other)) == 0;
     }
     for (size_t i = 0; alike && i < incident->end.link_count; i++)
-        alike = !is_news(incident, &incident->end.links[i]);
+        alike = !adds_information(incident, &incident->end.links[i]);
     text_close(&first);
     text_close(&other);
     return alike;
@@ -354,13 +362,14 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
 {
     enum { MEMBERS_MAX = 15 };
     const struct logs *logs = incident->logs;
-    const struct standing *members[MEMBERS_MAX];
+    const struct member_state *members[MEMBERS_MAX];
     size_t count = 0;
     for (size_t i = 0; i < logs->member_count && count < MEMBERS_MAX; i++)
-        if (incident->end.standings[i].is_voter || (logs->members[i].has_log && !incident->brokers))
-            members[count++] = &incident->end.standings[i];
+        if (incident->end.member_states[i].is_voter ||
+            (logs->members[i].has_log && !incident->brokers))
+            members[count++] = &incident->end.member_states[i];
     bool are_all = incident->voters_known && count == incident->voters;
-    if (!verbose && count > 1 && are_all && are_alike(incident, members, count)) {
+    if (!verbose && count > 1 && are_all && have_same_description(incident, members, count)) {
         member_text(incident, members[0], false, doc_paragraph(doc, "  all", LABEL_WIDTH));
         return;
     }
@@ -370,43 +379,44 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
 
 void page_end(struct doc *doc, const struct incident *incident, bool verbose)
 {
-    if (is_well(incident))
+    if (is_cluster_healthy(incident))
         return;
     doc_heading(doc, "AT THE END");
     if (incident->voters_known)
         doc_print(doc, ": a quorum is %u of %u voters", incident->voters / 2 + 1, incident->voters);
     doc_print(doc, "\n");
     print_members(doc, incident, verbose);
-    print_lines(doc, incident, verbose);
-    silence_text(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
+    print_end_evidence(doc, incident, verbose);
+    end_logs_to_collect_text(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
     page_remedies(doc, incident);
 }
 
 /* ---- JSON ---- */
 
-static void add_told(cJSON *object, const char *name, const struct incident *incident,
-                     void (*tell)(const struct incident *, struct text *))
+static void add_generated_text(cJSON *object, const char *name, const struct incident *incident,
+                               void (*write_text)(const struct incident *, struct text *))
 {
     struct text text = {0};
-    tell(incident, &text);
+    write_text(incident, &text);
     tree_add_text(object, name, text.count ? text_of(&text) : NULL);
     text_close(&text);
 }
 
-static cJSON *tree_of_standing(const struct incident *incident, const struct standing *standing)
+static cJSON *tree_of_member_state(const struct incident *incident,
+                                   const struct member_state *state)
 {
     const struct logs *logs = incident->logs;
     cJSON *tree = cJSON_CreateObject();
-    tree_add_text(tree, "name", name_text(logs, standing->id).text);
-    tree_add_text(tree, "state", stance_name(standing->stance));
-    cJSON_AddBoolToObject(tree, "lost_data", standing->wiped != NULL);
+    tree_add_text(tree, "name", name_text(logs, state->id).text);
+    tree_add_text(tree, "state", activity_name(state->activity));
+    cJSON_AddBoolToObject(tree, "lost_data", state->wiped != NULL);
     cJSON *voters = cJSON_AddArrayToObject(tree, "voters");
-    for (uint32_t i = 0; i < standing->voter_count; i++)
-        cJSON_AddItemToArray(voters, cJSON_CreateString(name_text(logs, standing->voters[i]).text));
+    for (uint32_t i = 0; i < state->voter_count; i++)
+        cJSON_AddItemToArray(voters, cJSON_CreateString(name_text(logs, state->voters[i]).text));
     cJSON *links = cJSON_AddArrayToObject(tree, "cannot_reach");
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
-        if (link->node != standing->id)
+        if (link->node != state->id)
             continue;
         struct text peer = {0};
         cJSON *item = cJSON_CreateObject();
@@ -436,14 +446,14 @@ cJSON *tree_of_end(const struct incident *incident)
                   obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
                   : obstacle.kind == OBSTACLE_DOWN ? "down"
                                                    : NULL);
-    add_told(tree, "text", incident, end_text);
+    add_generated_text(tree, "text", incident, end_text);
     remedies_json(tree, incident);
-    const struct end_lines lines = end_lines_of(incident);
+    const struct end_lines lines = collect_end_evidence(incident);
     cJSON *evidence = cJSON_AddArrayToObject(tree, "evidence");
     for (size_t i = 0; i < lines.count; i++)
         cJSON_AddItemToArray(evidence, tree_of_line(incident->logs, lines.facts[i]));
     cJSON *members = cJSON_AddArrayToObject(tree, "members");
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        cJSON_AddItemToArray(members, tree_of_standing(incident, &end->standings[i]));
+        cJSON_AddItemToArray(members, tree_of_member_state(incident, &end->member_states[i]));
     return tree;
 }

@@ -1,4 +1,4 @@
-/* The facts of a diagnosis for programs: raftsim-diagnose/1. */
+/* Writes a diagnosis as JSON with the schema raftsim-diagnose/1. */
 #include <string.h>
 
 #include "sim/analysis/diagnose/broker_words.h"
@@ -8,7 +8,7 @@
 #include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
-static void add_words(cJSON *object, const char *name, struct text *text)
+static void add_text_and_close(cJSON *object, const char *name, struct text *text)
 {
     if (text->count)
         cJSON_AddStringToObject(object, name, text_of(text));
@@ -17,13 +17,13 @@ static void add_words(cJSON *object, const char *name, struct text *text)
     text_close(text);
 }
 
-/* "2026-12-17T20:24:07.076Z" */
+/* Adds the time as an ISO 8601 string, such as "2026-12-17T20:24:07.076Z". */
 static void add_instant(cJSON *object, const char *name, uint64_t at_ns)
 {
     struct text text = {0};
     text_add(&text, "%sT%sZ", date_text((struct instant){at_ns, at_ns}).text,
              clock_text((struct instant){at_ns, at_ns}).text);
-    add_words(object, name, &text);
+    add_text_and_close(object, name, &text);
 }
 
 static void add_member(cJSON *object, const char *name, const struct incident *incident,
@@ -43,7 +43,7 @@ cJSON *tree_of_line(const struct logs *logs, const struct fact *fact)
     tree_add_count(item, "line", fact->line);
     add_instant(item, "at", fact->low_ns);
     quote_text(fact, &text);
-    add_words(item, "text", &text);
+    add_text_and_close(item, "text", &text);
     return item;
 }
 
@@ -66,7 +66,7 @@ static cJSON *tree_of_outage(const struct incident *incident, const struct logge
     add_instant(tree, "at_latest", outage->latest_ns);
     tree_add_text(tree, "cause",
                   outage_cause(outage) == LOST_COUNT ? NULL : lost_name(outage_cause(outage)));
-    cJSON_AddBoolToObject(tree, "sure", outage->sure);
+    cJSON_AddBoolToObject(tree, "sure", outage->is_proven);
     cJSON *possible = cJSON_AddArrayToObject(tree, "possible");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
@@ -83,11 +83,11 @@ static cJSON *tree_of_outage(const struct incident *incident, const struct logge
                        (outage->most_ns + NS_PER_MS - 1) / NS_PER_MS);
     }
     outage_text(incident, outage, &text);
-    add_words(tree, "text", &text);
-    fetch_text(incident, outage, &text);
-    add_words(tree, "fetch", &text);
+    add_text_and_close(tree, "text", &text);
+    logs_to_collect_text(incident, outage, &text);
+    add_text_and_close(tree, "fetch", &text);
     advice_text(incident, outage, &text);
-    add_words(tree, "advice", &text);
+    add_text_and_close(tree, "advice", &text);
     add_evidence(tree, incident, outage);
     return tree;
 }
@@ -186,11 +186,11 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON_AddStringToObject(tree, "system", logs->format->name);
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
     qualified_answer_text(incident, &text);
-    add_words(tree, "answer", &text);
-    merged_text(logs, &text);
-    add_words(tree, "mixed_members", &text);
+    add_text_and_close(tree, "answer", &text);
+    mixed_members_text(logs, &text);
+    add_text_and_close(tree, "mixed_members", &text);
     cJSON *end = tree_of_end(incident);
-    cJSON_AddBoolToObject(end, "in_doubt", unread_against_end(incident) != NULL);
+    cJSON_AddBoolToObject(end, "in_doubt", unread_contradicting_end(incident) != NULL);
     cJSON_AddItemToObject(tree, "end", end);
     add_members(tree, logs);
     cJSON *outages = cJSON_AddArrayToObject(tree, "losses");

@@ -1,5 +1,5 @@
-/* What a member was over time: by its own log, else by who was elected. The incident's outages and
- * its state at the end overrule both, so that no drawing disagrees with the sentences. */
+/* Computes a member's lane, its roles over time, from its own log or else from who was elected. The
+ * incident's outages and end state override both, so that no diagram disagrees with the text. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
@@ -12,7 +12,7 @@ struct glyph logged_glyph(enum look look)
                                      : (struct glyph){look_glyph(look), look, look_name(look)};
 }
 
-static struct look_change last_of(const struct lane *lane)
+static struct look_change last_change(const struct lane *lane)
 {
     return lane->count ? lane->items[lane->count - 1] : (struct look_change){.look = LOOK_UNKNOWN};
 }
@@ -28,20 +28,21 @@ static void add_change(struct lane *lane, struct look_change change)
     lane->items[lane->count++] = change;
 }
 
-/* Replaces all that the lane holds from then on. */
-static void overrule(struct lane *lane, uint64_t from_ns, enum look look)
+/* Replaces everything in the lane from `from_ns` on with this look. */
+static void overwrite_from(struct lane *lane, uint64_t from_ns, enum look look)
 {
-    uint64_t term = last_of(lane).term;
-    while (lane->count && last_of(lane).at_ns >= from_ns)
+    uint64_t term = last_change(lane).term;
+    while (lane->count && last_change(lane).at_ns >= from_ns)
         lane->count--;
     add_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = look});
 }
 
-/* A line says what the member was until then. */
-static void correct(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look look)
+/* Gives the lane this look for a past period that a later line reveals, then resumes its current
+ * look. */
+static void overwrite_period(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look look)
 {
-    struct look_change now = last_of(lane);
-    overrule(lane, from_ns, look);
+    struct look_change now = last_change(lane);
+    overwrite_from(lane, from_ns, look);
     now.at_ns = to_ns;
     add_change(lane, now);
 }
@@ -68,7 +69,7 @@ static enum look look_after(const struct fact *fact, enum look look)
 
 /* ---- lost leaders ---- */
 
-/* How the leader of that term was lost; NULL: the incident does not tell. */
+/* Returns the outage in which `node` lost its leadership of that term, or NULL. */
 static const struct logged_outage *outage_of(const struct incident *incident, uint64_t node,
                                              uint64_t term)
 {
@@ -91,7 +92,7 @@ static uint64_t lost_ns(const struct logged_outage *outage)
     return outage->low_ns + (outage->high_ns - outage->low_ns) / 2;
 }
 
-/* The time of the member's last line of any kind; 0: it has no log. */
+/* Returns the time of the member's last log line of any kind, or 0 if it has no log. */
 static uint64_t last_logged_ns(const struct logs *logs, uint64_t node)
 {
     uint64_t last_ns = 0;
@@ -102,12 +103,12 @@ static uint64_t last_logged_ns(const struct logs *logs, uint64_t node)
     return last_ns;
 }
 
-/* A leader that is lost before `until_ns` and has not logged so. Only a log that goes on shows that
- * it still believes that it leads. */
-static void depose(const struct incident *incident, uint64_t node, struct lane *lane,
-                   uint64_t until_ns)
+/* Ends the member's leadership in the lane if it was lost before `until_ns` without logging that.
+ * It is drawn as a cut-off leader only if its log continues, and otherwise as unknown. */
+static void end_lost_leadership(const struct incident *incident, uint64_t node, struct lane *lane,
+                                uint64_t until_ns)
 {
-    struct look_change change = last_of(lane);
+    struct look_change change = last_change(lane);
     const struct logged_outage *outage =
         change.look == LOOK_LEADER ? outage_of(incident, node, change.term) : NULL;
     if (!outage || lost_ns(outage) >= until_ns)
@@ -118,12 +119,12 @@ static void depose(const struct incident *incident, uint64_t node, struct lane *
     add_change(lane, change);
 }
 
-/* A leader whose process ended is down from its loss on; any other member from `from_ns` on.
- * A leader whose log is missing may have run again since its loss. */
+/* Returns when the member went down: at its loss if it was a leader whose process ended, and
+ * otherwise at `from_ns`. A leader whose log is missing may have run again since its loss. */
 static uint64_t down_from_ns(const struct incident *incident, uint64_t node,
                              const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
 {
-    struct look_change last = last_of(lane);
+    struct look_change last = last_change(lane);
     bool led = last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER ||
                (last.look == LOOK_UNKNOWN && last_logged_ns(incident->logs, node));
     const struct logged_outage *outage = led ? outage_of(incident, node, last.term) : NULL;
@@ -133,61 +134,63 @@ static uint64_t down_from_ns(const struct incident *incident, uint64_t node,
 
 /* ---- the end ---- */
 
-/* When the first member stopped following the last leader. */
-static uint64_t doubted_ns(const struct incident *incident)
+/* Returns when the first member stopped following the last leader. */
+static uint64_t first_leader_loss_ns(const struct incident *incident)
 {
     uint64_t first_ns = incident->end.at_ns;
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        if (incident->end.standings[i].doubt)
-            first_ns = min_u64(first_ns, incident->end.standings[i].doubt->point_ns);
+        if (incident->end.member_states[i].doubt)
+            first_ns = min_u64(first_ns, incident->end.member_states[i].doubt->point_ns);
     return first_ns;
 }
 
-/* Makes the lane end in the member's stance. Its own log cannot: a killed process logs nothing. */
-static void settle(const struct incident *incident, uint64_t node, struct lane *lane)
+/* Makes the lane end in the member's inferred end state. Its own log is not enough, because a
+ * killed process logs nothing. */
+static void apply_end_state(const struct incident *incident, uint64_t node, struct lane *lane)
 {
     const struct end *end = &incident->end;
-    const struct standing *standing = standing_of(end, incident->logs, node);
+    const struct member_state *state = member_state_of(end, incident->logs, node);
     bool leads = end->leading == LEADING_YES && end->leader == node;
     if (!leads)
-        depose(incident, node, lane, end->at_ns + 1);
-    struct look_change last = last_of(lane);
-    uint64_t since_ns = standing->since ? min_u64(standing->since->point_ns, end->at_ns) : 0;
+        end_lost_leadership(incident, node, lane, end->at_ns + 1);
+    struct look_change last = last_change(lane);
+    uint64_t since_ns = state->since ? min_u64(state->since->point_ns, end->at_ns) : 0;
     bool campaigns = last.look == LOOK_CANDIDATE || last.look == LOOK_PRECANDIDATE;
     if (leads) {
         if (last.look != LOOK_LEADER)
             add_change(lane, (struct look_change){since_ns, end->term, LOOK_LEADER});
         return;
     }
-    switch (standing->stance) {
-    case STANCE_DOWN:
-        overrule(lane, down_from_ns(incident, node, lane, since_ns, end->at_ns), LOOK_DOWN);
+    switch (state->activity) {
+    case ACTIVITY_DOWN:
+        overwrite_from(lane, down_from_ns(incident, node, lane, since_ns, end->at_ns), LOOK_DOWN);
         break;
-    case STANCE_SEEKS:
-    case STANCE_WAITS:
+    case ACTIVITY_LEADERLESS:
+    case ACTIVITY_NOT_VOTER:
         if (!campaigns)
             add_change(lane, (struct look_change){since_ns, last.term, LOOK_LEADERLESS});
         break;
-    case STANCE_QUIET:
-    case STANCE_FOLLOWS:
+    case ACTIVITY_QUIET:
+    case ACTIVITY_FOLLOWING:
         if (last.look != LOOK_FOLLOWER && last.look != LOOK_UNKNOWN)
             add_change(lane, (struct look_change){since_ns, last.term, LOOK_FOLLOWER});
         break;
-    case STANCE_LEADS:
-    case STANCE_UNKNOWN:
+    case ACTIVITY_LEADING:
+    case ACTIVITY_UNKNOWN:
         if (last.look == LOOK_LEADER)
-            add_change(lane, (struct look_change){doubted_ns(incident), last.term, LOOK_UNKNOWN});
+            add_change(lane, (struct look_change){first_leader_loss_ns(incident), last.term,
+                                                  LOOK_UNKNOWN});
         break;
     }
 }
 
 /* ---- the lane ---- */
 
-static void add_own(const struct incident *incident, uint64_t node, size_t from, size_t to,
-                    struct lane *lane)
+static void add_logged_roles(const struct incident *incident, uint64_t node, size_t from, size_t to,
+                             struct lane *lane)
 {
     const struct logs *logs = incident->logs;
-    size_t downs = 0; /* those before have started already */
+    size_t downs = 0; /* index of the next restart in incident->downs */
     while (downs < incident->down_count && incident->downs[downs].start < from)
         downs++;
     for (size_t i = from; i < to; i++) {
@@ -196,33 +199,34 @@ static void add_own(const struct incident *incident, uint64_t node, size_t from,
         const struct down *down = restarts ? &incident->downs[downs++] : NULL;
         if (fact->node != node || is_before_start(logs, fact))
             continue;
-        depose(incident, node, lane, down ? down->from_ns : fact->point_ns);
-        enum look before = last_of(lane).look, look = look_after(fact, before);
+        end_lost_leadership(incident, node, lane, down ? down->from_ns : fact->point_ns);
+        enum look before = last_change(lane).look, look = look_after(fact, before);
         if (down)
-            correct(lane, down_from_ns(incident, node, lane, down->from_ns, fact->point_ns),
-                    fact->point_ns, LOOK_DOWN);
-        else if (held_up(incident, fact))
-            correct(lane, fact->low_ns - fact->took_ns, fact->low_ns, LOOK_HELD);
+            overwrite_period(lane,
+                             down_from_ns(incident, node, lane, down->from_ns, fact->point_ns),
+                             fact->point_ns, LOOK_DOWN);
+        else if (is_long_stall(incident, fact))
+            overwrite_period(lane, fact->low_ns - fact->took_ns, fact->low_ns, LOOK_HELD);
         if (look != before || fact->kind == FACT_START || fact->kind == FACT_CANDIDATE ||
             fact->kind == FACT_PRECANDIDATE)
             add_change(lane, (struct look_change){fact->point_ns, fact->term, look});
     }
 }
 
-/* Without its log, a member is known only while it leads. */
-static void add_elected(const struct incident *incident, uint64_t node, size_t from, size_t to,
-                        struct lane *lane)
+/* Adds the leaderships of a member without a log, which are all that is known about it. */
+static void add_leaderships(const struct incident *incident, uint64_t node, size_t from, size_t to,
+                            struct lane *lane)
 {
     for (size_t i = 0; i < incident->leadership_count; i++) {
         const struct logged_leadership *leadership = &incident->leaderships[i];
         if (leadership->at < from || leadership->at >= to)
             continue;
         uint64_t at_ns = incident->logs->facts[leadership->at].point_ns;
-        depose(incident, node, lane, at_ns);
+        end_lost_leadership(incident, node, lane, at_ns);
         if (leadership->leader == node)
             add_change(lane, (struct look_change){at_ns, leadership->term, LOOK_LEADER});
-        else if (last_of(lane).look == LOOK_LEADER)
-            add_change(lane, (struct look_change){at_ns, last_of(lane).term, LOOK_UNKNOWN});
+        else if (last_change(lane).look == LOOK_LEADER)
+            add_change(lane, (struct look_change){at_ns, last_change(lane).term, LOOK_UNKNOWN});
     }
 }
 
@@ -230,12 +234,13 @@ struct lane lane_of(const struct incident *incident, const struct member *member
 {
     const struct logs *logs = incident->logs;
     struct lane lane = {0};
-    size_t end = logs->count; /* an outage that --until cuts is drawn whole */
+    size_t end = logs->count; /* an outage that continues past --until is still drawn in full */
     while (end > 0 && logs->facts[end - 1].low_ns > incident->end.at_ns)
         end--;
-    add_change(&lane, last_of(&lane));
-    (member->has_log ? add_own : add_elected)(incident, member->id, 0, end, &lane);
-    settle(incident, member->id, &lane);
-    (member->has_log ? add_own : add_elected)(incident, member->id, end, logs->count, &lane);
+    add_change(&lane, last_change(&lane));
+    (member->has_log ? add_logged_roles : add_leaderships)(incident, member->id, 0, end, &lane);
+    apply_end_state(incident, member->id, &lane);
+    (member->has_log ? add_logged_roles : add_leaderships)(incident, member->id, end, logs->count,
+                                                           &lane);
     return lane;
 }

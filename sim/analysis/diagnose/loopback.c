@@ -1,4 +1,4 @@
-/* Members that listen on a loopback address although their peers are on other hosts. */
+/* Finds members that listen on a loopback address although their peers are on other hosts. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -14,7 +14,8 @@ static bool is_loopback(const char *address)
            strncasecmp(host, "localhost:", strlen("localhost:")) == 0 || starts_with(host, "[::1]");
 }
 
-/* The addresses are one word, or the rest of a JSON array. */
+/* Returns true if every address in the list is a loopback address. The list is either one
+ * comma-separated word or the rest of a JSON array. */
 static bool are_all_loopback(const char *addresses)
 {
     while (is_loopback(addresses)) {
@@ -27,7 +28,8 @@ static bool are_all_loopback(const char *addresses)
     return false;
 }
 
-/* Kafka logs the listeners for clients too: only a port that members dial remotely counts. */
+/* Returns true if a member fails to reach this address's port on another host. Kafka also logs its
+ * listeners for clients, which must not count. */
 static bool is_dialed_remotely(const struct end *end, const char *address)
 {
     const char *colon = strrchr(address, ':');

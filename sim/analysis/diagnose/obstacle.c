@@ -1,5 +1,5 @@
-/* What keeps a cluster from electing a leader, or a member from taking part, and the sentence that
- * says so. */
+/* Finds and describes the obstacle: the problem that keeps a cluster from electing a leader, or a
+ * member from taking part. */
 #include <string.h>
 
 #include "sim/analysis/diagnose/infer/needs.h"
@@ -11,7 +11,7 @@ enum { NAMES_MAX = 7 };
 
 struct names {
     struct text items[NAMES_MAX];
-    size_t count; /* may be one more than there are items */
+    size_t count; /* NAMES_MAX + 1 means that more names were left out */
 };
 
 static bool names_have(const struct names *names, const char *name)
@@ -47,14 +47,16 @@ static void names_close(struct names *names)
         text_close(&names->items[i]);
 }
 
-size_t stance_names_text(const struct incident *incident, enum stance stance, struct text *text)
+size_t names_by_activity_text(const struct incident *incident, enum activity activity,
+                              struct text *text)
 {
     struct names names = {0};
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        if (incident->end.standings[i].stance == stance &&
-            (incident->end.standings[i].is_voter || stance == STANCE_WAITS ||
-             (stance == STANCE_DOWN && incident->end.standings[i].since->kind == FACT_FATAL)))
-            names_add(&names, name_text(incident->logs, incident->end.standings[i].id).text);
+        if (incident->end.member_states[i].activity == activity &&
+            (incident->end.member_states[i].is_voter || activity == ACTIVITY_NOT_VOTER ||
+             (activity == ACTIVITY_DOWN &&
+              incident->end.member_states[i].since->kind == FACT_FATAL)))
+            names_add(&names, name_text(incident->logs, incident->end.member_states[i].id).text);
     names_text(&names, text);
     names_close(&names);
     return names.count;
@@ -72,11 +74,12 @@ void target_text(const struct logs *logs, const struct broken_link *link, struct
 
 static bool is_down(const struct incident *incident, uint64_t id)
 {
-    const struct standing *standing = standing_of(&incident->end, incident->logs, id);
-    return standing && standing->stance == STANCE_DOWN;
+    const struct member_state *state = member_state_of(&incident->end, incident->logs, id);
+    return state && state->activity == ACTIVITY_DOWN;
 }
 
-/* The reason that tells most; of several such, the one that most links have. */
+/* Returns the link failure with the most specific reason, or NULL. Among equally specific reasons,
+ * the one on most links wins. */
 static const struct fact *main_failure(const struct incident *incident)
 {
     const struct fact *best = NULL;
@@ -86,14 +89,14 @@ static const struct fact *main_failure(const struct incident *incident)
         if (is_down(incident, incident->end.links[i].peer))
             continue;
         counts[fact->reason]++;
-        int more = best ? reason_tells(fact->reason) - reason_tells(best->reason) : 1;
+        int more = best ? reason_specificity(fact->reason) - reason_specificity(best->reason) : 1;
         if (more > 0 || (more == 0 && counts[fact->reason] > counts[best->reason]))
             best = fact;
     }
     return best;
 }
 
-static bool has_same_voters(const struct standing *one, const struct standing *other)
+static bool has_same_voters(const struct member_state *one, const struct member_state *other)
 {
     uint32_t shared = 0;
     for (uint32_t i = 0; i < one->voter_count; i++)
@@ -104,21 +107,21 @@ static bool has_same_voters(const struct standing *one, const struct standing *o
 
 static bool voters_differ(const struct incident *incident)
 {
-    const struct standing *first = NULL;
+    const struct member_state *first = NULL;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
-        const struct standing *standing = &incident->end.standings[i];
-        if (!standing->voter_count || standing->stance == STANCE_DOWN)
+        const struct member_state *state = &incident->end.member_states[i];
+        if (!state->voter_count || state->activity == ACTIVITY_DOWN)
             continue;
-        if (first && !has_same_voters(first, standing))
+        if (first && !has_same_voters(first, state))
             return true;
-        first = standing;
+        first = state;
     }
     return false;
 }
 
 bool lacks_quorum(const struct incident *incident)
 {
-    return may_say(incident, SAY_QUORUM_DOWN);
+    return logs_prove(incident, STATEMENT_QUORUM_DOWN);
 }
 
 struct obstacle obstacle_of(const struct incident *incident)
@@ -127,25 +130,25 @@ struct obstacle obstacle_of(const struct incident *incident)
     const struct fact *failure = main_failure(incident), *denial = NULL, *fatal = NULL;
     bool has_leader = end->leading == LEADING_YES, waits = false;
     for (size_t i = 0; i < incident->logs->member_count; i++) {
-        const struct standing *standing = &end->standings[i];
-        if (standing->stance == STANCE_DOWN && standing->since->kind == FACT_FATAL &&
+        const struct member_state *state = &end->member_states[i];
+        if (state->activity == ACTIVITY_DOWN && state->since->kind == FACT_FATAL &&
             (!fatal || fatal->reason == REASON_OTHER))
-            fatal = standing->since;
-        /* Clients are refused too, so beside a leader only a member's denial counts. */
-        if (standing->denial && (!has_leader || standing->denial->reason == REASON_CLUSTER))
-            denial = standing->denial;
-        waits |= standing->stance == STANCE_WAITS && standing->doubt;
+            fatal = state->since;
+        /* Clients get refused too, so while there is a leader only a cluster id mismatch counts. */
+        if (state->denial && (!has_leader || state->denial->reason == REASON_CLUSTER))
+            denial = state->denial;
+        waits |= state->activity == ACTIVITY_NOT_VOTER && state->doubt;
     }
-    uint32_t down = count_voters(end, incident, STANCE_DOWN);
+    uint32_t down = count_voters(end, incident, ACTIVITY_DOWN);
     const struct obstacle ended = {OBSTACLE_DOWN, fatal ? fatal->reason : REASON_OTHER, fatal};
     if (lacks_quorum(incident) ||
-        (fatal && !has_leader && reason_tells(fatal->reason) == TELLS_MISTAKE))
+        (fatal && !has_leader && reason_specificity(fatal->reason) == SPECIFICITY_CONFIG_ERROR))
         return ended;
-    /* A denial that names no member may be of a client, and explains no peer that is silent. */
+    /* A denial that names no member may concern a client, so it does not explain a silent peer. */
     bool is_silence =
         failure && (failure->reason == REASON_TIMEOUT || failure->reason == REASON_SILENT ||
                     failure->reason == REASON_NO_ROUTE);
-    if (denial && (!failure || reason_tells(failure->reason) < TELLS_MISTAKE) &&
+    if (denial && (!failure || reason_specificity(failure->reason) < SPECIFICITY_CONFIG_ERROR) &&
         (denial->peer || !is_silence))
         return (struct obstacle){OBSTACLE_DENIAL, denial->reason, denial};
     if (failure)
@@ -157,7 +160,7 @@ struct obstacle obstacle_of(const struct incident *incident)
     return down || fatal ? ended : (struct obstacle){OBSTACLE_NONE, REASON_OTHER, NULL};
 }
 
-/* ---- its sentence ---- */
+/* ---- describing the obstacle ---- */
 
 void reason_text(const struct logs *logs, const struct fact *fact, struct text *text)
 {
@@ -187,9 +190,10 @@ void reason_text(const struct logs *logs, const struct fact *fact, struct text *
         text_add(text, " on port %u", fact->port);
 }
 
-/* Kafka does not log why an attempt failed, but tries again at once. A closed port answers at once,
- * whereas the search for a missing host takes three seconds. */
-static void add_guess(const struct broken_link *link, struct text *text)
+/* Appends a guess at why connections fail, from the interval between attempts. Kafka logs no reason
+ * but retries at once: a closed port fails immediately, whereas a missing host takes three
+ * seconds. */
+static void add_failure_guess(const struct broken_link *link, struct text *text)
 {
     if (link->count < 3)
         return;
@@ -200,9 +204,10 @@ static void add_guess(const struct broken_link *link, struct text *text)
         text_add(text, " after a few seconds, so the host is probably unreachable");
 }
 
-/* "a cannot reach b and c", "a and b cannot reach each other or c" */
-static void add_unreached(const struct names *nodes, const struct names *peers, enum reason reason,
-                          struct text *text)
+/* Appends who cannot reach whom, such as "a cannot reach b and c" or "a and b cannot reach each
+ * other or c". */
+static void add_who_cannot_reach(const struct names *nodes, const struct names *peers,
+                                 enum reason reason, struct text *text)
 {
     struct names others = {0};
     size_t shown = min_u64(peers->count, NAMES_MAX);
@@ -236,7 +241,8 @@ static void add_links(const struct incident *incident, const struct fact *failur
         const struct broken_link *link = &incident->end.links[i];
         if (link->shown->reason != failure->reason || is_down(incident, link->peer))
             continue;
-        /* Beside a leader, the leader's view says who is left out. */
+        /* If there is a leader, report the links of only one node, so that it is clear who is left
+         * out. */
         if (incident->end.leading == LEADING_YES && link->node != failure->node)
             continue;
         shown = link->shown == failure ? link : shown;
@@ -247,14 +253,14 @@ static void add_links(const struct incident *incident, const struct fact *failur
         all_run &= link->peer &&
                    logs_cover(logs, link->peer, link->last_ns - NS_PER_S, link->last_ns - NS_PER_S);
     }
-    add_unreached(&nodes, &peers, failure->reason, text);
+    add_who_cannot_reach(&nodes, &peers, failure->reason, text);
     text_add(text, ", because ");
     reason_text(logs, failure, text);
     if (all_run && failure->reason == REASON_REFUSED)
         text_add(text, ". The %s running, but nothing listens on that port",
                  peers.count > 1 ? "peers are" : "peer is");
     if (shown && failure->reason == REASON_FAILED)
-        add_guess(shown, text);
+        add_failure_guess(shown, text);
     names_close(&nodes);
     names_close(&peers);
     text_close(&peer);
@@ -263,9 +269,9 @@ static void add_links(const struct incident *incident, const struct fact *failur
 static bool were_all_stopped(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->logs->member_count; i++) {
-        const struct standing *standing = &incident->end.standings[i];
-        if (standing->is_voter && standing->stance == STANCE_DOWN &&
-            standing->since->kind != FACT_STOPPED)
+        const struct member_state *state = &incident->end.member_states[i];
+        if (state->is_voter && state->activity == ACTIVITY_DOWN &&
+            state->since->kind != FACT_STOPPED)
             return false;
     }
     return true;
@@ -273,7 +279,7 @@ static bool were_all_stopped(const struct incident *incident)
 
 static void add_down(const struct incident *incident, const struct fact *fatal, struct text *text)
 {
-    size_t down = stance_names_text(incident, STANCE_DOWN, text);
+    size_t down = names_by_activity_text(incident, ACTIVITY_DOWN, text);
     bool has_reason = fatal && fatal->reason != REASON_OTHER;
     if (!has_reason && were_all_stopped(incident))
         text_add(text, down > 1 ? " have been shut down" : " has been shut down");
@@ -315,7 +321,8 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
         text_add(text, "the members have different voter lists");
         break;
     case OBSTACLE_NO_VOTER:
-        text_add(text, stance_names_text(incident, STANCE_WAITS, text) > 1 ? " are" : " is");
+        text_add(text,
+                 names_by_activity_text(incident, ACTIVITY_NOT_VOTER, text) > 1 ? " are" : " is");
         text_add(text, " not in any voter list and cannot campaign");
         break;
     case OBSTACLE_NONE:
@@ -326,12 +333,12 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
 /* ---- misconfiguration ---- */
 
 /* Do the lists differ, and not merely because one log missed a membership change? */
-static bool lists_conflict(const struct incident *incident, const struct standing *earlier,
-                           const struct standing *later)
+static bool lists_conflict(const struct incident *incident, const struct member_state *earlier,
+                           const struct member_state *later)
 {
     const struct logs *logs = incident->logs;
-    if (!earlier->voter_count || !later->voter_count || earlier->stance == STANCE_DOWN ||
-        later->stance == STANCE_DOWN || earlier->configuration >= later->configuration ||
+    if (!earlier->voter_count || !later->voter_count || earlier->activity == ACTIVITY_DOWN ||
+        later->activity == ACTIVITY_DOWN || earlier->configuration >= later->configuration ||
         has_same_voters(earlier, later))
         return false;
     if (logs->format->hides_following && incident->end.leader)
@@ -341,19 +348,20 @@ static bool lists_conflict(const struct incident *incident, const struct standin
            last_line_ns(&incident->end, logs, later->id) > settled_ns;
 }
 
-static void add_voter_list(const struct logs *logs, const struct standing *standing,
+static void add_voter_list(const struct logs *logs, const struct member_state *state,
                            struct text *text)
 {
-    text_add(text, "%s lists", name_text(logs, standing->id).text);
-    for (uint32_t i = 0; i < standing->voter_count; i++)
-        text_add(text, "%s %s", i ? "," : "", name_text(logs, standing->voters[i]).text);
+    text_add(text, "%s lists", name_text(logs, state->id).text);
+    for (uint32_t i = 0; i < state->voter_count; i++)
+        text_add(text, "%s %s", i ? "," : "", name_text(logs, state->voters[i]).text);
 }
 
 static void add_conflicting_lists(const struct incident *incident, struct text *text)
 {
-    const struct standing *all = incident->end.standings, *end = all + incident->logs->member_count;
-    for (const struct standing *one = all; one < end; one++)
-        for (const struct standing *other = all; other < end; other++)
+    const struct member_state *all = incident->end.member_states,
+                              *end = all + incident->logs->member_count;
+    for (const struct member_state *one = all; one < end; one++)
+        for (const struct member_state *other = all; other < end; other++)
             if (lists_conflict(incident, one, other)) {
                 text_add(text, " The voter lists differ: ");
                 add_voter_list(incident->logs, one, text);

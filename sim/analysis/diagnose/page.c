@@ -1,4 +1,4 @@
-/* The page of a diagnosis: the answer first, then what it rests on. */
+/* Prints a diagnosis as text: the answer first, then the evidence for it. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 /* ---- outages ---- */
 
-/* Advice on a cause stands once on the page. */
+/* Returns true if no earlier outage had this cause. The advice for a cause is printed only once. */
 static bool is_new_cause(const struct incident *incident, const struct logged_outage *outage)
 {
     for (const struct logged_outage *before = incident->outages; before < outage; before++)
@@ -43,7 +43,7 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
     for (uint32_t i = 0; i < outage->evidence_count && (verbose || i == 0); i++)
         line_text(incident->logs, &incident->logs->facts[outage->evidence[i]],
                   doc_paragraph(doc, i ? "" : "  evidence", LABEL_WIDTH));
-    fetch_text(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
+    logs_to_collect_text(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
     if (!verbose || is_new_cause(incident, outage))
         advice_text(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
@@ -58,7 +58,8 @@ static bool has_advice(const struct incident *incident, const struct logged_outa
     return any;
 }
 
-/* The longest outage may have no advice. Prints the advice for the most frequent cause. */
+/* Prints the advice for the most frequent cause. It is used when the longest outage has no
+ * advice. */
 static void print_other_advice(struct doc *doc, const struct incident *incident)
 {
     size_t counts[LOST_COUNT] = {0}, most = 0;
@@ -203,7 +204,7 @@ void diagnose_page(const struct diagnosis *diagnosis)
     logs_text(incident, verbose, sources);
     if (verbose) {
         page_line_counts(&doc, incident->logs);
-        page_elections_of(&doc, incident);
+        page_election_table(&doc, incident);
         page_campaigns(&doc, incident);
         const struct logged_outage *longest = longest_outage(incident);
         if (longest)

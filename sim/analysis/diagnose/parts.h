@@ -1,4 +1,5 @@
-/* What the files of this folder share to write a diagnosis. */
+/* Declares the helpers that the files of this folder share to write a diagnosis. Functions that
+ * take a `struct text` append to it. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_PARTS_H
 #define SIM_ANALYSIS_DIAGNOSE_PARTS_H
 
@@ -10,60 +11,64 @@
 #include "sim/show/document.h"
 #include "sim/show/lanes.h"
 
-enum { LABEL_WIDTH = 13 }; /* after the labels of a section */
+enum { LABEL_WIDTH = 13 }; /* the column at which text starts after a label */
 
-/* When something happened, as exactly as the logs tell. */
+/* The range of time in which something happened, as precise as the logs allow. */
 struct instant {
     uint64_t low_ns, high_ns;
 };
 
 struct instant instant_of(const struct fact *fact);
-/* "20:24:07.076", "20:24:07.1" or "20:24:07". */
+/* Formats a time with the precision that is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
 struct short_text clock_text(struct instant at);
-/* From one instant to another: "951 ms", "about 1 s". */
+/* Formats the time between two instants, such as "951 ms" or "about 1 s". */
 struct short_text elapsed_text(struct instant from, struct instant to);
-/* The middle of one to the middle of the other; 0 if it is not later. */
+/* Returns the time between the midpoints of two instants, or 0 if `to` is not later. */
 uint64_t elapsed_ns(struct instant from, struct instant to);
 
 struct instant lost_instant(const struct logged_outage *outage);
-/* When the next leader was elected; the end of the logs if there is none. */
+/* Returns when the next leader was elected, or the end of the logs if none was. */
 struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage);
-/* Can the most likely length of the outage be more than a second off? */
-bool is_vague(const struct incident *incident, const struct logged_outage *outage);
-/* "951 ms", "about 1 s", or for a vague outage "2 s to 7 s" */
+/* Returns true if the estimated length of the outage may be off by more than a second. */
+bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage);
+/* Formats the outage's length, such as "951 ms", or a range such as "2 s to 7 s" if it is
+ * uncertain. */
 struct short_text outage_length_text(const struct incident *incident,
                                      const struct logged_outage *outage);
-/* The outage that left the cluster without a leader for longest; NULL: no leader was lost. */
+/* Returns the longest outage that followed the loss of a leader, or NULL if no leader was lost. */
 const struct logged_outage *longest_outage(const struct incident *incident);
 
-/* What the whole diagnosis comes to: the state at the end, then the outages. */
+/* Appends the summary of the diagnosis: the state at the end, then the outages. */
 void answer_text(const struct incident *incident, struct text *text);
-/* "m1, the leader, crashed or was killed (20:24:07.076). m3 was elected 0.9 s later." */
+/* Appends a summary of one outage, such as "m1, the leader at the time, crashed or was killed
+ * (20:24:07.076). m3 was elected 0.9 s later." */
 void outage_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text);
-/* Makes the sentence that was added at `start` continue the one before it. */
+/* Lowercases the letter at `start`, so that the sentence there continues the one before it. */
 void lower_initial(struct text *text, size_t start);
-/* "confirmed", "likely" or "unknown" */
+/* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage);
-/* Whether it is sure, else which causes remain. */
+/* Appends the cause and its certainty, or the possible causes if it is unknown. */
 void certainty_text(const struct logged_outage *outage, struct text *text);
-/* What would have prevented or shortened the outage; nothing where the logs do not tell. */
+/* Appends advice that would have prevented or shortened the outage, if there is any. */
 void advice_text(const struct incident *incident, const struct logged_outage *outage,
                  struct text *text);
-/* Which log decides an open cause, from when to when, and what to look for in it. */
-void fetch_text(const struct incident *incident, const struct logged_outage *outage,
-                struct text *text);
-/* Where the state at the end is unexplained: which logs to fetch. */
-void silence_text(const struct incident *incident, struct text *text);
-/* "m1.log:72": the file's name, or its path where names are not enough. */
+/* If the cause is unknown, appends which log to collect, for which period, and what to look for. */
+void logs_to_collect_text(const struct incident *incident, const struct logged_outage *outage,
+                          struct text *text);
+/* If the state at the end is unexplained, appends which logs to collect. */
+void end_logs_to_collect_text(const struct incident *incident, struct text *text);
+/* Appends the fact's file and line, such as "m1.log:72". It uses the full path if two files have
+ * the same name. */
 void place_text(const struct logs *logs, const struct fact *fact, struct text *text);
-/* The line from its known text on, without the syntax of JSON. */
+/* Appends the log line from its recognized text on, with JSON punctuation removed. */
 void quote_text(const struct fact *fact, struct text *text);
 
-/* Its place, its time and the quote. */
+/* Appends a log line with its file, line number and time. */
 void line_text(const struct logs *logs, const struct fact *fact, struct text *text);
 
-/* What keeps the cluster from electing a leader at the end, or a member from taking part. */
+/* The problem that keeps the cluster from electing a leader at the end, or a member from taking
+ * part. */
 struct obstacle {
     enum {
         OBSTACLE_NONE,
@@ -74,55 +79,62 @@ struct obstacle {
         OBSTACLE_NO_VOTER
     } kind;
     enum reason reason;
-    const struct fact *fact; /* that shows it, or NULL */
+    const struct fact *fact; /* the line that shows the problem, or NULL */
 };
 /* Are too many voters down for a quorum? */
 bool lacks_quorum(const struct incident *incident);
 struct obstacle obstacle_of(const struct incident *incident);
-/* "m1 cannot reach m2 and m3, because the host name does not resolve" */
+/* Appends a clause that describes the obstacle, such as "m1 cannot reach m2 and m3, because the
+ * host name does not resolve". */
 void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
                    struct text *text);
-/* The line in which the member listens only on loopback while its peers are elsewhere, or NULL. */
+/* Returns the line that shows the member listening only on loopback while its peers are on other
+ * hosts, or NULL. */
 const struct fact *loopback_listener(const struct incident *incident, const struct member *member);
-/* Sentences on loopback listeners and conflicting voter lists, whatever the obstacle is. */
+/* Appends sentences on loopback listeners and conflicting voter lists, whatever the obstacle is. */
 void misconfiguration_text(const struct incident *incident, struct text *text);
-/* "connections are refused on port 2380" */
+/* Appends the fact's failure reason, such as "connections are refused on port 2380". */
 void reason_text(const struct logs *logs, const struct fact *fact, struct text *text);
-/* Whom the link's node cannot reach. */
+/* Appends the name of the peer or host that the link's node cannot reach. */
 void target_text(const struct logs *logs, const struct broken_link *link, struct text *text);
-/* "m1 and m2": the voters with that stance. Returns how many. */
-size_t stance_names_text(const struct incident *incident, enum stance stance, struct text *text);
-/* Whether there is a leader at the end, the obstacle, and stalls that cost no leader. */
+/* Appends the names of the voters with that activity, such as "m1 and m2", and returns their
+ * number. */
+size_t names_by_activity_text(const struct incident *incident, enum activity activity,
+                              struct text *text);
+/* Appends whether there is a leader at the end, the obstacle, and stalls that caused no outage. */
 void end_text(const struct incident *incident, struct text *text);
-/* What to do about the obstacle: all steps as one text, and as members of the end's object. */
+/* These output the recovery steps for the obstacle: as one text, or as keys of the JSON object
+ * `end`. */
 void remedy_text(const struct incident *incident, struct text *text);
 void remedies_json(cJSON *end, const struct incident *incident);
 cJSON *tree_of_line(const struct logs *logs, const struct fact *fact);
 cJSON *tree_of_end(const struct incident *incident);
 
-/* The logged faults as a scenario; false: the logs allow none. Close it in either case. */
+/* Builds a scenario with the logged faults, or returns false if the logs allow none. The caller
+ * closes the scenario in either case. */
 bool replay_scenario(const struct incident *incident, struct scenario *scenario);
 
-/* Two looks of simulated nodes have another meaning in the lanes of logs. */
+/* Timelines of real logs reuse two looks of simulated nodes with a different meaning. */
 #define LOOK_UNKNOWN LOOK_ABSENT
 #define LOOK_LEADERLESS LOOK_ISOLATED
 struct glyph logged_glyph(enum look look);
-/* What a member was over time, from time 0 on; the caller frees `items`. */
+/* Returns the member's roles over time, from time 0 on. The caller frees `items`. */
 struct lane lane_of(const struct incident *incident, const struct member *member);
-/* "crash of m1", "cold start" */
-void lost_by_text(const struct incident *incident, const struct logged_outage *outage,
-                  struct text *text);
-/* The outage's first campaign, of votes or of pre-votes, or NULL. */
-const struct logged_campaign *first_asked(const struct incident *incident,
-                                          const struct logged_outage *outage, bool prevote);
-/* Which logs these are, and what they say of the settings. */
+/* Appends the outage's cause as a table label, such as "crash of m1" or "cold start". */
+void cause_label_text(const struct incident *incident, const struct logged_outage *outage,
+                      struct text *text);
+/* Returns the outage's first vote campaign, or its first pre-vote if `prevote` is set, or NULL. */
+const struct logged_campaign *first_outage_campaign(const struct incident *incident,
+                                                    const struct logged_outage *outage,
+                                                    bool prevote);
+/* Appends which logs were analysed and, if `verbose` is set, the settings that they show. */
 void logs_text(const struct incident *incident, bool verbose, struct text *text);
 
 void page_end(struct doc *doc, const struct incident *incident, bool verbose);
-/* A row for each of the latest of the `count` lost leaders. */
+/* Prints a table of the latest outages. `count` is the total number of lost leaders. */
 void page_outage_table(struct doc *doc, const struct incident *incident, size_t count);
 void page_remedies(struct doc *doc, const struct incident *incident);
-void page_elections_of(struct doc *doc, const struct incident *incident);
+void page_election_table(struct doc *doc, const struct incident *incident);
 void page_campaigns(struct doc *doc, const struct incident *incident);
 void page_timeline(struct doc *doc, const struct incident *incident,
                    const struct logged_outage *outage);

@@ -1,5 +1,5 @@
-/* The logged incident as the page for browsers that `raftsim plot` makes of a run. Nothing in it is
- * simulated: each record is a line of a log, and arrows join the lines of sender and receiver. */
+/* Draws the logged incident on the same HTML page that `raftsim plot` makes for a run. Nothing is
+ * simulated: each record is a log line, and arrows join the lines of sender and receiver. */
 #include "sim/show/browser/picture.h"
 
 #include <stdlib.h>
@@ -12,24 +12,25 @@
 #include "sim/observe/timeline/film.h"
 #include "sim/record.h"
 
-enum { MESSAGE_TERM = RAFT_MSG_KINDS }; /* beside those of raft.h: its term is higher */
+/* An extra message kind, after those of raft.h, for a reply that reports a higher term. */
+enum { MESSAGE_TERM = RAFT_MSG_KINDS };
 enum { WORD_NONE, WORD_LOG, WORD_VOTED, WORD_COUNT };
 
-/* Requests and replies are known by who sent them to whom in which term. Other messages leave no
- * line at their sender. */
+/* Vote requests and replies are matched by sender, receiver and term. Other messages are not logged
+ * by their sender. */
 enum sent { SENT_OTHER, SENT_REQUEST, SENT_REPLY, SENT_KINDS };
 
 struct drawing {
     const struct incident *incident;
     const struct logs *logs;
     uint64_t origin_ns;
-    struct lane *lanes; /* of each member */
-    struct down *downs; /* as the lanes show them, by their beginning; to_ns 0: to the end */
+    struct lane *lanes; /* one lane per member */
+    struct down *downs; /* down periods by start time; to_ns is 0 if one lasts to the end */
     size_t down_count, down_room;
     struct picture_record *records;
     size_t count, room;
-    uint32_t *lines;  /* of each fact: 1 + the position of its record; 0: it has none */
-    uint32_t *grants; /* of each member: the last vote that it received */
+    uint32_t *lines;  /* for each fact, 1 + the index of its record, or 0 */
+    uint32_t *grants; /* for each member, the record of the last vote that it received */
     struct map sent;
     cJSON *sentences;
     uint32_t sentence_count;
@@ -37,20 +38,20 @@ struct drawing {
 
 /* ---- members and times ---- */
 
-static uint32_t number_of(const struct drawing *drawing, uint64_t id)
+static uint32_t node_number_of(const struct drawing *drawing, uint64_t id)
 {
     const struct member *member = id ? logs_member(drawing->logs, id) : NULL;
     return member ? (uint32_t)(member - drawing->logs->members) + 1 : 0;
 }
 
-static uint64_t us_of(const struct drawing *drawing, uint64_t at_ns)
+static uint64_t page_time_us(const struct drawing *drawing, uint64_t at_ns)
 {
     return at_ns > drawing->origin_ns ? (at_ns - drawing->origin_ns) / NS_PER_US : 0;
 }
 
 static uint64_t middle_us(const struct drawing *drawing, struct instant at)
 {
-    return us_of(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
+    return page_time_us(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
 }
 
 static cJSON *number(uint64_t value)
@@ -58,7 +59,7 @@ static cJSON *number(uint64_t value)
     return cJSON_CreateNumber((double)value);
 }
 
-static void add_words(cJSON *object, const char *name, struct text *text)
+static void add_text_and_close(cJSON *object, const char *name, struct text *text)
 {
     cJSON_AddStringToObject(object, name, text_of(text));
     text_close(text);
@@ -85,8 +86,9 @@ static uint32_t add_sentence(struct drawing *drawing, struct text *text)
     return drawing->sentence_count++;
 }
 
-/* "m2: became candidate at term 3 (m2.log:76)" */
-static uint32_t sentence_of(struct drawing *drawing, const struct fact *fact)
+/* Stores the fact's caption, such as "m2: became candidate at term 3 (m2.log:76)", and returns its
+ * index. */
+static uint32_t add_fact_caption(struct drawing *drawing, const struct fact *fact)
 {
     struct text text = {0};
     text_add(&text, "%s: ", name_text(drawing->logs, fact->node).text);
@@ -97,17 +99,19 @@ static uint32_t sentence_of(struct drawing *drawing, const struct fact *fact)
     return add_sentence(drawing, &text);
 }
 
-/* 0: it was not sent yet, or its sender's log is missing. */
-static uint64_t *sent(struct drawing *drawing, enum sent what, const struct picture_record *message)
+/* Returns the slot for the record that sent this message. It holds 0 if the message was not sent
+ * yet or its sender's log is missing. */
+static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
+                                  const struct picture_record *message)
 {
     uint64_t ends = (uint64_t)message->node << 32 | message->peer;
     bool prevote = message->flags & SHOT_PREVOTE;
     return map_put(&drawing->sent, ends, (message->term * SENT_KINDS + what) << 1 | prevote, 0);
 }
 
-/* The arrival of a message at the node that logged it. If the sender did not log it, it leaves in
- * the same instant. */
-static uint32_t receive(struct drawing *drawing, enum sent what, struct picture_record arrival)
+/* Adds the arrival of a message at the node that logged it. If the sender did not log the message,
+ * it is drawn as sent at the same instant. */
+static uint32_t add_arrival(struct drawing *drawing, enum sent what, struct picture_record arrival)
 {
     struct picture_record message = arrival;
     message.node = arrival.peer;
@@ -117,7 +121,7 @@ static uint32_t receive(struct drawing *drawing, enum sent what, struct picture_
     message.besides = 0;
     if (!message.node)
         return 0;
-    uint64_t *known = what == SENT_OTHER ? NULL : sent(drawing, what, &message);
+    uint64_t *known = what == SENT_OTHER ? NULL : sent_record_slot(drawing, what, &message);
     arrival.kind = RECORD_DELIVERED;
     arrival.cause = known && *known ? (uint32_t)*known : add_record(drawing, message);
     return add_record(drawing, arrival);
@@ -128,10 +132,10 @@ static void add_sent(struct drawing *drawing, enum sent what, struct picture_rec
     message.kind = RECORD_SENT;
     message.flags |= SHOT_ARROW;
     if (message.peer)
-        *sent(drawing, what, &message) = add_record(drawing, message);
+        *sent_record_slot(drawing, what, &message) = add_record(drawing, message);
 }
 
-/* A request arrives, and the voter answers it. */
+/* Adds the records for a voter's line: the request's arrival, the decision and the reply. */
 static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
                          struct picture_record record)
 {
@@ -140,7 +144,7 @@ static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
                  (fact->log_term == fact->peer_term && fact->log_index > fact->peer_last);
     record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
     record.term += ignores && !fact->prevote; /* the voter stays in its own term */
-    record.cause = receive(drawing, SENT_REQUEST, record);
+    record.cause = add_arrival(drawing, SENT_REQUEST, record);
     record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
     uint32_t line = record.cause;
     if (!fact->prevote)
@@ -154,9 +158,10 @@ static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
     return line;
 }
 
-/* A candidate counts its votes: each stands with those before it. */
-static uint32_t add_answer(struct drawing *drawing, const struct fact *fact,
-                           struct picture_record record)
+/* Adds the arrival of a vote reply at the candidate, linked to the votes that it received
+ * before. */
+static uint32_t add_vote_reply(struct drawing *drawing, const struct fact *fact,
+                               struct picture_record record)
 {
     bool grant = fact->kind == FACT_GRANT;
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
@@ -164,13 +169,14 @@ static uint32_t add_answer(struct drawing *drawing, const struct fact *fact,
     if (record.peer == record.node)
         return 0;
     record.besides = drawing->grants[record.node];
-    uint32_t line = receive(drawing, SENT_REPLY, record);
+    uint32_t line = add_arrival(drawing, SENT_REPLY, record);
     if (grant)
         drawing->grants[record.node] = line;
     return line;
 }
 
-/* Why the member took a later term. Requests for votes have lines of their own. */
+/* Adds the record that shows why the member moved to a later term. Vote requests are not drawn
+ * here, because they have their own lines. */
 static uint32_t add_higher_term(struct drawing *drawing, const struct fact *fact,
                                 struct picture_record record)
 {
@@ -179,18 +185,18 @@ static uint32_t add_higher_term(struct drawing *drawing, const struct fact *fact
         return add_record(drawing, record);
     }
     record.message = fact->by_leader ? RAFT_MSG_APPEND : MESSAGE_TERM;
-    return receive(drawing, SENT_OTHER, record);
+    return add_arrival(drawing, SENT_OTHER, record);
 }
 
 static uint32_t add_message(struct drawing *drawing, enum raft_message_kind message,
                             struct picture_record record)
 {
     record.message = (uint8_t)message;
-    return record.peer == record.node ? 0 : receive(drawing, SENT_OTHER, record);
+    return record.peer == record.node ? 0 : add_arrival(drawing, SENT_OTHER, record);
 }
 
-/* Lines that are no message: the mark that the page has for them. */
-static enum record_kind mark_of(const struct fact *fact)
+/* Returns the kind of record with which the page marks a line that is not a message. */
+static enum record_kind record_kind_of(const struct fact *fact)
 {
     switch ((int)fact->kind) {
     case FACT_LEADER:
@@ -209,17 +215,17 @@ static enum record_kind mark_of(const struct fact *fact)
     case FACT_HEARTBEAT_LATE:
         return RECORD_RESUMED;
     default:
-        return RECORD_ACTION_BEGIN; /* somebody did something to the member */
+        return RECORD_ACTION_BEGIN; /* a generic mark for any other event */
     }
 }
 
 static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
 {
-    struct picture_record record = {.at_us = us_of(drawing, fact->point_ns),
+    struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
                                     .term = fact->term,
-                                    .node = number_of(drawing, fact->node),
-                                    .peer = number_of(drawing, fact->peer),
-                                    .sentence = sentence_of(drawing, fact),
+                                    .node = node_number_of(drawing, fact->node),
+                                    .peer = node_number_of(drawing, fact->peer),
+                                    .sentence = add_fact_caption(drawing, fact),
                                     .flags = fact->prevote ? SHOT_PREVOTE : 0};
     switch ((int)fact->kind) {
     case FACT_ASKED:
@@ -232,7 +238,7 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
         return add_vote(drawing, fact, record);
     case FACT_GRANT:
     case FACT_REFUSAL:
-        return add_answer(drawing, fact, record);
+        return add_vote_reply(drawing, fact, record);
     case FACT_HIGHER_TERM:
         return add_higher_term(drawing, fact, record);
     case FACT_FOLLOWS:
@@ -245,24 +251,24 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
     default:
         break;
     }
-    record.kind = (uint8_t)mark_of(fact);
+    record.kind = (uint8_t)record_kind_of(fact);
     return add_record(drawing, record);
 }
 
-/* A member that asks for votes, by its own line or by that of the first voter. */
+/* Adds the start of a campaign, at the candidate's own line or else at the first voter's. */
 static void add_campaign(struct drawing *drawing, const struct logged_campaign *campaign)
 {
     const struct fact *fact = &drawing->logs->facts[campaign->at];
-    struct picture_record record = {.at_us = us_of(drawing, fact->point_ns),
+    struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
                                     .term = campaign->term,
-                                    .node = number_of(drawing, campaign->node),
-                                    .sentence = sentence_of(drawing, fact),
+                                    .node = node_number_of(drawing, campaign->node),
+                                    .sentence = add_fact_caption(drawing, fact),
                                     .kind = RECORD_CAMPAIGN,
                                     .flags = campaign->prevote ? SHOT_PREVOTE : 0};
     drawing->lines[campaign->at] = add_record(drawing, record);
 }
 
-static int by_end(const void *a, const void *b)
+static int by_start_time(const void *a, const void *b)
 {
     const struct down *one = a, *other = b;
     if (one->from_ns == other->from_ns)
@@ -287,15 +293,15 @@ static void find_lanes(struct drawing *drawing)
                               .to_ns = k + 1 < lane.count ? lane.items[k + 1].at_ns : 0};
         }
     }
-    stable_sort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_end);
+    stable_sort(drawing->downs, drawing->down_count, sizeof *drawing->downs, by_start_time);
 }
 
 static void add_crash(struct drawing *drawing, const struct down *down)
 {
     struct text text = {0};
     text_add(&text, "%s: its process exited", name_text(drawing->logs, down->node).text);
-    add_record(drawing, (struct picture_record){.at_us = us_of(drawing, down->from_ns),
-                                                .node = number_of(drawing, down->node),
+    add_record(drawing, (struct picture_record){.at_us = page_time_us(drawing, down->from_ns),
+                                                .node = node_number_of(drawing, down->node),
                                                 .sentence = add_sentence(drawing, &text),
                                                 .kind = RECORD_CRASHED});
 }
@@ -323,7 +329,7 @@ static void add_records(struct drawing *drawing)
     }
 }
 
-/* The lines that show why a leader was lost lead to the first campaign after it. */
+/* Links each outage's evidence lines to its first campaign, as the causes of that campaign. */
 static void add_causes(struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
@@ -344,12 +350,13 @@ static void add_causes(struct drawing *drawing)
 
 /* ---- facts ---- */
 
-static uint64_t point_of(const struct drawing *drawing, const struct logged_campaign *campaign)
+static uint64_t campaign_time_ns(const struct drawing *drawing,
+                                 const struct logged_campaign *campaign)
 {
     return drawing->logs->facts[campaign->at].point_ns;
 }
 
-/* 1 + the position of the campaign that a lane shows from then on; 0: it shows none. */
+/* Returns 1 + the index of the campaign that begins at this change in the node's lane, or 0. */
 static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
                             const struct look_change *change)
 {
@@ -357,14 +364,14 @@ static uint32_t campaign_at(const struct drawing *drawing, uint64_t node,
     size_t low = 0, high = incident->campaign_count;
     if (change->look != LOOK_CANDIDATE && change->look != LOOK_PRECANDIDATE)
         return 0;
-    while (low < high) { /* the first that began later */
+    while (low < high) { /* find the first campaign that began later */
         size_t middle = low + (high - low) / 2;
-        if (point_of(drawing, &incident->campaigns[middle]) <= change->at_ns)
+        if (campaign_time_ns(drawing, &incident->campaigns[middle]) <= change->at_ns)
             low = middle + 1;
         else
             high = middle;
     }
-    while (low-- > 0 && point_of(drawing, &incident->campaigns[low]) == change->at_ns)
+    while (low-- > 0 && campaign_time_ns(drawing, &incident->campaigns[low]) == change->at_ns)
         if (incident->campaigns[low].node == node)
             return (uint32_t)low + 1;
     return 0;
@@ -377,7 +384,7 @@ static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *m
     for (size_t i = 0; i < lane.count; i++) {
         const struct look_change *change = &lane.items[i];
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, number(us_of(drawing, change->at_ns)));
+        cJSON_AddItemToArray(item, number(page_time_us(drawing, change->at_ns)));
         cJSON_AddItemToArray(item, number(change->look));
         cJSON_AddItemToArray(item, number(change->term));
         cJSON_AddItemToArray(item, number(campaign_at(drawing, member->id, change)));
@@ -386,28 +393,29 @@ static cJSON *tree_of_lane(const struct drawing *drawing, const struct member *m
     return list;
 }
 
-static bool tells_own_term(const struct fact *fact)
+static bool shows_own_term(const struct fact *fact)
 {
     return fact->kind == FACT_FOLLOWER || fact->kind == FACT_FOLLOWS || fact->kind == FACT_START ||
            fact->kind == FACT_PRECANDIDATE || fact->kind == FACT_CANDIDATE ||
            fact->kind == FACT_LEADER || (fact->kind == FACT_VOTED && !fact->prevote);
 }
 
-/* [from, term] as the member logged it, which its lane does not follow; 0: the line has none. */
+/* Returns the terms that the member logged, as [time, term] pairs; 0 means that the line has no
+ * term. They are separate because the lane does not track every term change. */
 static cJSON *tree_of_terms(const struct drawing *drawing, const struct member *member)
 {
     cJSON *list = cJSON_CreateArray();
-    uint64_t told = 0;
+    uint64_t last_term = 0;
     for (size_t i = 0; i < drawing->logs->count; i++) {
         const struct fact *fact = &drawing->logs->facts[i];
-        if (fact->node != member->id || !(tells_own_term(fact) || fact->term_at_least))
+        if (fact->node != member->id || !(shows_own_term(fact) || fact->term_at_least))
             continue;
         uint64_t term = fact->term_unsaid ? 0 : fact->term;
-        if (term == told)
+        if (term == last_term)
             continue;
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, number(us_of(drawing, fact->point_ns)));
-        cJSON_AddItemToArray(item, number(told = term));
+        cJSON_AddItemToArray(item, number(page_time_us(drawing, fact->point_ns)));
+        cJSON_AddItemToArray(item, number(last_term = term));
         cJSON_AddItemToArray(list, item);
     }
     return list;
@@ -433,12 +441,12 @@ static void add_fault(const struct drawing *drawing, cJSON *faults, const struct
     struct text text = {0};
     cJSON *item = cJSON_CreateObject();
     text_add(&text, "%s %s", name_text(drawing->logs, span->node).text, words);
-    add_words(item, "words", &text);
-    cJSON_AddItemToObject(item, "at", number(us_of(drawing, span->from_ns)));
-    cJSON_AddItemToObject(item, "end",
-                          span->to_ns ? number(us_of(drawing, span->to_ns)) : cJSON_CreateNull());
+    add_text_and_close(item, "words", &text);
+    cJSON_AddItemToObject(item, "at", number(page_time_us(drawing, span->from_ns)));
+    cJSON_AddItemToObject(
+        item, "end", span->to_ns ? number(page_time_us(drawing, span->to_ns)) : cJSON_CreateNull());
     cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
-                         number(number_of(drawing, span->node)));
+                         number(node_number_of(drawing, span->node)));
     cJSON_AddItemToArray(faults, item);
 }
 
@@ -452,7 +460,7 @@ static void add_faults(const struct drawing *drawing, cJSON *tree)
         const struct fact *fact = &drawing->logs->facts[i];
         const struct down span = {
             .node = fact->node, .from_ns = fact->low_ns - fact->took_ns, .to_ns = fact->low_ns};
-        if (held_up(incident, fact))
+        if (is_long_stall(incident, fact))
             add_fault(drawing, faults, &span,
                       fact->kind == FACT_SYNC_SLOW ? "waits for its disk"
                                                    : "is paused or overloaded");
@@ -466,14 +474,15 @@ static void add_campaigns(const struct drawing *drawing, cJSON *tree)
     for (size_t i = 0; i < incident->campaign_count; i++) {
         const struct logged_campaign *campaign = &incident->campaigns[i];
         cJSON *item = cJSON_CreateObject();
-        cJSON_AddItemToObject(item, "node", number(number_of(drawing, campaign->node)));
-        cJSON_AddItemToObject(item, "at", number(us_of(drawing, point_of(drawing, campaign))));
+        cJSON_AddItemToObject(item, "node", number(node_number_of(drawing, campaign->node)));
+        cJSON_AddItemToObject(item, "at",
+                              number(page_time_us(drawing, campaign_time_ns(drawing, campaign))));
         cJSON_AddNullToObject(item, "heard");
         cJSON_AddItemToObject(item, "term", number(campaign->term));
         cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
         cJSON *votes = cJSON_AddArrayToObject(item, "votes");
         for (uint32_t k = 0; k < campaign->vote_count; k++)
-            cJSON_AddItemToArray(votes, number(number_of(drawing, campaign->votes[k])));
+            cJSON_AddItemToArray(votes, number(node_number_of(drawing, campaign->votes[k])));
         cJSON_AddItemToObject(item, "needs", number(incident->voters / 2 + 1));
         cJSON_AddBoolToObject(item, "won", campaign->won);
         cJSON_AddStringToObject(item, "failure",
@@ -487,11 +496,11 @@ static void add_campaigns(const struct drawing *drawing, cJSON *tree)
 
 static uint64_t elected_us(const struct drawing *drawing, const struct logged_outage *outage)
 {
-    return outage->after ? us_of(drawing, drawing->logs->facts[outage->after->at].point_ns)
+    return outage->after ? page_time_us(drawing, drawing->logs->facts[outage->after->at].point_ns)
                          : middle_us(drawing, elected_instant(drawing->incident, outage));
 }
 
-static void add_part(cJSON *parts, const char *words, uint64_t end_us)
+static void add_phase(cJSON *parts, const char *words, uint64_t end_us)
 {
     cJSON *part = cJSON_CreateArray();
     cJSON_AddItemToArray(part, cJSON_CreateString(words));
@@ -499,32 +508,32 @@ static void add_part(cJSON *parts, const char *words, uint64_t end_us)
     cJSON_AddItemToArray(parts, part);
 }
 
-/* 0: nobody did. */
-static uint64_t asked_us(const struct drawing *drawing, const struct logged_outage *outage,
-                         bool prevote)
+/* Returns the time of the outage's first vote or pre-vote campaign, or 0 if there was none. */
+static uint64_t first_campaign_us(const struct drawing *drawing, const struct logged_outage *outage,
+                                  bool prevote)
 {
-    const struct logged_campaign *first = first_asked(drawing->incident, outage, prevote);
-    return first ? us_of(drawing, point_of(drawing, first)) : 0;
+    const struct logged_campaign *first = first_outage_campaign(drawing->incident, outage, prevote);
+    return first ? page_time_us(drawing, campaign_time_ns(drawing, first)) : 0;
 }
 
-static void add_parts(const struct drawing *drawing, const struct logged_outage *outage,
-                      cJSON *item, uint64_t from_us)
+static void add_phases(const struct drawing *drawing, const struct logged_outage *outage,
+                       cJSON *item, uint64_t from_us)
 {
-    uint64_t prevote_us = asked_us(drawing, outage, true),
-             vote_us = asked_us(drawing, outage, false);
+    uint64_t prevote_us = first_campaign_us(drawing, outage, true),
+             vote_us = first_campaign_us(drawing, outage, false);
     uint64_t end_us = elected_us(drawing, outage);
     cJSON *parts = cJSON_AddArrayToObject(item, "parts");
     if (!outage->after || !vote_us)
         return;
     if (prevote_us > from_us && prevote_us <= vote_us)
-        add_part(parts, "until a member campaigns", from_us = prevote_us);
+        add_phase(parts, "until a member campaigns", from_us = prevote_us);
     if (vote_us > from_us && vote_us <= end_us)
-        add_part(parts, prevote_us ? "pre-votes" : "until a member campaigns", from_us = vote_us);
+        add_phase(parts, prevote_us ? "pre-votes" : "until a member campaigns", from_us = vote_us);
     if (end_us > from_us)
-        add_part(parts, "voting", end_us);
+        add_phase(parts, "voting", end_us);
 }
 
-static void tell(cJSON *list, const char *what, struct text *text)
+static void add_labelled_text(cJSON *list, const char *what, struct text *text)
 {
     cJSON *item = cJSON_CreateObject();
     if (text->count) {
@@ -537,24 +546,25 @@ static void tell(cJSON *list, const char *what, struct text *text)
     text_clear(text);
 }
 
-static void add_told(const struct drawing *drawing, const struct logged_outage *outage, cJSON *item)
+static void add_outage_explanation(const struct drawing *drawing,
+                                   const struct logged_outage *outage, cJSON *item)
 {
     cJSON *list = cJSON_AddArrayToObject(item, "told");
     struct text text = {0};
     if (!outage->before)
         return;
     outage_text(drawing->incident, outage, &text);
-    tell(list, "summary", &text);
+    add_labelled_text(list, "summary", &text);
     certainty_text(outage, &text);
-    tell(list, "cause", &text);
+    add_labelled_text(list, "cause", &text);
     for (uint32_t i = 0; i < outage->evidence_count; i++) {
         line_text(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
-        tell(list, i ? "" : "evidence", &text);
+        add_labelled_text(list, i ? "" : "evidence", &text);
     }
-    fetch_text(drawing->incident, outage, &text);
-    tell(list, "next", &text);
+    logs_to_collect_text(drawing->incident, outage, &text);
+    add_labelled_text(list, "next", &text);
     advice_text(drawing->incident, outage, &text);
-    tell(list, "advice", &text);
+    add_labelled_text(list, "advice", &text);
     text_close(&text);
 }
 
@@ -572,19 +582,20 @@ static void add_outages(const struct drawing *drawing, cJSON *tree)
         cJSON_AddBoolToObject(item, "startup", i == 0 && incident->begins_cold);
         cJSON_AddItemToObject(item, "at", number(at_us));
         cJSON_AddItemToObject(item, "end", outage->after ? number(end_us) : cJSON_CreateNull());
-        lost_by_text(incident, outage, &cause);
-        add_words(item, "cause", &cause);
+        cause_label_text(incident, outage, &cause);
+        add_text_and_close(item, "cause", &cause);
         cJSON_AddItemToObject(
-            item, "leader", number(outage->after ? number_of(drawing, outage->after->leader) : 0));
-        add_parts(drawing, outage, item, at_us);
-        add_told(drawing, outage, item);
+            item, "leader",
+            number(outage->after ? node_number_of(drawing, outage->after->leader) : 0));
+        add_phases(drawing, outage, item, at_us);
+        add_outage_explanation(drawing, outage, item);
         cJSON_AddItemToArray(list, item);
     }
 }
 
 /* ---- the page ---- */
 
-/* A whole second, before anything that the page shows. */
+/* Returns the page's time origin: the last whole second before anything that it shows. */
 static uint64_t find_origin(const struct incident *incident)
 {
     uint64_t first_ns = incident->logs->count ? incident->logs->facts[0].point_ns : 0;
@@ -600,14 +611,14 @@ static void add_summary(const struct drawing *drawing, const char *command, cJSO
     const struct incident *incident = drawing->incident;
     struct text text = {0};
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
-    last_us = max_u64(last_us, us_of(drawing, incident->end.at_ns));
+    last_us = max_u64(last_us, page_time_us(drawing, incident->end.at_ns));
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
     qualified_answer_text(incident, &text);
-    add_words(tree, "verdict", &text);
+    add_text_and_close(tree, "verdict", &text);
     remedy_text(incident, &text);
-    add_words(tree, "gist", &text);
+    add_text_and_close(tree, "gist", &text);
     cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(incident));
     cJSON_AddStringToObject(tree, "replay", command);
     cJSON_AddItemToObject(tree, "origin", number(drawing->origin_ns / NS_PER_MS));
@@ -624,7 +635,8 @@ static bool has_whole_seconds(const struct logs *logs)
     return false;
 }
 
-/* The caller frees it. */
+/* Returns the sections on unrecognized lines, warnings and line counts as HTML. The caller frees
+ * it. */
 static char *warnings_html(const struct incident *incident)
 {
     struct doc doc = {.format = DOC_HTML, .columns = COLUMNS_USUAL};

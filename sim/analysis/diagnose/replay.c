@@ -1,5 +1,5 @@
-/* A scenario in which a simulated cluster does what the logged one did: the same faults at the same
- * times, and the seed whose run has the same leaders in the same terms. */
+/* Builds a scenario that replays the logged incident: it injects the same faults at the same times,
+ * and searches for a seed whose run elects the same leaders in the same terms. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,18 +12,18 @@
 #include "sim/scenario/system_tools.h"
 
 enum { FAULTS_MAX = 60, MEMBERS_MAX = 15, AFTER_TIMEOUTS = 8, QUIET_TIMEOUTS = 20 };
-enum { EXIT_MS = 100 }; /* from its removal until a member exits */
+enum { EXIT_MS = 100 }; /* the time from a member's removal until it exits */
 
 struct fault {
-    uint64_t at_ns, for_ns; /* since the scenario's beginning; for_ns 0: to the end */
-    uint64_t node;          /* 0: the leader */
-    bool any_follower;      /* with another seed `node` may lead, so the fault names its role */
-    const char *name;       /* of the action */
-    char more[60];          /* its other parameters */
+    uint64_t at_ns, for_ns; /* in scenario time; for_ns is 0 if the fault lasts to the end */
+    uint64_t node;          /* the affected member, or 0 for the current leader */
+    bool any_follower;      /* target any follower, as `node` may lead with another seed */
+    const char *name;       /* the name of the action */
+    char more[60];          /* the action's other parameters, as JSON */
 };
 
-/* Logs may cover days in which little happened. Time between two marks passes as it did, but no
- * more than QUIET_TIMEOUTS election timeouts of it. */
+/* A logged time and its time in the scenario. Logs may cover days in which little happened, so a
+ * gap between two marks is shortened to at most QUIET_TIMEOUTS election timeouts. */
 struct mark {
     uint64_t logged_ns, at_ns;
 };
@@ -34,13 +34,13 @@ struct replay {
     size_t mark_count;
     uint64_t duration_ns;
     bool idle;                     /* no client writes, so a member that was away can still win */
-    uint64_t members[MEMBERS_MAX]; /* n1, n2 .. */
+    uint64_t members[MEMBERS_MAX]; /* the ids of the members that become n1, n2 and so on */
     uint32_t member_count;
     struct fault faults[FAULTS_MAX];
     uint32_t fault_count;
 };
 
-static uint64_t since(const struct replay *replay, uint64_t logged_ns)
+static uint64_t scenario_time_ns(const struct replay *replay, uint64_t logged_ns)
 {
     size_t next = 0;
     for (size_t end = replay->mark_count; next < end;) {
@@ -64,13 +64,13 @@ static void add_mark(struct replay *replay, uint64_t logged_ns)
     replay->marks[replay->mark_count++] = (struct mark){.logged_ns = logged_ns};
 }
 
-static int by_logged(const void *a, const void *b)
+static int by_logged_time(const void *a, const void *b)
 {
     const struct mark *one = a, *other = b;
     return (one->logged_ns > other->logged_ns) - (one->logged_ns < other->logged_ns);
 }
 
-/* The first mark is the scenario's beginning. */
+/* Builds the marks that map logged times to scenario times. `origin_ns` becomes time 0. */
 static void find_marks(struct replay *replay, uint64_t origin_ns)
 {
     const struct incident *incident = replay->incident;
@@ -89,23 +89,23 @@ static void find_marks(struct replay *replay, uint64_t origin_ns)
         add_mark(replay, incident->downs[i].from_ns);
         add_mark(replay, incident->downs[i].to_ns);
     }
-    stable_sort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged);
+    stable_sort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged_time);
     size_t kept = 0;
     for (size_t i = 0; i < replay->mark_count; i++)
         if (replay->marks[i].logged_ns >= origin_ns)
             replay->marks[kept++] = replay->marks[i];
     replay->mark_count = 1;
     for (size_t i = 1; i < kept; i++) {
-        replay->marks[i].at_ns = since(replay, replay->marks[i].logged_ns);
+        replay->marks[i].at_ns = scenario_time_ns(replay, replay->marks[i].logged_ns);
         replay->mark_count = i + 1;
     }
 }
 
 /* ---- members ---- */
 
-/* Was it a member when the first leader was elected? Where the logs begin later, all voters count.
- */
-static bool is_founder(const struct incident *incident, const struct member *member)
+/* Returns true if the member belonged to the cluster at its first election. If the logs begin
+ * later, all voters count. */
+static bool is_initial_member(const struct incident *incident, const struct member *member)
 {
     size_t first = incident->leadership_count ? incident->leaderships[0].at : 0;
     if (!incident->begins_cold)
@@ -123,12 +123,12 @@ static void find_members(struct replay *replay)
 {
     const struct logs *logs = replay->incident->logs;
     for (size_t i = 0; i < logs->member_count && replay->member_count < MEMBERS_MAX; i++)
-        if (is_founder(replay->incident, &logs->members[i]))
+        if (is_initial_member(replay->incident, &logs->members[i]))
             replay->members[replay->member_count++] = logs->members[i].id;
 }
 
-/* 1, 2 .., or 0 */
-static uint32_t number_of(const struct replay *replay, uint64_t id)
+/* Returns the member's node number in the scenario, from 1, or 0 if it has none. */
+static uint32_t node_number_of(const struct replay *replay, uint64_t id)
 {
     for (uint32_t i = 0; i < replay->member_count; i++)
         if (replay->members[i] == id)
@@ -141,8 +141,8 @@ static uint32_t number_of(const struct replay *replay, uint64_t id)
 static struct fault *add_fault(struct replay *replay, const char *name, uint64_t node,
                                uint64_t from_ns, uint64_t to_ns)
 {
-    uint64_t at_ns = since(replay, from_ns), end_ns = since(replay, to_ns);
-    if (replay->fault_count == FAULTS_MAX || (node && !number_of(replay, node)))
+    uint64_t at_ns = scenario_time_ns(replay, from_ns), end_ns = scenario_time_ns(replay, to_ns);
+    if (replay->fault_count == FAULTS_MAX || (node && !node_number_of(replay, node)))
         return NULL;
     struct fault *fault = &replay->faults[replay->fault_count++];
     *fault = (struct fault){.at_ns = at_ns, .node = node, .name = name};
@@ -151,8 +151,8 @@ static struct fault *add_fault(struct replay *replay, const char *name, uint64_t
     return fault;
 }
 
-/* Does the leader's process end then? */
-static bool ends_leader(const struct logged_outage *outage, const struct down *down)
+/* Returns true if this down period is the end of the leader's process that caused the outage. */
+static bool is_leader_exit(const struct logged_outage *outage, const struct down *down)
 {
     enum lost_cause cause = outage_cause(outage);
     return outage->before && outage->before->leader == down->node &&
@@ -160,7 +160,8 @@ static bool ends_leader(const struct logged_outage *outage, const struct down *d
            down->from_ns < outage->high_ns + 10 * NS_PER_S && down->to_ns > outage->low_ns;
 }
 
-/* All members that restart at once end when the last line of any of them was written. */
+/* Returns one common end time for members that restarted together: the latest of their last
+ * lines. */
 static uint64_t all_ended_ns(const struct incident *incident, const struct down *down)
 {
     uint64_t latest_ns = down->from_ns;
@@ -173,7 +174,7 @@ static uint64_t all_ended_ns(const struct incident *incident, const struct down 
     return latest_ns;
 }
 
-static bool restart_all(const struct incident *incident, const struct down *down)
+static bool is_part_of_full_restart(const struct incident *incident, const struct down *down)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_RESTART &&
@@ -183,16 +184,16 @@ static bool restart_all(const struct incident *incident, const struct down *down
     return false;
 }
 
-static void add_downs(struct replay *replay)
+static void add_crash_faults(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
     for (size_t i = 0; i < incident->down_count && replay->fault_count < FAULTS_MAX; i++) {
         const struct down *down = &incident->downs[i];
         bool leads = false;
         uint64_t from_ns =
-            restart_all(incident, down) ? all_ended_ns(incident, down) : down->from_ns;
+            is_part_of_full_restart(incident, down) ? all_ended_ns(incident, down) : down->from_ns;
         for (size_t j = 0; j < incident->outage_count && !leads; j++)
-            if (ends_leader(&incident->outages[j], down)) {
+            if (is_leader_exit(&incident->outages[j], down)) {
                 leads = true;
                 from_ns = incident->outages[j].low_ns;
             }
@@ -200,15 +201,15 @@ static void add_downs(struct replay *replay)
     }
 }
 
-static bool comes_back(const struct incident *incident, const struct logged_outage *outage)
+static bool leader_restarts(const struct incident *incident, const struct logged_outage *outage)
 {
     for (size_t i = 0; i < incident->down_count; i++)
-        if (ends_leader(outage, &incident->downs[i]))
+        if (is_leader_exit(outage, &incident->downs[i]))
             return true;
     return false;
 }
 
-/* When another member next heard of this one; 0: never again. */
+/* Returns when another member next received a message from this one, or 0 if none did. */
 static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, uint64_t after_ns)
 {
     const struct search heard = {.kinds = KIND(HIGHER_TERM) | KIND(REJECTED) | KIND(IGNORED) |
@@ -222,7 +223,7 @@ static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, u
     return 0;
 }
 
-/* The last time that the disk was slow, while such lines follow each other. */
+/* Returns the end of the series of slow writes that begins with `first`. */
 static uint64_t slow_until_ns(const struct incident *incident, const struct fact *first)
 {
     const struct search slow = {
@@ -245,7 +246,7 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
     switch (outage_cause(outage)) {
     case LOST_EXIT:
     case LOST_STOP:
-        if (!comes_back(incident, outage))
+        if (!leader_restarts(incident, outage))
             add_fault(replay, outage_cause(outage) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
         break;
     case LOST_ISOLATE:
@@ -257,12 +258,12 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
         add_fault(replay, "crash", outage->before->leader, at_ns + EXIT_MS * NS_PER_MS, 0);
         break;
     case LOST_TRANSFER:
-        fault = comes_back(incident, outage) || !outage->after
+        fault = leader_restarts(incident, outage) || !outage->after
                     ? NULL
                     : add_fault(replay, "transfer", 0, at_ns, 0);
         if (fault)
             snprintf(fault->more, sizeof fault->more, ", \"to\": \"n%u\"",
-                     number_of(replay, outage->after->leader));
+                     node_number_of(replay, outage->after->leader));
         break;
     case LOST_DISK:
         fault = add_fault(replay, "disk-slow", 0, at_ns, slow_until_ns(incident, shown));
@@ -277,9 +278,9 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
     case LOST_COUNT: /* unknown: the leader is silent until the next one is elected */
         add_fault(replay, "pause", 0, middle_ns, elected_instant(incident, outage).high_ns);
         break;
-    case LOST_RESTART: /* the members' restarts are faults of their own */
+    case LOST_RESTART: /* add_crash_faults has added these restarts already */
     case LOST_QUORUM:
-    case LOST_REJOIN: /* what the member did before makes the leader step down */
+    case LOST_REJOIN: /* the rival's earlier fault makes the leader step down */
     case LOST_STARTER:
         break;
     }
@@ -288,7 +289,7 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
 /* Is there a fault already that explains why nobody answered this member? */
 static bool is_explained(const struct replay *replay, const struct logged_campaign *campaign)
 {
-    uint64_t at_ns = since(replay, replay->incident->logs->facts[campaign->at].high_ns);
+    uint64_t at_ns = scenario_time_ns(replay, replay->incident->logs->facts[campaign->at].high_ns);
     uint64_t margin_ns = 2 * replay->incident->election_ns;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         const struct fault *fault = &replay->faults[i];
@@ -299,7 +300,7 @@ static bool is_explained(const struct replay *replay, const struct logged_campai
     return false;
 }
 
-/* Members that asked for votes and got no reply were cut off. */
+/* Adds an isolation for each member that asked for votes and got no reply. */
 static void add_isolations(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
@@ -339,7 +340,8 @@ static bool hits_one_follower(const struct replay *replay, const struct fault *f
     const struct incident *incident = replay->incident;
     uint64_t leader = 0;
     for (size_t i = 0; i < incident->leadership_count; i++)
-        if (since(replay, incident->logs->facts[incident->leaderships[i].at].low_ns) < fault->at_ns)
+        if (scenario_time_ns(replay, incident->logs->facts[incident->leaderships[i].at].low_ns) <
+            fault->at_ns)
             leader = incident->leaderships[i].leader;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         const struct fault *other = &replay->faults[i];
@@ -354,12 +356,13 @@ static bool hits_one_follower(const struct replay *replay, const struct fault *f
 static void find_faults(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
-    add_downs(replay);
+    add_crash_faults(replay);
     for (size_t i = 0; i < incident->outage_count && replay->fault_count < FAULTS_MAX; i++)
         if (incident->outages[i].before)
             add_outage_fault(replay, &incident->outages[i]);
     add_isolations(replay);
-    if (replay->fault_count == FAULTS_MAX) /* the scenario ends with the last fault that it has */
+    /* The list is full, so end the scenario after the last fault that fits. */
+    if (replay->fault_count == FAULTS_MAX)
         replay->duration_ns = 0;
     for (uint32_t i = 0; i < replay->fault_count; i++) {
         struct fault *fault = &replay->faults[i];
@@ -372,8 +375,8 @@ static void find_faults(struct replay *replay)
 
 /* ---- the file ---- */
 
-/* Without pre-votes before them, they are turned off. */
-static bool asks_for_votes(const struct incident *incident)
+/* Returns true if any member logged a campaign of its own, which shows whether pre-vote is on. */
+static bool has_logged_campaign(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->campaign_count; i++)
         if (incident->campaigns[i].seen)
@@ -381,8 +384,8 @@ static bool asks_for_votes(const struct incident *incident)
     return false;
 }
 
-/* The timers of hashicorp/raft that follow its multiplier. */
-static void add_multiplier(uint64_t election_ms, struct text *text)
+/* Appends the hashicorp/raft timeouts that scale with its multiplier setting. */
+static void add_scaled_timeouts(uint64_t election_ms, struct text *text)
 {
     static const char *const ranges[] = {"election_timeout", "candidate_timeout"};
     for (size_t i = 0; i < countof(ranges); i++)
@@ -391,7 +394,7 @@ static void add_multiplier(uint64_t election_ms, struct text *text)
     text_add(text, ", \"quorum_timeout\": \"%" PRIu64 "ms\"", election_ms / 2);
 }
 
-static void add_raft(const struct replay *replay, struct text *text)
+static void add_raft_settings(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
     const struct system_logs *writer = system_logs(logs->format->name, logs->program->name);
@@ -400,8 +403,8 @@ static void add_raft(const struct replay *replay, struct text *text)
         text_add(text, ", \"tick\": \"%" PRIu64 "ms\", \"election_ticks\": %" PRIu64,
                  logs->heartbeat_ns / NS_PER_MS, logs->election_ns / logs->heartbeat_ns);
     else if (logs->election_ns && logs->election_ns != logs->program->election_ns)
-        add_multiplier(logs->election_ns / NS_PER_MS, text);
-    if (logs->prevote_known || asks_for_votes(replay->incident))
+        add_scaled_timeouts(logs->election_ns / NS_PER_MS, text);
+    if (logs->prevote_known || has_logged_campaign(replay->incident))
         text_add(text, ", \"pre_vote\": %s", logs->prevote ? "true" : "false");
     text_add(text, "}");
 }
@@ -421,7 +424,7 @@ static void add_description(const struct replay *replay, struct text *text)
     }
 }
 
-static size_t count_open(const struct incident *incident)
+static size_t count_unknown_causes(const struct incident *incident)
 {
     size_t count = 0;
     for (size_t i = 0; i < incident->outage_count; i++)
@@ -429,10 +432,11 @@ static size_t count_open(const struct incident *incident)
     return count;
 }
 
-/* A scenario needs a fault for each outage, but a guess must not pass for a finding. */
-static void add_guesses(const struct incident *incident, struct text *text)
+/* Appends a note if an outage has an unknown cause. The scenario needs some fault for it, and that
+ * guess must not be mistaken for a finding. */
+static void add_unknown_cause_note(const struct incident *incident, struct text *text)
 {
-    size_t count = count_open(incident);
+    size_t count = count_unknown_causes(incident);
     if (count)
         text_add(text,
                  " The cause of %s outage%s is unknown. The scenario pauses the leader instead, so "
@@ -445,12 +449,12 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
     text_clear(text);
     text_add(text, "{\n  \"name\": \"" REPLAY_NAME "\",\n  \"description\": \"");
     add_description(replay, text);
-    text_add(text, "%s", count_open(replay->incident) ? "." : "");
-    add_guesses(replay->incident, text);
+    text_add(text, "%s", count_unknown_causes(replay->incident) ? "." : "");
+    add_unknown_cause_note(replay->incident, text);
     text_add(text, "\",\n  \"seed\": %" PRIu64 ",\n  \"duration\": \"%" PRIu64 "ms\",\n", seed,
              replay->duration_ns / NS_PER_MS);
     text_add(text, "  \"cluster\": {\"nodes\": %u, \"raft\": ", replay->member_count);
-    add_raft(replay, text);
+    add_raft_settings(replay, text);
     text_add(text, "},\n  \"network\": {\"transport\": \"tcp\", "
                    "\"latency\": {\"lognormal\": [\"1ms\", 0.2]}},\n"
                    "  \"disk\": {\"fsync\": {\"uniform\": [\"1ms\", \"4ms\"]}},\n"
@@ -465,7 +469,7 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
         if (fault->any_follower)
             text_add(text, ", \"node\": \"follower\"");
         else if (strcmp(fault->name, "transfer") != 0 && fault->node)
-            text_add(text, ", \"node\": \"n%u\"", number_of(replay, fault->node));
+            text_add(text, ", \"node\": \"n%u\"", node_number_of(replay, fault->node));
         else if (strcmp(fault->name, "transfer") != 0)
             text_add(text, ", \"node\": \"leader\"");
         text_add(text, "%s", fault->more);
@@ -478,11 +482,11 @@ static void write_scenario(const struct replay *replay, uint64_t seed, struct te
 
 /* ---- the seed ---- */
 
-/* How alike a run is: the leaders that both have, one after the other, and how far apart their
- * elections are. */
+/* How closely a run matches the logs: `alike` counts its first leaders that match, and `apart_ns`
+ * sums the differences between their election times. */
 struct likeness {
     uint32_t alike;
-    bool differs; /* after these it has a leader that the logs lack */
+    bool differs; /* after those, the run has a leader that the logs lack */
     uint64_t apart_ns, seed, events;
 };
 
@@ -501,12 +505,12 @@ static struct likeness compare_run(const struct replay *replay, const struct run
                                                      ? &incident->leaderships[likeness.alike]
                                                      : NULL;
         likeness.differs =
-            !logged || number_of(replay, logged->leader) != terms[i].leader ||
+            !logged || node_number_of(replay, logged->leader) != terms[i].leader ||
             logged->term - incident->leaderships[0].term != terms[i].term - first_term;
         if (likeness.differs)
             break;
         struct instant at = instant_of(&incident->logs->facts[logged->at]);
-        uint64_t logged_ns = since(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
+        uint64_t logged_ns = scenario_time_ns(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
         likeness.alike++;
         likeness.apart_ns += logged_ns > terms[i].elected_ns ? logged_ns - terms[i].elected_ns
                                                              : terms[i].elected_ns - logged_ns;
@@ -523,8 +527,8 @@ static bool is_better(const struct likeness *one, const struct likeness *other)
     return one->apart_ns < other->apart_ns;
 }
 
-/* As many seeds as some seconds of work allow, counted in events so that every machine tries the
- * same ones. */
+/* These limit the seed search to a few seconds. Work is counted in events, so that every machine
+ * tries the same seeds. */
 enum { SEEDS_MAX = 10000, EVENTS_MAX = 2000000 };
 
 struct seed_search {
@@ -534,7 +538,8 @@ struct seed_search {
     uint64_t events;
 };
 
-/* A run ends at its first wrong leader. Most seeds have one early, and so cost little. */
+/* Runs one seed and stops at the first leader that differs from the logs. Most seeds differ early,
+ * so they cost little. */
 static void try_seed(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct seed_search *search = context;
@@ -562,7 +567,7 @@ static bool keep_best(void *context, uint64_t job, const struct bytes *result)
     return search->events < EVENTS_MAX;
 }
 
-/* ---- all of it ---- */
+/* ---- building the replay ---- */
 
 static void begin_replay(struct replay *replay, const struct incident *incident)
 {
@@ -575,7 +580,8 @@ static void begin_replay(struct replay *replay, const struct incident *incident)
         logs->facts[incident->leaderships[incident->leadership_count - 1].at].high_ns;
     for (size_t i = 0; i < incident->down_count; i++)
         last_ns = incident->downs[i].to_ns > last_ns ? incident->downs[i].to_ns : last_ns;
-    replay->duration_ns = since(replay, last_ns) + AFTER_TIMEOUTS * incident->election_ns;
+    replay->duration_ns =
+        scenario_time_ns(replay, last_ns) + AFTER_TIMEOUTS * incident->election_ns;
     find_members(replay);
     find_faults(replay);
 }
@@ -590,9 +596,10 @@ static bool read_scenario(const struct replay *replay, struct scenario *scenario
     return read;
 }
 
-/* Logs do not show whether clients wrote. An idle cluster is tried if no busy one fits. */
-static bool write_nearest(struct replay *replay, struct text *text, struct likeness *best,
-                          struct error *error)
+/* Writes the scenario with the best matching seed. Logs do not show whether clients wrote, so an
+ * idle cluster is tried if no busy one matches. */
+static bool write_best_match(struct replay *replay, struct text *text, struct likeness *best,
+                             struct error *error)
 {
     for (int idle = 0;
          idle < 2 && (best->alike < replay->incident->leadership_count || best->differs); idle++) {
@@ -626,7 +633,7 @@ bool replay_scenario(const struct incident *incident, struct scenario *scenario)
     return read;
 }
 
-bool replay_text(const struct incident *incident, struct text *text, struct text *told,
+bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
                  struct error *error)
 {
     if (!incident->leadership_count)
@@ -635,21 +642,22 @@ bool replay_text(const struct incident *incident, struct text *text, struct text
     struct replay *replay = allocate(1, sizeof *replay);
     struct likeness likeness = {0};
     begin_replay(replay, incident);
-    bool written = write_nearest(replay, text, &likeness, error);
+    bool written = write_best_match(replay, text, &likeness, error);
     if (likeness.alike == incident->leadership_count && !likeness.differs)
-        text_add(told,
+        text_add(match_summary,
                  "The scenario elects the same leaders in the same terms. Its election times "
                  "differ from the logs by %s in total.",
                  short_span(likeness.apart_ns).text);
     else if (likeness.alike == incident->leadership_count)
-        text_add(told, "The scenario elects the same leaders in the same terms, and then another "
-                       "leader that the logs do not show.");
+        text_add(match_summary,
+                 "The scenario elects the same leaders in the same terms, and then another "
+                 "leader that the logs do not show.");
     else
-        text_add(told,
+        text_add(match_summary,
                  "No seed elected the same leaders in the same terms. The closest seed matches the "
                  "first %u of %zu leaders.",
                  likeness.alike, incident->leadership_count);
-    add_guesses(incident, told);
+    add_unknown_cause_note(incident, match_summary);
     free(replay->marks);
     free(replay);
     return written;

@@ -1,4 +1,4 @@
-/* Tables of a diagnosis: the elections, and who asked for votes in which term. */
+/* Prints the tables of a diagnosis: the elections, and who asked for votes in which term. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -18,7 +18,8 @@ static void print_name_key(struct doc *doc, const struct logs *logs)
 
 /* ---- elections ---- */
 
-/* "951", "~950", "~1000": milliseconds, rounded to what the logs tell. */
+/* Formats the milliseconds between two instants, rounded to the precision of the logs: "951", or
+ * "~950" if they are approximate. */
 static struct short_text ms_between(struct instant from, struct instant to)
 {
     struct short_text number = {""};
@@ -33,8 +34,9 @@ static struct short_text ms_between(struct instant from, struct instant to)
     return number;
 }
 
-const struct logged_campaign *first_asked(const struct incident *incident,
-                                          const struct logged_outage *outage, bool prevote)
+const struct logged_campaign *first_outage_campaign(const struct incident *incident,
+                                                    const struct logged_outage *outage,
+                                                    bool prevote)
 {
     const struct fact *facts = incident->logs->facts;
     for (size_t i = outage->first; i < incident->campaign_count; i++) {
@@ -47,15 +49,15 @@ const struct logged_campaign *first_asked(const struct incident *incident,
     return NULL;
 }
 
-static struct instant asked_instant(const struct incident *incident,
-                                    const struct logged_outage *outage, bool prevote)
+static struct instant first_campaign_instant(const struct incident *incident,
+                                             const struct logged_outage *outage, bool prevote)
 {
-    const struct logged_campaign *first = first_asked(incident, outage, prevote);
+    const struct logged_campaign *first = first_outage_campaign(incident, outage, prevote);
     return first ? instant_of(&incident->logs->facts[first->at]) : (struct instant){0, 0};
 }
 
-void lost_by_text(const struct incident *incident, const struct logged_outage *outage,
-                  struct text *text)
+void cause_label_text(const struct incident *incident, const struct logged_outage *outage,
+                      struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
     if (!outage->before)
@@ -82,14 +84,14 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
     const struct logged_outage *outage = &incident->outages[number];
     struct instant lost =
         outage->before || incident->begins_cold ? lost_instant(outage) : (struct instant){0, 0};
-    struct instant prevote = asked_instant(incident, outage, true),
-                   vote = asked_instant(incident, outage, false);
+    struct instant prevote = first_campaign_instant(incident, outage, true),
+                   vote = first_campaign_instant(incident, outage, false);
     struct instant elected =
         outage->after ? elected_instant(incident, outage) : (struct instant){0, 0};
     struct instant detect = prevote.low_ns ? prevote : vote;
     struct instant at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
     struct text cause = {0};
-    lost_by_text(incident, outage, &cause);
+    cause_label_text(incident, outage, &cause);
     struct outage_row row = {.number = number + 1,
                              .at = clock_text(at),
                              .phases = {[PHASE_DETECT] = ms_between(lost, detect),
@@ -97,7 +99,7 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
                                         [PHASE_VOTE] = ms_between(vote, elected)},
                              .total = ms_between(lost, elected),
                              .cause = text_of(&cause)};
-    if (is_vague(incident, outage)) {
+    if (is_length_uncertain(incident, outage)) {
         row.phases[PHASE_DETECT] = (struct short_text){""};
         snprintf(row.total.text, sizeof row.total.text, "<%" PRIu64,
                  (outage->most_ns + NS_PER_S - 1) / NS_PER_S * 1000);
@@ -115,7 +117,7 @@ static void election_row(struct doc *doc, const struct incident *incident, size_
     text_close(&cause);
 }
 
-void page_elections_of(struct doc *doc, const struct incident *incident)
+void page_election_table(struct doc *doc, const struct incident *incident)
 {
     enum { ROWS_MAX = 40 };
     size_t count = incident->outage_count;
@@ -150,7 +152,7 @@ void page_outage_table(struct doc *doc, const struct incident *incident, size_t 
         if (starts_day(logs, lost_instant(outage), &day))
             doc_row(doc, day.text);
         doc_row(doc, clock_text(lost_instant(outage)).text);
-        lost_by_text(incident, outage, doc_cell(doc, ""));
+        cause_label_text(incident, outage, doc_cell(doc, ""));
         doc_cell(doc, certainty_name(outage));
         doc_cell(doc, outage->after ? outage_length_text(incident, outage).text : "unknown");
         doc_cell(doc, outage->after ? member_name(logs, outage->after->leader).text : "not logged");
@@ -160,21 +162,22 @@ void page_outage_table(struct doc *doc, const struct incident *incident, size_t 
 
 /* ---- campaigns ---- */
 
-static const char *reason_of(const struct logged_campaign *campaign)
+static const char *trigger_label(const struct logged_campaign *campaign)
 {
     if (campaign->trigger == TRIGGER_COUNT)
         return "not shown";
     return campaign->trigger == TRIGGER_FIRST ? "first timeout" : campaign_why(campaign->trigger);
 }
 
-static struct campaign_row row_of(const struct logs *logs, const struct logged_campaign *campaign)
+static struct campaign_row campaign_row_of(const struct logs *logs,
+                                           const struct logged_campaign *campaign)
 {
     struct campaign_row row = {.term = campaign->term,
                                .node = campaign->node,
                                .group = campaign->trigger,
                                .at = clock_text(instant_of(&logs->facts[campaign->at])),
                                .name = member_name(logs, campaign->node),
-                               .why = reason_of(campaign),
+                               .why = trigger_label(campaign),
                                .prevote = campaign->prevote,
                                .won = campaign->won,
                                .failure = campaign->failure};
@@ -190,7 +193,8 @@ static struct campaign_row row_of(const struct logs *logs, const struct logged_c
     return row;
 }
 
-/* Members that nobody has heard of may be missing, unless everybody else has a log. */
+/* Returns true if at least two members are known and all have logs. The caller then assumes that
+ * there are no other members. */
 static bool has_all_logs(const struct logs *logs)
 {
     size_t count = 0;
@@ -208,7 +212,7 @@ void page_campaigns(struct doc *doc, const struct incident *incident)
     campaigns_begin(
         &table, incident->voters_known || has_all_logs(incident->logs) ? (int)incident->voters : 0);
     for (size_t i = 0; i < incident->campaign_count; i++) {
-        struct campaign_row row = row_of(incident->logs, &incident->campaigns[i]);
+        struct campaign_row row = campaign_row_of(incident->logs, &incident->campaigns[i]);
         struct instant at = instant_of(&incident->logs->facts[incident->campaigns[i].at]);
         if (starts_day(incident->logs, at, &day))
             campaigns_add_day(&table, day.text);

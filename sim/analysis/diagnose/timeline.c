@@ -1,11 +1,12 @@
-/* What each member was around an outage, drawn in text: a line for each member. */
+/* Draws a text timeline around an outage, with one line of roles per member. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/dates.h"
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 
-/* A campaign keeps its column, however short it was. */
+/* Fills the columns with the lane's looks. A campaign gets at least one column, however short it
+ * was. */
 static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_t *columns)
 {
     size_t campaigned = SIZE_MAX;
@@ -28,7 +29,7 @@ static void draw_lane(struct lanes *lanes, const struct incident *incident,
     fill_lane(&lanes->scope, &lane, columns);
     free(lane.items);
     lanes_name(lanes, member_name(incident->logs, member->id).text);
-    /* As on the page, a lane stops an election timeout after the logs do. */
+    /* As on the HTML page, a lane ends one election timeout after the logs do. */
     uint64_t last_ns =
         max_u64(incident->end.at_ns, incident->logs->facts[incident->logs->count - 1].high_ns) +
         incident->election_ns;

@@ -1,5 +1,5 @@
-/* What the logs show of a cluster's trouble, as evidence for the ladder of remedies, and the steps
- * on the page and in JSON. */
+/* Turns the end state of a cluster into the findings from which the recovery steps are chosen (see
+ * remedy/ladder.h), and prints those steps as text and JSON. */
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/analysis/remedy/ladder.h"
 #include "sim/scenario/system_tools.h"
@@ -10,9 +10,9 @@ static bool is_unanswered(const struct incident *incident, uint64_t node, uint64
 {
     enum { REQUESTS = 3 };
     const struct logs *logs = incident->logs;
-    const struct standing *asker = standing_of(&incident->end, logs, node);
-    if (asker->stance != STANCE_SEEKS ||
-        standing_of(&incident->end, logs, peer)->presence != PRESENCE_UNKNOWN)
+    const struct member_state *asker = member_state_of(&incident->end, logs, node);
+    if (asker->activity != ACTIVITY_LEADERLESS ||
+        member_state_of(&incident->end, logs, peer)->presence != PRESENCE_UNKNOWN)
         return false;
     const struct search exchanges = {.kinds = KIND(ASKED) | KIND(GRANT) | KIND(REFUSAL) |
                                               KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) |
@@ -34,33 +34,32 @@ static bool is_unreached(const struct incident *incident, uint64_t node, uint64_
     for (size_t i = 0; i < end->link_count; i++)
         if (end->links[i].node == node && end->links[i].peer == peer)
             return true;
-    return standing_of(end, incident->logs, peer)->stance == STANCE_DOWN ||
+    return member_state_of(end, incident->logs, peer)->activity == ACTIVITY_DOWN ||
            is_unanswered(incident, node, peer);
 }
 
-/* A server that has moved campaigns under an address that no list of voters has. The stance of its
- * old address then rests on a line of the new one. */
-static bool takes_part(const struct standing *standing)
+/* Returns true if the member is running and takes part in elections. A server that moved campaigns
+ * under an address that is in no voter list, so its new address counts and its old one does not. */
+static bool takes_part(const struct member_state *state)
 {
-    if (standing->presence != PRESENCE_RUNS || standing->stance == STANCE_UNKNOWN)
+    if (state->presence != PRESENCE_RUNS || state->activity == ACTIVITY_UNKNOWN)
         return false;
-    bool has_moved =
-        standing->since->node != standing->id &&
-        (standing->since->kind == FACT_START || standing->since->kind == FACT_FOLLOWER);
-    return standing->stance == STANCE_SEEKS || (standing->is_voter && !has_moved);
+    bool has_moved = state->since->node != state->id &&
+                     (state->since->kind == FACT_START || state->since->kind == FACT_FOLLOWER);
+    return state->activity == ACTIVITY_LEADERLESS || (state->is_voter && !has_moved);
 }
 
-/* Does no member that runs reach a majority of the voters? */
+/* Returns true if the logs show that no running member reaches a majority of the voters. */
 static bool misses_majority(const struct incident *incident)
 {
-    const struct standing *all = incident->end.standings;
+    const struct member_state *all = incident->end.member_states;
     size_t count = incident->logs->member_count;
     bool is_shown = incident->end.link_count || incident->end.majority_is_lost;
-    for (const struct standing *from = all; from < all + count; from++) {
+    for (const struct member_state *from = all; from < all + count; from++) {
         uint32_t unreached = 0;
         if (!takes_part(from))
             continue;
-        for (const struct standing *to = all; to < all + count; to++)
+        for (const struct member_state *to = all; to < all + count; to++)
             unreached += to->is_voter && is_unreached(incident, from->id, to->id);
         if (incident->voters > unreached + incident->voters / 2)
             return false;
@@ -71,11 +70,11 @@ static bool misses_majority(const struct incident *incident)
 
 static uint32_t count_damaged(const struct incident *incident)
 {
-    const struct standing *all = incident->end.standings;
+    const struct member_state *all = incident->end.member_states;
     uint32_t count = 0;
-    for (const struct standing *one = all; one < all + incident->logs->member_count; one++)
-        count += one->is_voter && one->stance == STANCE_DOWN && one->since->kind == FACT_FATAL &&
-                 one->since->reason == REASON_DATA;
+    for (const struct member_state *one = all; one < all + incident->logs->member_count; one++)
+        count += one->is_voter && one->activity == ACTIVITY_DOWN &&
+                 one->since->kind == FACT_FATAL && one->since->reason == REASON_DATA;
     return count;
 }
 
@@ -86,35 +85,38 @@ static bool are_too_few_left(const struct incident *incident)
     return end->leading != LEADING_YES && incident->voters <= missing + incident->voters / 2;
 }
 
-/* A campaign of etcd names the voters that it asks, so few can be unknown. One of hashicorp/raft
- * names only those that fail to answer. */
-static bool was_asking(const struct incident *incident)
+/* Returns true if the logs contain vote requests that name their receivers, so that few voters can
+ * be unknown. etcd logs these; hashicorp/raft names only the voters that fail to answer. */
+static bool logs_vote_requests(const struct incident *incident)
 {
     const struct search requests = {.kinds = KIND(ASKED), .to = incident->logs->count};
     return search_first(incident->logs, &requests) != NULL;
 }
 
-/* A member that rejects others, or logs why it exits, is not gone. */
-static bool is_at_hand(enum reason reason)
+/* Returns true if the reason shows that the member still exists: it rejects others, or logs why it
+ * exits. */
+static bool shows_member_exists(enum reason reason)
 {
     return reason == REASON_ERROR ||
-           (reason_tells(reason) == TELLS_MISTAKE && reason != REASON_NAME);
+           (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
 }
 
-static enum majority majority_of(const struct incident *incident, enum reason reason)
+static enum majority majority_status(const struct incident *incident, enum reason reason)
 {
-    bool answers = is_at_hand(reason) && !lacks_quorum(incident);
+    bool answers = shows_member_exists(reason) && !lacks_quorum(incident);
     if (incident->end.leading == LEADING_YES || answers || !misses_majority(incident))
         return MAJORITY_UNKNOWN;
     if (!incident->end.voters_known)
-        return incident->said_gone || was_asking(incident) ? MAJORITY_MISSING : MAJORITY_UNKNOWN;
+        return incident->said_gone || logs_vote_requests(incident) ? MAJORITY_MISSING
+                                                                   : MAJORITY_UNKNOWN;
     /* However long a member is down, it may start again. Only its own log shows that it cannot. */
     bool is_proven = count_damaged(incident) > incident->voters / 2;
     return is_proven || incident->said_gone ? MAJORITY_LOST : MAJORITY_MISSING;
 }
 
-/* Why no new cluster is forced. NULL: nothing suggests one, and nobody has asked. */
-static const char *doubt_of(const struct incident *incident, const struct trouble *trouble)
+/* Returns the sentence that explains why forcing a new cluster is not advised, or NULL if no
+ * explanation is needed. */
+static const char *why_not_force(const struct incident *incident, const struct trouble *trouble)
 {
     if (!incident->said_gone)
         return trouble->majority == MAJORITY_MISSING
@@ -123,7 +125,7 @@ static const char *doubt_of(const struct incident *incident, const struct troubl
                    : NULL;
     if (trouble->has_leader)
         return trouble->stays_away ? NULL : "--gone adds no step, because there is a leader.";
-    if (trouble->majority == MAJORITY_UNKNOWN && is_at_hand(trouble->reason))
+    if (trouble->majority == MAJORITY_UNKNOWN && shows_member_exists(trouble->reason))
         return "--gone adds no step, because these logs show an error to fix, not a missing "
                "majority.";
     if (!trouble->voters)
@@ -144,17 +146,17 @@ static void ladder_of(const struct incident *incident, struct ladder *ladder)
         .product = logs->program->name,
         .has_leader = incident->end.leading == LEADING_YES,
         .reason = obstacle.reason,
-        .majority = majority_of(incident, obstacle.reason),
+        .majority = majority_status(incident, obstacle.reason),
         .voters = incident->end.voters_known ? incident->voters : 0,
         .absence = obstacle.fact && obstacle.fact->kind == FACT_FATAL ? ABSENT_FAILED : ABSENT_DOWN,
         .damaged = count_damaged(incident),
         .too_few_left = are_too_few_left(incident)};
     if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER)
-        trouble.absent_count = (uint32_t)stance_names_text(incident, STANCE_DOWN, &absent);
+        trouble.absent_count = (uint32_t)names_by_activity_text(incident, ACTIVITY_DOWN, &absent);
     trouble.absent = text_of(&absent);
     trouble.stays_away = incident->said_gone && obstacle.kind != OBSTACLE_NONE &&
-                         !is_at_hand(obstacle.reason) && trouble.majority != MAJORITY_LOST;
-    trouble.unsure = doubt_of(incident, &trouble);
+                         !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
+    trouble.unsure = why_not_force(incident, &trouble);
     ladder_add_trouble(ladder, &trouble);
     text_close(&absent);
 }
@@ -177,7 +179,7 @@ void page_remedies(struct doc *doc, const struct incident *incident)
     ladder_close(&ladder);
 }
 
-static void join(struct text *text, const char *words)
+static void append_sentence(struct text *text, const char *words)
 {
     text_add(text, "%s%s", text->count ? " " : "", words);
 }
@@ -187,7 +189,7 @@ void remedy_text(const struct incident *incident, struct text *text)
     struct ladder ladder = {.count = 0};
     ladder_of(incident, &ladder);
     for (uint32_t i = 0; i < ladder.count; i++)
-        join(text, text_of(&ladder.steps[i].text));
+        append_sentence(text, text_of(&ladder.steps[i].text));
     ladder_close(&ladder);
 }
 
@@ -199,8 +201,8 @@ void remedies_json(cJSON *end, const struct incident *incident)
     ladder_of(incident, &ladder);
     for (const struct step *step = ladder.steps; step < ladder.steps + ladder.count; step++) {
         if (step->loses)
-            join(&texts[0], step->loses);
-        join(&texts[step->rung == RUNG_FORCE ? 2 : 1], text_of(&step->text));
+            append_sentence(&texts[0], step->loses);
+        append_sentence(&texts[step->rung == RUNG_FORCE ? 2 : 1], text_of(&step->text));
     }
     for (size_t i = 0; i < countof(names); i++) {
         tree_add_text(end, names[i], texts[i].count ? text_of(&texts[i]) : NULL);

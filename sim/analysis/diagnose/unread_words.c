@@ -38,8 +38,8 @@ static bool names_peer(const struct logs *logs, const char *text, const struct b
     return has_word(text, peer->name) || has_word(text, peer->address) || has_word(text, id);
 }
 
-/* Such a line agrees with "cannot reach". */
-static bool tells_of_network(const char *text)
+/* Returns true if the line mentions a network error, and so is consistent with "cannot reach". */
+static bool mentions_network_error(const char *text)
 {
     static const char *const words[] = {"refused", "imeout",   "timed out",   "deadline",  "reach",
                                         "dial ",   "no route", "EOF",         "isconnect", "closed",
@@ -50,43 +50,46 @@ static bool tells_of_network(const char *text)
     return false;
 }
 
-/* A peer that cannot be reached causes no errors of certificates, authorisation or disks, and no
- * other errors that name it after the last failure to reach it. */
+/* Returns true if these errors contradict the finding that the link's peer is unreachable. An
+ * unreachable peer causes no certificate, authorisation or disk errors, and no other errors that
+ * name it after the last failure to reach it. */
 static bool contradicts(const struct logs *logs, const struct unread *group,
                         const struct broken_link *link)
 {
-    if (!is_repeated(group) || reason_tells(link->shown->reason) >= TELLS_MISTAKE)
+    if (!is_repeated(group) || reason_specificity(link->shown->reason) >= SPECIFICITY_CONFIG_ERROR)
         return false;
     if (group->topic)
         return group->last_ns >= link->first->at_ns;
     return group->last_ns > link->last_ns && names_peer(logs, group->text, link) &&
-           !tells_of_network(group->text);
+           !mentions_network_error(group->text);
 }
 
-const struct unread *unread_against_end(const struct incident *incident)
+const struct unread *unread_contradicting_end(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
     const struct obstacle obstacle = obstacle_of(incident);
     if ((obstacle.kind != OBSTACLE_LINKS && obstacle.kind != OBSTACLE_DOWN) ||
-        reason_tells(obstacle.reason) >= TELLS_MISTAKE)
+        reason_specificity(obstacle.reason) >= SPECIFICITY_CONFIG_ERROR)
         return NULL;
     for (size_t i = 0; i < logs->unread_count; i++)
         for (const struct broken_link *link = end->links; link < end->links + end->link_count;
              link++) {
             /* A peer's own log proves that it ended. */
-            const struct standing *peer = standing_of(end, logs, link->peer);
-            bool has_ended = peer && peer->stance == STANCE_DOWN && peer->since->node == peer->id;
+            const struct member_state *peer = member_state_of(end, logs, link->peer);
+            bool has_ended =
+                peer && peer->activity == ACTIVITY_DOWN && peer->since->node == peer->id;
             if (!has_ended && contradicts(logs, &logs->unread[i], link))
                 return &logs->unread[i];
         }
     return NULL;
 }
 
-/* These causes are inferred from missing messages, which a certificate or a disk can also explain
- * if its errors begin with the outage. */
-static const struct unread *against_outage(const struct incident *incident,
-                                           const struct logged_outage *outage)
+/* Returns unrecognized errors that cast doubt on the outage's cause, or NULL. Some causes are
+ * inferred from missing messages, which certificate or disk errors that begin with the outage can
+ * also explain. */
+static const struct unread *unread_contradicting_outage(const struct incident *incident,
+                                                        const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const enum lost_cause cause = outage_cause(outage);
@@ -106,19 +109,20 @@ static const struct unread *against_outage(const struct incident *incident,
 void diagnose_lower(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
-        incident->outages[i].sure &= !against_outage(incident, &incident->outages[i]);
+        incident->outages[i].is_proven &=
+            !unread_contradicting_outage(incident, &incident->outages[i]);
 }
 
 bool unread_comes_first(const struct incident *incident)
 {
     const struct obstacle obstacle = obstacle_of(incident);
     for (size_t i = 0; i < incident->outage_count; i++)
-        if (incident->outages[i].before && !incident->outages[i].sure)
+        if (incident->outages[i].before && !incident->outages[i].is_proven)
             return true;
-    /* That a member is down or out of reach does not say why. */
+    /* Knowing that a member is down or unreachable does not explain why. */
     bool is_explained = obstacle.kind == OBSTACLE_NONE
                             ? incident->end.leading == LEADING_YES
-                            : reason_tells(obstacle.reason) >= TELLS_MISTAKE;
+                            : reason_specificity(obstacle.reason) >= SPECIFICITY_CONFIG_ERROR;
     return !is_explained;
 }
 
@@ -131,14 +135,14 @@ static struct short_text counted_text(uint64_t count, enum log_level level)
                                                         : level_name(level));
 }
 
-static struct short_text first_text(const struct logs *logs, const struct unread *group)
+static struct short_text first_time_text(const struct logs *logs, const struct unread *group)
 {
     const struct stamp *first = &group->first;
     return time_text(logs, (struct instant){first->at_ns, first->at_ns + first->grain_ns - 1});
 }
 
-static void add_doubt(const struct logs *logs, const struct unread *group, const char *cause,
-                      struct text *text)
+static void add_contradiction_note(const struct logs *logs, const struct unread *group,
+                                   const char *cause, struct text *text)
 {
     static const char *const topics[] = {
         [TOPIC_NONE] = "mention the same peer after the last failed connection to it",
@@ -147,10 +151,11 @@ static void add_doubt(const struct logs *logs, const struct unread *group, const
         [TOPIC_DISK] = "are about a disk or its data"};
     text_add(text, " However, %s is in doubt: %s that raftsim does not recognise %s (first at %s).",
              cause, counted_text(group->count, group->level).text, topics[group->topic],
-             first_text(logs, group).text);
+             first_time_text(logs, group).text);
 }
 
-/* A few errors follow from any failover. */
+/* Appends the counts of unrecognized errors and warnings if there are many or serious ones. Any
+ * failover causes a few. */
 static void add_counts(const struct incident *incident, struct text *text)
 {
     enum { MANY_ERRORS = 3, MANY_WARNINGS = 20 };
@@ -189,7 +194,7 @@ static void add_reason(const struct logs *logs, const struct unread *group, stru
                 text);
 }
 
-static void add_place(const struct unread *group, struct text *text)
+static void add_file_and_line(const struct unread *group, struct text *text)
 {
     const char *name = strrchr(group->path, '/');
     text_add(text, " (");
@@ -209,13 +214,14 @@ void unread_reason_text(const struct logs *logs, bool has_leader, struct text *t
         text_add(text, " %s report%s that ", short_counted(group->count, "line").text,
                  group->count == 1 ? "s" : "");
         add_reason(logs, group, text);
-        add_place(group, text);
+        add_file_and_line(group, text);
         text_add(text, ".");
         return;
     }
 }
 
-/* "8 lines about late heartbeats (up to 263 ms)" */
+/* Appends a summary of a group of warnings, such as "8 lines about late heartbeats (up to 263
+ * ms)". */
 static void add_summary(const struct unread *group, struct text *text)
 {
     static const char *const subjects[] = {[WARNING_OTHER] = "leadership or membership",
@@ -235,13 +241,14 @@ static void add_summary(const struct unread *group, struct text *text)
         text_add(text, " (up to %s)", short_span(group->longest_ns).text);
 }
 
-/* The rest of the answer covers only stalls that are long enough to threaten the leader. */
+/* Reports repeated stalls that were too short to threaten the leader. The rest of the answer covers
+ * only longer ones. */
 static void add_short_stalls(const struct incident *incident, struct text *text)
 {
     for (size_t i = 0; i < incident->logs->warning_count; i++) {
         const struct unread *group = &incident->logs->warnings[i];
         const struct fact longest = {.kind = FACT_SYNC_SLOW, .took_ns = group->longest_ns};
-        if (!group->longest_ns || !is_repeated(group) || held_up(incident, &longest))
+        if (!group->longest_ns || !is_repeated(group) || is_long_stall(incident, &longest))
             continue;
         text_add(text, " There are ");
         add_summary(group, text);
@@ -249,7 +256,7 @@ static void add_short_stalls(const struct incident *incident, struct text *text)
     }
 }
 
-void merged_text(const struct logs *logs, struct text *text)
+void mixed_members_text(const struct logs *logs, struct text *text)
 {
     const struct merged *merged = &logs->merged;
     if (!merged->node)
@@ -268,17 +275,17 @@ void merged_text(const struct logs *logs, struct text *text)
 
 void qualified_answer_text(const struct incident *incident, struct text *text)
 {
-    const struct unread *against = unread_against_end(incident);
+    const struct unread *against = unread_contradicting_end(incident);
     const char *cause = "the cause of the current problem";
-    merged_text(incident->logs, text);
+    mixed_members_text(incident->logs, text);
     text_add(text, "%s", incident->logs->merged.node ? " " : "");
     answer_text(incident, text);
     for (size_t i = 0; i < incident->outage_count && !against; i++) {
-        against = against_outage(incident, &incident->outages[i]);
+        against = unread_contradicting_outage(incident, &incident->outages[i]);
         cause = "the cause of an outage";
     }
     if (against)
-        add_doubt(incident->logs, against, cause, text);
+        add_contradiction_note(incident->logs, against, cause, text);
     else
         add_counts(incident, text);
     if (!reason_is_specific(obstacle_of(incident).reason))
@@ -288,9 +295,10 @@ void qualified_answer_text(const struct incident *incident, struct text *text)
 
 /* ---- quotes ---- */
 
-/* The most important, and always the most frequent. Returns how many. */
-static size_t choose(const struct logs *logs, bool with_routine,
-                     const struct unread *shown[SHOWN_MAX])
+/* Fills `shown` with the most important groups of unrecognized lines, always including the most
+ * frequent one. Returns their number. */
+static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
+                                    const struct unread *shown[SHOWN_MAX])
 {
     size_t all = logs->unread_count;
     while (all && !with_routine && logs->unread[all - 1].is_routine)
@@ -329,13 +337,14 @@ static void add_heading(const struct logs *logs, const struct unread *group, str
     if (node)
         text_add(text, " on %s", name_text(logs, node).text);
     if (group->first.grain_ns)
-        text_add(text, " at %s", first_text(logs, group).text);
-    add_place(group, text);
+        text_add(text, " at %s", first_time_text(logs, group).text);
+    add_file_and_line(group, text);
     add_writers(logs, group, text);
     text_add(text, "%s:", group->is_foreign ? ", possibly from another program" : "");
 }
 
-/* Words wider than `width` are broken, so that they can be wrapped. */
+/* Appends the group's sample line. Words wider than `width` are split so that they can be
+ * wrapped. */
 static void add_quote(const struct unread *group, size_t width, struct text *text)
 {
     struct text quote = {0}, word = {0};
@@ -383,7 +392,8 @@ static bool is_accounted_for(const struct incident *incident, const struct unrea
         found |= is_in_group(incident->end.links[i].shown, group);
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        found |= outage->before && outage->sure && group->subject == WARNING_LINK && !group->reason;
+        found |=
+            outage->before && outage->is_proven && group->subject == WARNING_LINK && !group->reason;
         for (uint32_t j = 0; outage->before && j < outage->evidence_count; j++)
             found |= is_in_group(&incident->logs->facts[outage->evidence[j]], group);
     }
@@ -402,8 +412,8 @@ void page_warnings(struct doc *doc, const struct incident *incident)
         add_summary(group, text);
         if (group->first.grain_ns)
             text_add(text, ", %s %s", group->count > 1 ? "first at" : "at",
-                     first_text(logs, group).text);
-        add_place(group, text);
+                     first_time_text(logs, group).text);
+        add_file_and_line(group, text);
         if (!is_accounted_for(incident, group))
             print_quote(doc, group);
     }
@@ -422,7 +432,8 @@ static uint64_t errors_in(const struct unread *group)
 void page_unread(struct doc *doc, const struct logs *logs, enum quoting quoting)
 {
     const struct unread *shown[SHOWN_MAX];
-    size_t count = choose(logs, quoting == QUOTE_ROUTINE, shown), kinds = logs->unread_count;
+    size_t count = choose_groups_to_show(logs, quoting == QUOTE_ROUTINE, shown),
+           kinds = logs->unread_count;
     uint64_t lines = 0, errors = 0;
     if (!count)
         return;

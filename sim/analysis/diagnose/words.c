@@ -1,4 +1,4 @@
-/* Sentences of a diagnosis. */
+/* Writes the sentences of a diagnosis, and formats the times and log lines in them. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,13 +24,14 @@ static uint64_t middle(struct instant span)
     return span.low_ns + (span.high_ns - span.low_ns) / 2;
 }
 
-/* How many decimals of a second an uncertainty leaves. */
+/* Returns how many decimals of a second are meaningful at this uncertainty. */
 static int decimals_for(uint64_t uncertain_ns)
 {
     return uncertain_ns <= 10 * NS_PER_MS ? 3 : uncertain_ns <= 300 * NS_PER_MS ? 1 : 0;
 }
 
-/* In units of the last decimal, rounded. */
+/* Returns `ns` rounded to that many decimals of a second, in units of the last decimal. Sets `unit`
+ * to the number of those units per second. */
 static uint64_t rounded(uint64_t ns, int decimals, uint64_t *unit)
 {
     *unit = decimals == 3 ? 1000 : decimals == 1 ? 10 : 1;
@@ -92,7 +93,7 @@ struct instant elected_instant(const struct incident *incident, const struct log
     return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
 }
 
-bool is_vague(const struct incident *incident, const struct logged_outage *outage)
+bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage)
 {
     struct instant elected = elected_instant(incident, outage);
     uint64_t ns = elapsed_ns(lost_instant(outage), elected);
@@ -104,7 +105,7 @@ bool is_vague(const struct incident *incident, const struct logged_outage *outag
 struct short_text outage_length_text(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
-    if (!is_vague(incident, outage))
+    if (!is_length_uncertain(incident, outage))
         return elapsed_text(lost_instant(outage), elected_instant(incident, outage));
     struct short_text text;
     uint64_t least_s = outage->least_ns / NS_PER_S,
@@ -118,7 +119,7 @@ struct short_text outage_length_text(const struct incident *incident,
     return text;
 }
 
-/* "20:24:07.076", or "between 20:24:01 and 20:24:07" */
+/* Appends when the leader was lost, as a range if that is uncertain by more than 2 s. */
 static void add_when_lost(const struct logs *logs, const struct logged_outage *outage,
                           struct text *text)
 {
@@ -151,14 +152,14 @@ static void add_name(const struct incident *incident, uint64_t id, struct text *
     text_add(text, "%s", name_text(incident->logs, id).text);
 }
 
-static void add_sentence(const struct incident *incident, const struct logged_outage *outage,
-                         enum lost_cause cause, struct text *text)
+static void add_cause_phrase(const struct incident *incident, const struct logged_outage *outage,
+                             enum lost_cause cause, struct text *text)
 {
     bool is_logged = logs_cover(incident->logs, outage->before->leader, outage->high_ns, 0);
     const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && (!is_logged || outage->may_hide_shutdown))
         sentence = "crashed, was killed or was shut down";
-    if (cause == LOST_TRANSFER && !outage->sure)
+    if (cause == LOST_TRANSFER && !outage->is_proven)
         sentence = "transferred its leadership, perhaps because it was shut down";
     if (!at) {
         text_add(text, "%s", sentence);
@@ -172,9 +173,9 @@ static void add_sentence(const struct incident *incident, const struct logged_ou
     text_add(text, "%s", at + 1);
 }
 
-/* What the leader's own log says of an outage whose cause is open. */
-static const char *open_sentence(const struct incident *incident,
-                                 const struct logged_outage *outage)
+/* Returns a phrase for what the leader's own log shows of an outage whose cause is unknown. */
+static const char *unknown_cause_phrase(const struct incident *incident,
+                                        const struct logged_outage *outage)
 {
     const struct fact *shown =
         outage->evidence_count ? &incident->logs->facts[outage->evidence[0]] : NULL;
@@ -220,25 +221,25 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
                  struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
-    bool stood_still = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
+    bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
     const struct fact *reply = cause == LOST_COUNT ? deposing_reply(incident, outage) : NULL;
     if (outage->before->leader) {
         add_name(incident, outage->before->leader, text);
         text_add(text, ", the leader at the time, ");
     }
     if (!outage->before->leader)
-        text_add(text, outage->sure ? "All members restarted" : "Most members restarted");
-    else if (stood_still)
+        text_add(text, outage->is_proven ? "All members restarted" : "Most members restarted");
+    else if (was_stalled)
         text_add(text, "was paused, or blocked by its disk");
     else if (reply)
         add_deposal(incident, reply, text);
     else if (cause == LOST_COUNT)
-        text_add(text, "%s", open_sentence(incident, outage));
+        text_add(text, "%s", unknown_cause_phrase(incident, outage));
     else
-        add_sentence(incident, outage, cause, text);
+        add_cause_phrase(incident, outage, cause, text);
     if (cause == LOST_COUNT && !reply && !outage->after && outage->first != SIZE_MAX &&
         !incident->end.leader_is_lost && outage->before->leader) {
-        /* Whoever asks for votes may be the one that was cut off. */
+        /* The candidate may itself be the member that was cut off. */
         text_add(text, ", at least as seen by ");
         add_name(incident, incident->campaigns[outage->first].node, text);
     }
@@ -247,7 +248,7 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
     text_add(text, "). ");
     if (cause == LOST_COUNT && outage->before->leader)
         text_add(text, "These logs do not show %s. ",
-                 stood_still ? "which"
+                 was_stalled ? "which"
                  : reply     ? "why the term rose"
                              : "why");
     if (!outage->after) {
@@ -263,9 +264,9 @@ void outage_text(const struct incident *incident, const struct logged_outage *ou
         text_add(text, " This election was unnecessary, because the leader was healthy.");
 }
 
-/* ---- what remains open ---- */
+/* ---- unknown causes ---- */
 
-static void add_listed(struct text *text, const char *item, uint32_t position, uint32_t count)
+static void add_alternative(struct text *text, const char *item, uint32_t position, uint32_t count)
 {
     text_add(text, "%s%s",
              position == 0          ? ""
@@ -279,7 +280,7 @@ const char *certainty_name(const struct logged_outage *outage)
 {
     if (outage->unseen || outage_cause(outage) == LOST_COUNT)
         return "unknown";
-    return outage->sure ? "confirmed" : "likely";
+    return outage->is_proven ? "confirmed" : "likely";
 }
 
 void certainty_text(const struct logged_outage *outage, struct text *text)
@@ -303,12 +304,12 @@ void certainty_text(const struct logged_outage *outage, struct text *text)
     text_add(text, "unknown: the cause may be ");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            add_listed(text, lost_noun(cause), position++, count);
+            add_alternative(text, lost_noun(cause), position++, count);
     text_add(text, ".");
 }
 
-/* The facts that show a cause, in the log of the leader that was lost. */
-static uint64_t signs_of(enum lost_cause cause)
+/* Returns the kinds of fact that would show this cause in the lost leader's log. */
+static uint64_t evidence_kinds_of(enum lost_cause cause)
 {
     switch (cause) {
     case LOST_EXIT:
@@ -337,7 +338,8 @@ static uint64_t signs_of(enum lost_cause cause)
     return 0;
 }
 
-/* Kinds without a phrase, or with that of another one before them, add nothing to look for. */
+/* Returns `kinds` without those that have no phrase to search for, or the same phrase as an earlier
+ * kind. */
 static uint64_t kinds_to_find(const struct log_format *format, uint64_t kinds)
 {
     for (enum fact_kind kind = 0; kind < FACT_COUNT; kind++) {
@@ -364,12 +366,12 @@ static void add_texts_to_find(const struct incident *incident, uint64_t wanted, 
             continue;
         struct text quoted = {0};
         text_add(&quoted, "\"%s\"", phrase.text);
-        add_listed(text, text_of(&quoted), position++, count);
+        add_alternative(text, text_of(&quoted), position++, count);
         text_close(&quoted);
     }
 }
 
-static void add_member_at_length(const struct incident *incident, uint64_t id, struct text *text)
+static void add_name_and_address(const struct incident *incident, uint64_t id, struct text *text)
 {
     const struct member *member = logs_member(incident->logs, id);
     add_name(incident, id, text);
@@ -379,7 +381,8 @@ static void add_member_at_length(const struct incident *incident, uint64_t id, s
         text_add(text, " (member %" PRIx64 ")", id);
 }
 
-/* "the logs of m2 and m3": of the voters that have none at that time. False: there are no such. */
+/* Appends "Collect the logs of ..." for the voters that have no log at that time. Returns false if
+ * there are none. */
 static bool add_missing_logs(const struct incident *incident, uint64_t at_ns, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -390,7 +393,7 @@ static bool add_missing_logs(const struct incident *incident, uint64_t at_ns, st
         for (size_t j = 0; j < logs->source_count; j++)
             begun |= logs->sources[j].node == logs->members[i].id &&
                      logs->sources[j].first_ns - (uint64_t)logs->sources[j].ahead_ns <= at_ns;
-        missing[i] = incident->end.standings[i].is_voter && !begun;
+        missing[i] = incident->end.member_states[i].is_voter && !begun;
         count += missing[i];
     }
     bool unnamed = !count && !incident->voters_known && logs->member_count < incident->voters;
@@ -400,15 +403,15 @@ static bool add_missing_logs(const struct incident *incident, uint64_t at_ns, st
     for (size_t i = 0; i < logs->member_count; i++)
         if (missing[i]) {
             text_add(text, "%s", position == 0 ? "" : position + 1 == count ? " and " : ", ");
-            add_member_at_length(incident, logs->members[i].id, text);
+            add_name_and_address(incident, logs->members[i].id, text);
             position++;
         }
     free(missing);
     return count || unnamed;
 }
 
-void fetch_text(const struct incident *incident, const struct logged_outage *outage,
-                struct text *text)
+void logs_to_collect_text(const struct incident *incident, const struct logged_outage *outage,
+                          struct text *text)
 {
     enum { AROUND_S = 10 };
     const struct logs *logs = incident->logs;
@@ -422,10 +425,11 @@ void fetch_text(const struct incident *incident, const struct logged_outage *out
     to.high_ns = to.low_ns + NS_PER_S;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1 || !outage->possible)
-            kinds |= signs_of(cause);
-    bool told = outage->evidence_count && incident->logs->facts[outage->evidence[0]].node == leader;
+            kinds |= evidence_kinds_of(cause);
+    bool has_leader_evidence =
+        outage->evidence_count && incident->logs->facts[outage->evidence[0]].node == leader;
     if (!leader || (member && member->has_log &&
-                    (told || logs->facts[outage->before->at].node == leader ||
+                    (has_leader_evidence || logs->facts[outage->before->at].node == leader ||
                      logs_cover(logs, leader, outage->low_ns, outage->low_ns)))) {
         if (add_missing_logs(incident, to.high_ns, text))
             text_add(text, " from %s to %s to see %s.", time_text(logs, from).text,
@@ -439,7 +443,7 @@ void fetch_text(const struct incident *incident, const struct logged_outage *out
         return;
     }
     text_add(text, "Collect the log of ");
-    add_member_at_length(incident, leader, text);
+    add_name_and_address(incident, leader, text);
     text_add(text, " from %s to %s. Look for ", time_text(logs, from).text,
              time_text(logs, to).text);
     add_texts_to_find(incident, kinds, text);
@@ -448,14 +452,14 @@ void fetch_text(const struct incident *incident, const struct logged_outage *out
 
 /* ---- the answer ---- */
 
-/* Members that asked for votes although no leader was lost, or without electing one. */
-static void add_vain(const struct incident *incident, struct text *text)
+/* Reports members that campaigned without winning, in logs that show no lost leader. */
+static void add_failed_campaigns(const struct incident *incident, struct text *text)
 {
     const struct logged_campaign *first = NULL, *last = NULL;
     bool one = true, prevote = true;
     for (size_t i = 0; i < incident->campaign_count; i++) {
         const struct logged_campaign *campaign = &incident->campaigns[i];
-        /* Several may ask at the first election, and the winner's pre-votes may fail at first. */
+        /* Skip failed campaigns before the first leader: they are normal at the first election. */
         if (campaign->won ||
             (incident->leadership_count && campaign->at < incident->leaderships[0].at))
             continue;
@@ -480,8 +484,9 @@ static void add_vain(const struct incident *incident, struct text *text)
         text_add(text, " in term %" PRIu64, first->term);
     text_add(text, ", starting at %s",
              time_text(incident->logs, instant_of(&incident->logs->facts[first->at])).text);
-    text_add(text,
-             may_say(incident, SAY_CAMPAIGNS_VAIN) ? ", without disrupting the leader." : ".");
+    text_add(text, logs_prove(incident, STATEMENT_CAMPAIGNS_HARMLESS)
+                       ? ", without disrupting the leader."
+                       : ".");
 }
 
 /* Does any line show that a member received a message from another? */
@@ -494,7 +499,7 @@ static bool shows_messages(const struct incident *incident)
     return search_first(incident->logs, &received) != NULL;
 }
 
-void silence_text(const struct incident *incident, struct text *text)
+void end_logs_to_collect_text(const struct incident *incident, struct text *text)
 {
     if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind != OBSTACLE_NONE ||
         !add_missing_logs(incident, UINT64_MAX, text))
@@ -525,10 +530,10 @@ static size_t count_outages(const struct incident *incident, bool *same)
     return count;
 }
 
-/* No loss is logged. Does that mean that there was none? */
-static void add_quiet(const struct incident *incident, struct text *text)
+/* For logs that show no lost leader, appends whether they prove that none was lost. */
+static void add_no_loss_sentence(const struct incident *incident, struct text *text)
 {
-    if (may_say(incident, SAY_NONE_LOST))
+    if (logs_prove(incident, STATEMENT_NONE_LOST))
         text_add(text, " No leader was lost.");
     else if (incident->end.leading == LEADING_YES && incident->begins_cold)
         text_add(text, " These logs show no other leader.");
@@ -536,7 +541,7 @@ static void add_quiet(const struct incident *incident, struct text *text)
         text_add(text, " These logs show no other leader, but raftsim cannot tell who led before "
                        "this one is first mentioned.");
     else if (incident->end.leading == LEADING_UNKNOWN && !incident->campaign_count &&
-             !count_voters(&incident->end, incident, STANCE_SEEKS) &&
+             !count_voters(&incident->end, incident, ACTIVITY_LEADERLESS) &&
              obstacle_of(incident).kind == OBSTACLE_NONE)
         text_add(text, " raftsim cannot tell from these lines whether a leader was lost.");
 }
@@ -564,9 +569,9 @@ static void add_history(const struct incident *incident, struct text *text)
         text_add(text, " Election timeouts expired, but no line gives a term, so raftsim cannot "
                        "tell the elections apart.");
     if (!brokers_have_trouble(incident->brokers))
-        add_quiet(incident, text);
+        add_no_loss_sentence(incident, text);
     if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE)
-        add_vain(incident, text);
+        add_failed_campaigns(incident, text);
 }
 
 void answer_text(const struct incident *incident, struct text *text)
@@ -597,7 +602,7 @@ bool diagnosis_is_open(const struct incident *incident)
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT)
             return true;
-    return incident->end.leading != LEADING_YES || brokers_are_open(incident->brokers);
+    return incident->end.leading != LEADING_YES || brokers_need_more_logs(incident->brokers);
 }
 
 /* ---- lines of logs ---- */
@@ -622,7 +627,7 @@ void place_text(const struct logs *logs, const struct fact *fact, struct text *t
 
 void quote_text(const struct fact *fact, struct text *text)
 {
-    /* What stands between the values of JSON, and how the page shows it. */
+    /* The punctuation between JSON values, and what the page prints instead. */
     static const struct {
         const char *json, *shown;
     } marks[] = {{"\",\"", ", "}, {"\":\"", "="},  {"\":", "="}, {",\"", ", "},
@@ -631,15 +636,15 @@ void quote_text(const struct fact *fact, struct text *text)
     bool structured =
         strstr(fact->text, "\":") || strstr(fact->text, "\"}") || strstr(fact->text, "\"] [");
     const char *begin = fact->text;
-    if ((*begin == '=' || begin[strspn(begin, "0123456789")] == ']') &&
-        strstr(begin, "] ")) /* of "[RaftManager id=1] " */
+    /* Skip the remainder of a prefix such as "[RaftManager id=1] ". */
+    if ((*begin == '=' || begin[strspn(begin, "0123456789")] == ']') && strstr(begin, "] "))
         begin = strstr(begin, "] ") + 2;
     const char *trace = strstr(begin, "\",\"stacktrace\":");
     for (const char *at = begin; *at && at != trace;) {
         size_t i = structured ? 0 : countof(marks);
         while (i < countof(marks) && strncmp(at, marks[i].json, strlen(marks[i].json)) != 0)
             i++;
-        if (i == countof(marks) || strncmp(at, "\": ", 3) == 0) { /* that is an error's own text */
+        if (i == countof(marks) || strncmp(at, "\": ", 3) == 0) { /* part of an error's text */
             text_bytes(&plain, at++, 1);
             continue;
         }

@@ -12,17 +12,17 @@ struct text *ladder_add(struct ladder *ladder, enum rung rung, const char *what)
 }
 
 /* Marks the last step as one that can lose data. */
-static void warn(struct ladder *ladder, const char *loses)
+static void mark_destructive(struct ladder *ladder, const char *loses)
 {
     struct step *step = &ladder->steps[ladder->count - 1];
     step->loses = loses;
     text_add(&step->text, " %s", loses);
 }
 
-/* ---- the words of a system ---- */
+/* ---- system-specific phrases ---- */
 
-/* For systems without words of their own. */
-static const char *const general[HOW_COUNT] = {
+/* The default phrases, used where a system defines none of its own. */
+static const char *const default_phrases[HOW_COUNT] = {
     [HOW_PEERS] = "the peer list",
     [HOW_LISTEN] = "its listen address",
     [HOW_DATA] = "its configuration",
@@ -35,9 +35,9 @@ static const char *const general[HOW_COUNT] = {
     [HOW_REPLACE] = "Remove it from the cluster, and add it again as a new member.",
 };
 
-struct case_words {
+struct advice_context {
     const struct trouble *trouble;
-    const char *says[HOW_COUNT];
+    const char *phrases[HOW_COUNT];
 };
 
 static void add_sentence(struct text *text, const char *sentence)
@@ -48,7 +48,7 @@ static void add_sentence(struct text *text, const char *sentence)
 
 /* ---- steps that lose nothing ---- */
 
-static void add_return(struct ladder *ladder, const struct trouble *trouble)
+static void add_bring_back_step(struct ladder *ladder, const struct trouble *trouble)
 {
     uint32_t needed = trouble->voters / 2 + 1,
              present = trouble->voters - trouble->absent_count - trouble->erased_count;
@@ -74,13 +74,14 @@ static void add_return(struct ladder *ladder, const struct trouble *trouble)
         text_add(text, ". A quorum is %u of the %u voters.", needed, trouble->voters);
 }
 
-/* Too few voters have data for a quorum, whichever of them return. */
-static bool is_beyond_return(const struct trouble *trouble)
+/* Returns true if too few voters still have their data to form a quorum, even if all of them
+ * return. */
+static bool too_few_have_data(const struct trouble *trouble)
 {
     return trouble->erased_count && trouble->voters - trouble->erased_count <= trouble->voters / 2;
 }
 
-static void add_erased(struct ladder *ladder, const struct trouble *trouble)
+static void add_lost_disk_step(struct ladder *ladder, const struct trouble *trouble)
 {
     bool one = trouble->erased_count == 1;
     struct text *text = ladder_add(ladder, RUNG_LOOK, "lost");
@@ -89,19 +90,19 @@ static void add_erased(struct ladder *ladder, const struct trouble *trouble)
              "Do not start %s without data under the old %s, because an empty voter can help elect "
              "a leader that lacks acknowledged writes.",
              one ? "it" : "them", one ? "identity" : "identities");
-    if (is_beyond_return(trouble))
+    if (too_few_have_data(trouble))
         text_add(text, " Too few voters still have their data to form a quorum.");
 }
 
-static void add_start(struct ladder *ladder, const struct case_words *words)
+static void add_start_steps(struct ladder *ladder, const struct advice_context *advice)
 {
-    const struct trouble *trouble = words->trouble;
+    const struct trouble *trouble = advice->trouble;
     if (trouble->reason == REASON_DATA || trouble->damaged)
         text_add(ladder_add(ladder, RUNG_START, "volume"),
                  "The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
                  "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
                  "only that and start the member.",
-                 words->says[HOW_DATA]);
+                 advice->phrases[HOW_DATA]);
     switch ((int)trouble->reason) {
     case REASON_OTHER:
         if (trouble->majority != MAJORITY_UNKNOWN && !trouble->absent_count)
@@ -139,15 +140,15 @@ static void add_start(struct ladder *ladder, const struct case_words *words)
     }
 }
 
-static void add_network(struct ladder *ladder, const struct case_words *words)
+static void add_network_step(struct ladder *ladder, const struct advice_context *advice)
 {
-    const char *const *says = words->says;
-    switch ((int)words->trouble->reason) {
+    const char *const *phrases = advice->phrases;
+    switch ((int)advice->trouble->reason) {
     case REASON_NAME:
         text_add(ladder_add(ladder, RUNG_NETWORK, "names"),
                  "If the members are running, try `getent hosts HOST` on the host that cannot "
                  "reach them. Fix the DNS records or the names in %s.",
-                 says[HOW_PEERS]);
+                 phrases[HOW_PEERS]);
         break;
     case REASON_REFUSED:
     case REASON_FAILED:
@@ -155,7 +156,7 @@ static void add_network(struct ladder *ladder, const struct case_words *words)
         text_add(ladder_add(ladder, RUNG_NETWORK, "ports"),
                  "If the members are running, use `ss -ltn` to check that each listens on the "
                  "address and port that the others dial. Compare %s with %s. %s",
-                 says[HOW_LISTEN], says[HOW_PEERS], says[HOW_MOVED]);
+                 phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]);
         break;
     case REASON_NO_ROUTE:
     case REASON_SILENT:
@@ -163,33 +164,34 @@ static void add_network(struct ladder *ladder, const struct case_words *words)
         text_add(ladder_add(ladder, RUNG_NETWORK, "network"),
                  "If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
                  "whether a firewall blocks the port. %s",
-                 says[HOW_MOVED]);
+                 phrases[HOW_MOVED]);
         break;
     case REASON_CERTIFICATE:
         text_add(ladder_add(ladder, RUNG_NETWORK, "TLS"),
                  "Each certificate must be unexpired, signed by a CA that the other members trust, "
                  "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
                  "and check %s.",
-                 says[HOW_CERTIFIED], says[HOW_TLS]);
+                 phrases[HOW_CERTIFIED], phrases[HOW_TLS]);
         break;
     case REASON_PLAINTEXT:
         text_add(ladder_add(ladder, RUNG_NETWORK, "TLS"),
-                 "Turn TLS on for all members or for none. Check %s.", says[HOW_TLS]);
+                 "Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]);
         break;
     case REASON_LOGIN:
     case REASON_FORBIDDEN:
-        add_sentence(ladder_add(ladder, RUNG_NETWORK, "login"), says[HOW_LOGIN]);
+        add_sentence(ladder_add(ladder, RUNG_NETWORK, "login"), phrases[HOW_LOGIN]);
         break;
     default:
         break;
     }
 }
 
-/* ---- changes of members ---- */
+/* ---- membership changes ---- */
 
-static void add_replace(struct ladder *ladder, const struct case_words *words, const char *which)
+static void add_replace_steps(struct ladder *ladder, const struct advice_context *advice,
+                              const char *which)
 {
-    if (words->trouble->too_few_left) {
+    if (advice->trouble->too_few_left) {
         text_add(ladder_add(ladder, RUNG_MEMBERS, "check"),
                  "Do not replace %s yet. It would need a leader to copy the data from, and too few "
                  "other voters are up to elect one. Start the voters that are down, then run "
@@ -203,52 +205,53 @@ static void add_replace(struct ladder *ladder, const struct case_words *words, c
         which);
     text_add(ladder_add(ladder, RUNG_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",
-             words->says[HOW_REPLACE]);
-    warn(ladder, "This loses any data that exists only on this member.");
+             advice->phrases[HOW_REPLACE]);
+    mark_destructive(ladder, "This loses any data that exists only on this member.");
 }
 
-static void add_members(struct ladder *ladder, const struct case_words *words)
+static void add_membership_steps(struct ladder *ladder, const struct advice_context *advice)
 {
-    const struct trouble *trouble = words->trouble;
-    const char *const *says = words->says;
+    const struct trouble *trouble = advice->trouble;
+    const char *const *phrases = advice->phrases;
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
-        add_replace(ladder, words, "the damaged member");
+        add_replace_steps(ladder, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
         text_add(ladder_add(ladder, RUNG_MEMBERS, "compare"),
                  "%s If a member uses the wrong data directory or connects to another cluster, fix "
                  "only that.",
-                 says[HOW_IDS]);
-        add_replace(ladder, words, "the mismatched member");
-        if (!trouble->has_leader && says[HOW_ANEW]) {
+                 phrases[HOW_IDS]);
+        add_replace_steps(ladder, advice, "the mismatched member");
+        if (!trouble->has_leader && phrases[HOW_ANEW]) {
             text_add(ladder_add(ladder, RUNG_MEMBERS, "anew"),
                      "Use this alternative only if the cluster is new and has never stored "
                      "anything. Stop all members and move their data directories aside. %s",
-                     says[HOW_ANEW]);
-            warn(ladder, "This loses all data in the cluster.");
+                     phrases[HOW_ANEW]);
+            mark_destructive(ladder, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
-        add_sentence(ladder_add(ladder, RUNG_MEMBERS, "compare"), says[HOW_LISTS]);
+        add_sentence(ladder_add(ladder, RUNG_MEMBERS, "compare"), phrases[HOW_LISTS]);
     }
-    if (!trouble->stays_away || trouble->voters == 1 || is_beyond_return(trouble))
+    if (!trouble->stays_away || trouble->voters == 1 || too_few_have_data(trouble))
         return;
     struct text *text = ladder_add(ladder, RUNG_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
     text_add(text, "Voters that are permanently gone still count towards the quorum size. Once "
                    "there is a leader, remove those voters");
-    if (!says[HOW_REMOVE] && command)
+    if (!phrases[HOW_REMOVE] && command)
         text_add(text, " with `%s`", command);
     text_add(text, ".");
-    add_sentence(text, says[HOW_REMOVE]);
+    add_sentence(text, phrases[HOW_REMOVE]);
 }
 
 /* ---- a new cluster ---- */
 
-/* No voter has data to go on with. A sole voter stays the cluster that it was. */
-static void add_restore(struct ladder *ladder, const struct case_words *words)
+/* Adds the steps to restore a snapshot, for when no voter has usable data. For a sole voter this
+ * does not count as forcing a new cluster. */
+static void add_restore_steps(struct ladder *ladder, const struct advice_context *advice)
 {
-    bool is_alone = words->trouble->voters == 1;
+    bool is_alone = advice->trouble->voters == 1;
     enum rung rung = is_alone ? RUNG_MEMBERS : RUNG_FORCE;
-    const char *how = words->says[HOW_RESTORE];
+    const char *how = advice->phrases[HOW_RESTORE];
     text_add(ladder_add(ladder, rung, "check"), "%s",
              is_alone
                  ? "Continue only if this is the only voter and it cannot start with its data. "
@@ -257,19 +260,19 @@ static void add_restore(struct ladder *ladder, const struct case_words *words)
                    "because even a damaged one may contain writes that no snapshot has.");
     text_add(ladder_add(ladder, rung, "restore"), "Restore the latest snapshot: %s",
              how ? how : "follow the procedure in your system's manual.");
-    warn(ladder, "This loses all writes since the snapshot.");
+    mark_destructive(ladder, "This loses all writes since the snapshot.");
 }
 
-static void add_force(struct ladder *ladder, const struct case_words *words)
+static void add_force_cluster_steps(struct ladder *ladder, const struct advice_context *advice)
 {
-    const char *const *says = words->says;
-    const struct trouble *trouble = words->trouble;
+    const char *const *phrases = advice->phrases;
+    const struct trouble *trouble = advice->trouble;
     if (trouble->voters == 1 || trouble->damaged + trouble->erased_count >= trouble->voters) {
         if (!trouble->is_simulated || trouble->erased_count)
-            add_restore(ladder, words);
+            add_restore_steps(ladder, advice);
         return;
     }
-    if (!says[HOW_FORCE]) {
+    if (!phrases[HOW_FORCE]) {
         text_add(ladder_add(ladder, RUNG_FORCE, "do not"),
                  "Do not replace a majority with empty members, because they can elect a leader "
                  "that has none of the data.");
@@ -281,59 +284,62 @@ static void add_force(struct ladder *ladder, const struct case_words *words)
         "with their data. Make sure that the missing members are stopped and stay stopped, or you "
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
-    add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), says[HOW_FORCE]);
-    warn(ladder, "This can lose acknowledged writes. Any write that the remaining members have not "
-                 "committed may be lost.");
-    if (!says[HOW_RESTORE])
+    add_sentence(ladder_add(ladder, RUNG_FORCE, "force"), phrases[HOW_FORCE]);
+    mark_destructive(
+        ladder, "This can lose acknowledged writes. Any write that the remaining members have not "
+                "committed may be lost.");
+    if (!phrases[HOW_RESTORE])
         return;
     text_add(ladder_add(ladder, RUNG_FORCE, "restore"),
              "Restore a snapshot only if no member's data is intact. To do so, %s",
-             says[HOW_RESTORE]);
-    warn(ladder, "This loses all writes since the snapshot.");
+             phrases[HOW_RESTORE]);
+    mark_destructive(ladder, "This loses all writes since the snapshot.");
 }
 
-static void add_caution(struct ladder *ladder, const struct case_words *words)
+static void add_do_not_force_step(struct ladder *ladder, const struct advice_context *advice)
 {
     struct text *text = ladder_add(ladder, RUNG_FORCE, "not yet");
-    const char *tool = words->says[HOW_FORCE_NAME];
+    const char *tool = advice->phrases[HOW_FORCE_NAME];
     text_add(text, "Do not force a new cluster");
     if (tool)
         text_add(text, " (%s)", tool);
     text_add(text, " or empty a data directory. Either can lose acknowledged writes.");
-    add_sentence(text, words->trouble->unsure);
+    add_sentence(text, advice->trouble->unsure);
 }
 
 void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble)
 {
-    struct case_words words = {.trouble = trouble};
+    struct advice_context advice = {.trouble = trouble};
     for (enum how how = 0; how < HOW_COUNT; how++) {
         const char *own = system_remedy(trouble->system, trouble->version, how);
-        words.says[how] = own ? own : general[how];
+        advice.phrases[how] = own ? own : default_phrases[how];
     }
-    bool is_well = trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
-    if (!trouble->is_simulated && !is_well && words.says[HOW_STATUS])
+    bool is_healthy =
+        trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
+    if (!trouble->is_simulated && !is_healthy && advice.phrases[HOW_STATUS])
         text_add(ladder_add(ladder, RUNG_LOOK, "look"), "Check for a leader: %s",
-                 words.says[HOW_STATUS]);
-    else if (!is_well && trouble->product && !trouble->system)
+                 advice.phrases[HOW_STATUS]);
+    else if (!is_healthy && trouble->product && !trouble->system)
         text_add(ladder_add(ladder, RUNG_LOOK, "look"),
                  "raftsim has no commands for %s, so see that product's manual.", trouble->product);
     if (trouble->erased_count)
-        add_erased(ladder, trouble);
+        add_lost_disk_step(ladder, trouble);
     else
-        add_start(ladder, &words);
-    if (trouble->absent_count && !is_beyond_return(trouble))
-        add_return(ladder, trouble);
-    add_network(ladder, &words);
-    add_members(ladder, &words);
-    if (trouble->majority == MAJORITY_LOST || is_beyond_return(trouble))
-        add_force(ladder, &words);
+        add_start_steps(ladder, &advice);
+    if (trouble->absent_count && !too_few_have_data(trouble))
+        add_bring_back_step(ladder, trouble);
+    add_network_step(ladder, &advice);
+    add_membership_steps(ladder, &advice);
+    if (trouble->majority == MAJORITY_LOST || too_few_have_data(trouble))
+        add_force_cluster_steps(ladder, &advice);
     else if (trouble->majority == MAJORITY_MISSING || trouble->unsure)
-        add_caution(ladder, &words);
+        add_do_not_force_step(ladder, &advice);
 }
 
 /* ---- partitions ---- */
 
-static void add_unclean(struct ladder *ladder, const struct offline_partitions *offline)
+static void add_unclean_election_step(struct ladder *ladder,
+                                      const struct offline_partitions *offline)
 {
     struct text *text = ladder_add(ladder, RUNG_FORCE, "unclean");
     text_add(text, "%s %s %s, which %s not in sync",
@@ -349,8 +355,9 @@ static void add_unclean(struct ladder *ladder, const struct offline_partitions *
                  offline->topic, offline->partition);
     else
         text_add(text, ", and request an unclean election.");
-    warn(ladder, "This loses the acknowledged records that the new leader lacks, even if the other "
-                 "replicas return later.");
+    mark_destructive(
+        ladder, "This loses the acknowledged records that the new leader lacks, even if the other "
+                "replicas return later.");
 }
 
 void ladder_add_partitions(struct ladder *ladder, const struct offline_partitions *offline)
@@ -372,11 +379,11 @@ void ladder_add_partitions(struct ladder *ladder, const struct offline_partition
     text_add(ladder_add(ladder, RUNG_FORCE, "check"),
              "Continue only if no replica that was in sync can return with its disk.");
     if (offline->other_count)
-        add_unclean(ladder, offline);
+        add_unclean_election_step(ladder, offline);
     text_add(ladder_add(ladder, RUNG_FORCE, "empty"),
              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
              "a lost broker's id, and request an unclean election if it does not become leader.");
-    warn(ladder, "This loses all records in the partition.");
+    mark_destructive(ladder, "This loses all records in the partition.");
 }
 
 /* ---- JSON ---- */

@@ -1,7 +1,8 @@
-/* What an operator can do about a cluster in trouble, from the harmless to the harmful.
+/* Builds the ladder: the recovery steps for a cluster in trouble, ordered from harmless to
+ * destructive.
  *
- * `diagnose` and `explain` say what they have found, and the ladder chooses the steps. A step that
- * can lose data needs evidence, follows a step that checks it, and says what it loses. */
+ * `diagnose` and `explain` describe what they found, and this module chooses the steps. A step that
+ * can lose data needs evidence, follows a step that checks it, and states what it loses. */
 #ifndef SIM_ANALYSIS_REMEDY_LADDER_H
 #define SIM_ANALYSIS_REMEDY_LADDER_H
 
@@ -10,44 +11,46 @@
 #include "sim/base/text.h"
 #include "sim/logs/log.h"
 
+/* The kinds of recovery step, from the safest to the most dangerous. */
 enum rung { RUNG_LOOK, RUNG_START, RUNG_NETWORK, RUNG_MEMBERS, RUNG_FORCE };
 
 struct step {
     enum rung rung;
-    const char *what;  /* its label */
-    struct text text;  /* commands stand in backquotes */
-    const char *loses; /* the sentence that ends `text`; NULL: the step cannot lose data */
+    const char *what;  /* the step's short label */
+    struct text text;  /* the instruction, with commands in backquotes */
+    const char *loses; /* the data-loss warning that ends `text`, or NULL if the step is safe */
 };
 
 enum { STEPS_MAX = 16 };
 
-/* {0} is empty. */
+/* A list of recovery steps. Initialize it with {0}. */
 struct ladder {
     struct step steps[STEPS_MAX];
     uint32_t count;
 };
 
 enum majority {
-    MAJORITY_UNKNOWN, /* nothing shows that it is missing */
-    MAJORITY_MISSING, /* a member cannot reach it, but it may run elsewhere or come back */
+    MAJORITY_UNKNOWN, /* nothing shows that a majority is missing */
+    MAJORITY_MISSING, /* a member cannot reach a majority, which may run elsewhere or return */
     MAJORITY_LOST,    /* the voters are known, and too many of them cannot return */
 };
 
+/* The findings from which the recovery steps are chosen. */
 struct trouble {
-    const char *system, *version; /* a preset or NULL; "3.4.23" or "" */
-    const char *product;          /* that wrote the logs, or NULL */
-    bool is_simulated;            /* then nobody needs to look who leads */
+    const char *system, *version; /* a preset's name or NULL; a version such as "3.4.23" or "" */
+    const char *product;          /* the product that wrote the logs, or NULL */
+    bool is_simulated;            /* if true, the step that checks for a leader is left out */
     bool has_leader;
     enum reason reason; /* why members fail to reach each other, or why one exited */
     enum majority majority;
-    uint32_t voters;   /* 0: unknown */
+    uint32_t voters;   /* the number of voters, or 0 if unknown */
     uint32_t damaged;  /* voters that exited because of their data */
-    bool too_few_left; /* to elect the leader from which an emptied member gets its data */
-    /* Voters that must come back. */
+    bool too_few_left; /* too few voters are up to elect a leader to copy data from */
+    /* The names and number of the voters that must come back. */
     const char *absent;
     uint32_t absent_count;
     enum { ABSENT_DOWN, ABSENT_FAILED, ABSENT_CUT_OFF, ABSENT_MIXED } absence;
-    /* Voters that have lost their disks; they are not among the absent. */
+    /* The names and number of the voters that lost their disks. They do not count as absent. */
     const char *erased;
     uint32_t erased_count;
     bool stays_away;    /* some voters may never come back */
@@ -58,20 +61,24 @@ void ladder_add_trouble(struct ladder *ladder, const struct trouble *trouble);
 /* Partitions that have no replica left to lead. */
 struct offline_partitions {
     const char *names;
-    const char *in_sync, *others; /* replicas that may lead, and that may not */
+    const char *in_sync, *others; /* names of the in-sync and the out-of-sync replicas */
     uint32_t in_sync_count, other_count;
-    const char *erased; /* replicas that have lost their disks, and are in neither; or NULL */
+    const char *erased; /* replicas that lost their disks and are in neither list, or NULL */
     bool in_sync_run, others_run;
     bool lost_cache;     /* a replica in sync lost its page cache */
-    bool allows_unclean; /* the topics do */
-    const char *topic;   /* of a partition with other replicas, for Kafka's command; else NULL */
+    bool allows_unclean; /* the topics allow unclean elections */
+    /* A partition that has out-of-sync replicas, to name in Kafka's command. `topic` is NULL if
+     * there is none. */
+    const char *topic;
     uint32_t partition;
 };
 void ladder_add_partitions(struct ladder *ladder, const struct offline_partitions *offline);
 
-/* Appends a step that loses no data. Steps are added in the order of their rungs. */
+/* Appends a step that loses no data, and returns its text for the caller to fill. Add steps in the
+ * order of their rungs. */
 struct text *ladder_add(struct ladder *ladder, enum rung rung, const char *what);
-/* [{what, rung, destructive, text, commands}, ..]; the caller owns it. */
+/* Returns the steps as a JSON array of {what, rung, destructive, text, commands}. The caller owns
+ * it. */
 cJSON *tree_of_ladder(const struct ladder *ladder);
 void ladder_close(struct ladder *ladder);
 

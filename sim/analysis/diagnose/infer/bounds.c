@@ -1,4 +1,4 @@
-/* How long a cluster was without a leader at least and at most, where no line dates the loss or the
+/* Computes lower and upper bounds on an outage when no line gives the time of the loss or of the
  * next election.
  *
  * An idle cluster logs nothing, so the evidence is silence: a follower that ran and did not
@@ -7,7 +7,7 @@
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
-/* The member's last line before the process that wrote `start`, or NULL. */
+/* Returns the member's last line from before the restart that `start` logs, or NULL. */
 static const struct fact *line_before_start(const struct logs *logs,
                                             const struct logged_outage *outage,
                                             const struct fact *start)
@@ -18,9 +18,10 @@ static const struct fact *line_before_start(const struct logs *logs,
     return NULL;
 }
 
-/* Until when the member's log shows that it ran and kept to the leader; NULL: it does not. */
-static const struct fact *kept_until(const struct incident *incident,
-                                     const struct logged_outage *outage, uint64_t member)
+/* Returns the line up to which the member's log shows that it was running and accepted the old
+ * leader, or NULL if the log does not show that. */
+static const struct fact *followed_leader_until(const struct incident *incident,
+                                                const struct logged_outage *outage, uint64_t member)
 {
     const struct logs *logs = incident->logs;
     const size_t end = outage->after ? outage->after->at + 1 : logs->count;
@@ -54,25 +55,25 @@ static const struct fact *kept_until(const struct incident *incident,
     return until;
 }
 
-/* The last time at which a member is known to have heard the leader. Members that left it later
- * than the first may have had it for longer, but they may also have been held up. */
+/* Returns the last time at which any member is known to have heard the leader. Members that left
+ * the leader later than others may have heard it for longer, or may just have been stalled. */
 static uint64_t last_heard_ns(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const uint64_t notice_ns = (logs->format->polls_heartbeats ? 3 : 2) * incident->election_ns;
     uint64_t heard_ns = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
-        const struct fact *until = kept_until(incident, outage, logs->members[i].id);
+        const struct fact *until = followed_leader_until(incident, outage, logs->members[i].id);
         if (until && until->low_ns > notice_ns)
             heard_ns = max_u64(heard_ns, until->low_ns - notice_ns);
     }
     return heard_ns;
 }
 
-/* Does the first campaign not show that the leader was gone? It may be that of a member that was
- * cut off, or the very thing that ended the leader's term. */
-static bool may_have_led_on(const struct incident *incident, const struct logged_outage *outage,
-                            uint32_t possible)
+/* Returns true if the leader may still have led after the first campaign. That campaign may come
+ * from a member that was cut off, or may itself have ended the leader's term. */
+static bool may_have_kept_leading(const struct incident *incident,
+                                  const struct logged_outage *outage, uint32_t possible)
 {
     const struct fact *facts = incident->logs->facts;
     if (possible & (BIT(REJOIN) | BIT(STARTER) | BIT(TRANSFER) | BIT(STOP)) || !outage->after ||
@@ -82,8 +83,9 @@ static bool may_have_led_on(const struct incident *incident, const struct logged
            facts[outage->after->at].low_ns;
 }
 
-/* When its own log says that it leads no more, or its successor is elected, or the logs end. */
-static uint64_t surely_lost_ns(const struct incident *incident, const struct logged_outage *outage)
+/* Returns the time by which the leader was certainly lost: when its own log shows that it no longer
+ * leads, or else when its successor was elected, or else when the logs end. */
+static uint64_t latest_loss_ns(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct search ends = {.kinds = KIND(QUORUM_LOST) | KIND(START) | KIND(FOLLOWER) |
@@ -95,7 +97,7 @@ static uint64_t surely_lost_ns(const struct incident *incident, const struct log
     return (end ? end : &logs->facts[ends.to])->high_ns;
 }
 
-static void bound_begin(const struct incident *incident, struct logged_outage *outage)
+static void bound_outage_start(const struct incident *incident, struct logged_outage *outage)
 {
     const struct fact *facts = incident->logs->facts;
     const uint32_t possible = outage->possible ? outage->possible : UINT32_MAX;
@@ -105,17 +107,18 @@ static void bound_begin(const struct incident *incident, struct logged_outage *o
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
     uint64_t heard_ns = last_heard_ns(incident, outage);
-    if (possible & (BIT(QUORUM) | BIT(LATE))) /* it sends heartbeats until it notices */
+    /* A leader without a quorum keeps sending heartbeats until it notices. */
+    if (possible & (BIT(QUORUM) | BIT(LATE)))
         heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
     heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
     if (heard_ns < outage->low_ns && (!has_cause || heard_ns + NS_PER_S < outage->low_ns))
         outage->earliest_ns = heard_ns;
-    if (!has_cause && may_have_led_on(incident, outage, possible))
-        outage->latest_ns = max_u64(outage->high_ns, surely_lost_ns(incident, outage));
+    if (!has_cause && may_have_kept_leading(incident, outage, possible))
+        outage->latest_ns = max_u64(outage->high_ns, latest_loss_ns(incident, outage));
 }
 
-/* Can members whose logs are missing have elected a leader in a term between the two? Where votes
- * are not logged, the winner's log is the only one that would say so. */
+/* Returns true if members whose logs are missing could have elected a leader in a term between the
+ * old and the new leader's. If votes are not logged, only the winner's log would show that. */
 static bool may_hide_leader(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -128,7 +131,8 @@ static bool may_hide_leader(const struct incident *incident, const struct logged
     return skips && missing > (logs->format->hides_votes ? 0 : incident->voters / 2);
 }
 
-/* A member that was away hears of the next leader long after its election. */
+/* Returns the earliest time at which the next leader can have been elected, or 0 if there is no
+ * bound. A member that was away may log the new leader long after the election. */
 static uint64_t earliest_election_ns(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
@@ -146,7 +150,7 @@ static uint64_t earliest_election_ns(const struct incident *incident,
 
 void bound_outage(const struct incident *incident, struct logged_outage *outage)
 {
-    bound_begin(incident, outage);
+    bound_outage_start(incident, outage);
     if (!outage->before || !outage->after)
         return;
     const struct fact *known = &incident->logs->facts[outage->after->at];

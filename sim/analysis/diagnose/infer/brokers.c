@@ -1,4 +1,4 @@
-/* From the lines about brokers and partitions to their history and their last state. */
+/* Reconstructs the history and last state of brokers and partitions from Kafka's log lines. */
 #include "sim/analysis/diagnose/infer/brokers.h"
 
 #include <stdlib.h>
@@ -11,12 +11,13 @@
 
 /* What is known of a broker up to the line that is being read. */
 struct broker {
-    size_t latest;      /* 1 + position of its latest fencing; 0: none */
-    size_t current;     /* the same: the fencing that lines about partitions have reached */
-    size_t moves;       /* the same: its latest handover without a fencing */
-    size_t unexplained; /* the same, until the broker itself logs something */
+    size_t latest;      /* 1 + index of its latest fencing, or 0 (as in the next three) */
+    size_t current;     /* the fencing that the pass over partition lines has reached */
+    size_t moves;       /* its latest handover without a fencing */
+    size_t unexplained; /* equal to `moves` until the broker itself logs something */
     bool out;
-    const struct fact *started, *stopped, *disk_failed, *heartbeat_failed; /* since it was back */
+    /* Its latest line of each kind since it was last unfenced or became a leader, or NULL. */
+    const struct fact *started, *stopped, *disk_failed, *heartbeat_failed;
 };
 
 struct reading {
@@ -24,18 +25,18 @@ struct reading {
     const struct logs *logs;
     struct broker *items;
     size_t count, room;
-    struct map positions;  /* of brokers, by id */
-    struct map partitions; /* 1 + position, by the hash of the name */
-    struct map
-        topic_ids; /* by partition and id: it is replaced; by 0 and id: the topic is removed */
-    struct map min_isrs; /* by topic; 0 is the cluster's default */
-    struct map starts;   /* by controller: when it last started */
-    struct map deciders; /* the controllers of which there are decisions or records */
+    struct map positions;  /* maps a broker id to its index in `items` */
+    struct map partitions; /* maps the hash of a name to 1 + the partition's index */
+    /* The key (partition, topic id) marks a replaced id, and (0, topic id) a removed topic. */
+    struct map topic_ids;
+    struct map min_isrs; /* min.insync.replicas by topic; key 0 is the cluster's default */
+    struct map starts;   /* maps a controller to the time of its last start */
+    struct map deciders; /* the controllers that logged decisions or records */
     int32_t static_min_isr;
-    const struct fact *last_resigns; /* the last active controller lost its quorum; or NULL */
+    const struct fact *last_resignation; /* the last active controller's resignation, or NULL */
     uint64_t witness; /* the standby whose lines stand in for the active controller's */
     uint64_t decider; /* the controller that logged the latest decision */
-    size_t decided;   /* 1 + position of the fencing that it began; 0: none */
+    size_t decided;   /* 1 + index of the fencing that the latest decision began, or 0 */
 };
 
 static struct broker *broker_of(struct reading *reading, int32_t id)
@@ -84,7 +85,8 @@ static void set_cause(struct handover *handover, enum handover_cause cause, cons
     handover->sign = sign;
 }
 
-/* Sessions last 9 s unless they are configured; older lines are about other trouble. */
+/* A broker session lasts 9 s by default. Lines that are older than this limit are taken to be about
+ * an unrelated problem. */
 enum { SESSION_MOST_S = 60 };
 
 static bool is_recent(const struct fact *sign, const struct fact *fact)
@@ -92,10 +94,10 @@ static bool is_recent(const struct fact *sign, const struct fact *fact)
     return sign && sign->low_ns + SESSION_MOST_S * NS_PER_S > fact->low_ns;
 }
 
-/* By what the broker itself logged before. */
+/* Sets the handover's cause from what the broker itself logged shortly before it. */
 static void find_cause(const struct broker *broker, struct handover *handover)
 {
-    enum { HEARTBEAT_FAILS_S = 15 }; /* a broker that stays cut off logs it again within this */
+    enum { HEARTBEAT_FAILS_S = 15 }; /* an isolated broker logs the failure at least this often */
     const struct fact *failed = broker->heartbeat_failed;
     if (is_recent(broker->disk_failed, handover->at))
         set_cause(handover, HANDOVER_DISK, broker->disk_failed);
@@ -130,7 +132,7 @@ static void fence(struct reading *reading, const struct fact *fact, const struct
         find_cause(broker, handover);
 }
 
-static void forget_signs(struct broker *broker)
+static void clear_evidence(struct broker *broker)
 {
     broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
@@ -140,7 +142,7 @@ static void unfence(struct reading *reading, const struct fact *fact, int32_t id
     struct broker *broker = broker_of(reading, id);
     struct handover *handover = broker->out ? handover_at(reading, broker->latest) : NULL;
     broker->out = false;
-    forget_signs(broker);
+    clear_evidence(broker);
     if (!handover)
         return;
     handover->back = fact;
@@ -155,16 +157,17 @@ static void unfence(struct reading *reading, const struct fact *fact, int32_t id
         handover->cause = HANDOVER_SURVIVED;
 }
 
-/* A leader resigns when no majority has fetched for one and a half fetch timeouts. What it decided
- * meanwhile is committed only if a later leader has it. */
+/* Returns true if the last active controller made this decision after losing its quorum. A leader
+ * resigns when no majority has fetched for 1.5 fetch timeouts, and what it decides during that time
+ * is committed only if a later leader has it. */
 static bool is_never_committed(const struct reading *reading, const struct fact *decision)
 {
-    const struct fact *resigns = reading->last_resigns;
+    const struct fact *resigns = reading->last_resignation;
     return resigns && decision->node == resigns->node &&
            decision->low_ns + reading->brokers->incident->election_ns * 3 / 2 > resigns->low_ns;
 }
 
-static const struct fact *find_last_resigns(const struct incident *incident, size_t fact_count)
+static const struct fact *find_last_resignation(const struct incident *incident, size_t fact_count)
 {
     if (!incident->leadership_count)
         return NULL;
@@ -175,8 +178,8 @@ static const struct fact *find_last_resigns(const struct incident *incident, siz
                                                          .to = fact_count});
 }
 
-static void take_decision(struct reading *reading, const struct fact *fact,
-                          const struct kafka_line *line)
+static void apply_controller_decision(struct reading *reading, const struct fact *fact,
+                                      const struct kafka_line *line)
 {
     if (is_never_committed(reading, fact))
         return;
@@ -204,10 +207,11 @@ static void take_decision(struct reading *reading, const struct fact *fact,
     }
 }
 
-/* Every controller logs a record, each at its own pace, and again when it starts. So these lines
- * count only where the decisions are missing, and only those of one standby. */
-static void take_record(struct reading *reading, const struct fact *fact,
-                        const struct kafka_line *line)
+/* Applies a replayed metadata record that fences or unfences a broker. Every controller logs each
+ * record, at its own pace and again when it starts. So records count only where the active
+ * controller's decisions are missing, and only those of one standby. */
+static void apply_metadata_record(struct reading *reading, const struct fact *fact,
+                                  const struct kafka_line *line)
 {
     enum { CATCH_UP_S = 10 };
     const struct logs *logs = reading->logs;
@@ -226,21 +230,22 @@ static void take_record(struct reading *reading, const struct fact *fact,
         fence(reading, fact, line);
 }
 
-static bool is_own_line(enum kafka_event event)
+static bool is_broker_lifecycle_event(enum kafka_event event)
 {
     return event >= KAFKA_STARTS && event <= KAFKA_DISK_FAILED;
 }
 
-static struct broker *writer_of(struct reading *reading, const struct fact *fact)
+static struct broker *broker_that_logged(struct reading *reading, const struct fact *fact)
 {
     return broker_of(reading, (int32_t)(fact->node - 1));
 }
 
-/* `lost`: 1 + position of the handover that a start would explain, or 0. */
-static void take_own_line(struct reading *reading, const struct fact *fact, enum kafka_event event,
-                          size_t lost)
+/* Stores a broker's own line about a stop, a failure or a start. `lost` is 1 + the index of the
+ * handover that a start would explain, or 0. */
+static void apply_broker_event(struct reading *reading, const struct fact *fact,
+                               enum kafka_event event, size_t lost)
 {
-    struct broker *broker = writer_of(reading, fact);
+    struct broker *broker = broker_that_logged(reading, fact);
     struct handover *handover = handover_at(reading, lost);
     if (event == KAFKA_STOPS)
         broker->stopped = fact;
@@ -266,12 +271,13 @@ static void read_broker_line(struct reading *reading, const struct fact *fact)
     if (fact->kind == FACT_START && fact->count)
         *map_put(&reading->starts, fact->node, 0, 0) = fact->low_ns;
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_PARTITIONS_CHANGE)
-        take_decision(reading, fact, &line);
+        apply_controller_decision(reading, fact, &line);
     else if (line.event >= KAFKA_FENCED && line.event <= KAFKA_SHUTTING_DOWN)
-        take_record(reading, fact, &line);
-    else if (is_own_line(line.event))
-        take_own_line(reading, fact, line.event,
-                      writer_of(reading, fact)->out ? writer_of(reading, fact)->latest : 0);
+        apply_metadata_record(reading, fact, &line);
+    else if (is_broker_lifecycle_event(line.event))
+        apply_broker_event(
+            reading, fact, line.event,
+            broker_that_logged(reading, fact)->out ? broker_that_logged(reading, fact)->latest : 0);
 }
 
 /* ---- partitions ---- */
@@ -293,7 +299,8 @@ static void forget_state(struct logged_partition *partition)
                                            .isr.count = KAFKA_UNSAID};
 }
 
-/* NULL: the line is about an earlier topic of the same name. */
+/* Returns the line's partition, adding it if it is new. Returns NULL if the line is about an
+ * earlier topic of the same name. */
 static struct logged_partition *partition_of(struct reading *reading, const struct kafka_line *line)
 {
     struct logged_brokers *brokers = reading->brokers;
@@ -322,7 +329,7 @@ static struct logged_partition *partition_of(struct reading *reading, const stru
     return partition;
 }
 
-static bool holds(const struct kafka_brokers *brokers, int32_t id)
+static bool contains_broker(const struct kafka_brokers *brokers, int32_t id)
 {
     for (int32_t i = 0; i < brokers->count; i++)
         if (brokers->ids[i] == id)
@@ -330,15 +337,16 @@ static bool holds(const struct kafka_brokers *brokers, int32_t id)
     return false;
 }
 
-static void see_replica(struct logged_partition *partition, int32_t id)
+static void add_seen_replica(struct logged_partition *partition, int32_t id)
 {
     struct kafka_brokers *replicas = &partition->replicas;
-    if (!partition->has_replicas && id >= 0 && !holds(replicas, id) &&
+    if (!partition->has_replicas && id >= 0 && !contains_broker(replicas, id) &&
         replicas->count < KAFKA_REPLICAS_MAX)
         replicas->ids[replicas->count++] = id;
 }
 
-/* Would these logs show a fencing just before that time? A controller's server.log does not. */
+/* Returns true if the logs would show a fencing just before that time. A controller's server.log
+ * alone would not. */
 static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
 {
     uint64_t active = active_controller(reading->brokers->incident, at_ns);
@@ -347,7 +355,8 @@ static bool shows_decisions(const struct reading *reading, uint64_t at_ns)
            logs_cover(reading->logs, active, at_ns - NEAR_NS, at_ns);
 }
 
-/* The fencing during which the line was written, or else a handover for such lines. */
+/* Returns the handover to which a leader change away from broker `from` belongs: the fencing in
+ * effect at that time, or else a handover without a fencing, which is added if needed. */
 static struct handover *handover_for(struct reading *reading, int32_t from, const struct fact *fact)
 {
     struct broker *broker = broker_of(reading, from);
@@ -374,21 +383,21 @@ static void add_move(struct handover *handover, const struct fact *fact, int32_t
                      const char *partition)
 {
     size_t i = 0;
-    while (i < handover->taker_count && handover->takers[i].broker != to)
+    while (i < handover->successor_count && handover->successors[i].broker != to)
         i++;
-    if (i == handover->taker_count) {
-        handover->takers =
-            make_room(handover->takers, &handover->taker_room, i + 1, sizeof *handover->takers);
-        handover->takers[handover->taker_count++] = (struct taker){.broker = to};
+    if (i == handover->successor_count) {
+        handover->successors = make_room(handover->successors, &handover->successor_room, i + 1,
+                                         sizeof *handover->successors);
+        handover->successors[handover->successor_count++] = (struct successor){.broker = to};
     }
-    handover->takers[i].count++;
+    handover->successors[i].count++;
     handover->last = fact;
     if (handover->led++ == 0)
         handover->example = partition;
 }
 
-static void take_leader(struct reading *reading, struct logged_partition *partition,
-                        const struct fact *fact, const struct kafka_line *line)
+static void apply_leader_change(struct reading *reading, struct logged_partition *partition,
+                                const struct fact *fact, const struct kafka_line *line)
 {
     int32_t from = line->old_leader;
     if (partition->leader_epoch != KAFKA_UNSAID &&
@@ -403,9 +412,10 @@ static void take_leader(struct reading *reading, struct logged_partition *partit
     partition->leader_epoch = line->leader_epoch;
 }
 
-/* Each replica logs a state at another time, so the epochs say which is the latest. */
-static void take_state(struct reading *reading, const struct fact *fact,
-                       const struct kafka_line *line)
+/* Updates a partition from a line about its state. Replicas log the same state at different times,
+ * so the epochs decide which state is the latest. */
+static void apply_partition_state(struct reading *reading, const struct fact *fact,
+                                  const struct kafka_line *line)
 {
     struct logged_partition *partition = partition_of(reading, line);
     if (!partition || line->partition_epoch < 0 ||
@@ -420,7 +430,7 @@ static void take_state(struct reading *reading, const struct fact *fact,
         partition->at = fact;
     }
     if (line->leader != KAFKA_UNSAID && line->leader_epoch > partition->leader_epoch)
-        take_leader(reading, partition, fact, line);
+        apply_leader_change(reading, partition, fact, line);
     else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_UNSAID)
         partition->leader = line->leader;
     if (line->unclean && line->leader >= 0 && partition->moved) {
@@ -436,8 +446,9 @@ static void take_state(struct reading *reading, const struct fact *fact,
         partition->has_replicas = true;
     }
     for (int32_t i = 0; i < line->isr.count; i++)
-        see_replica(partition, line->isr.ids[i]);
-    see_replica(partition, line->event == KAFKA_FOLLOWS ? (int32_t)(fact->node - 1) : line->leader);
+        add_seen_replica(partition, line->isr.ids[i]);
+    add_seen_replica(partition,
+                     line->event == KAFKA_FOLLOWS ? (int32_t)(fact->node - 1) : line->leader);
 }
 
 static void read_partition_line(struct reading *reading, const struct fact *fact)
@@ -451,18 +462,19 @@ static void read_partition_line(struct reading *reading, const struct fact *fact
     else if (line.event == KAFKA_TOPIC_REMOVED && line.topic_id)
         map_put(&reading->topic_ids, 0, line.topic_id, 1);
     else if (line.event != KAFKA_TOPIC_REMOVED && line.name)
-        take_state(reading, fact, &line);
-    else if (is_own_line(line.event))
-        take_own_line(reading, fact, line.event, writer_of(reading, fact)->unexplained);
+        apply_partition_state(reading, fact, &line);
+    else if (is_broker_lifecycle_event(line.event))
+        apply_broker_event(reading, fact, line.event,
+                           broker_that_logged(reading, fact)->unexplained);
     if (line.event == KAFKA_LEADS)
-        forget_signs(writer_of(reading, fact));
+        clear_evidence(broker_that_logged(reading, fact));
     if (line.event >= KAFKA_STARTS && line.event <= KAFKA_ISR_UPDATED)
-        writer_of(reading, fact)->unexplained = 0;
+        broker_that_logged(reading, fact)->unexplained = 0;
 }
 
 /* ---- the end ---- */
 
-/* 0: no line says it. */
+/* Returns the topic's min.insync.replicas, or 0 if no line gives it. */
 static int32_t min_isr_of(const struct reading *reading, uint64_t topic)
 {
     const uint64_t *own = map_find(&reading->min_isrs, topic, 0);
@@ -493,16 +505,17 @@ static bool changed_later(struct reading *reading, const struct logged_partition
     return false;
 }
 
-/* A fenced broker neither leads nor is in sync, whether or not a replica was left to log that. */
-static enum logged_health judge_partition(struct reading *reading,
-                                          struct logged_partition *partition)
+/* Returns the partition's health at the end, and corrects its leader and ISR. A fenced broker
+ * neither leads nor is in sync, even if no replica was left to log that. */
+static enum logged_health resolve_partition_health(struct reading *reading,
+                                                   struct logged_partition *partition)
 {
     const struct kafka_brokers running = unfenced_of(reading, &partition->replicas);
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
     const struct kafka_brokers in_sync = unfenced_of(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
     /* Without a controller no broker is fenced, so a dead one stays in every ISR. */
-    bool outdated = !partition->is_followed || reading->last_resigns ||
+    bool outdated = !partition->is_followed || reading->last_resignation ||
                     changed_later(reading, partition, &in_sync, false) ||
                     changed_later(reading, partition, &leader, false) ||
                     (no_leader && changed_later(reading, partition, &running, true)) ||
@@ -524,11 +537,12 @@ static enum logged_health judge_partition(struct reading *reading,
         return HEALTH_UNDER_MIN_ISR;
     if (partition->leader == KAFKA_UNSAID || partition->isr.count == KAFKA_UNSAID)
         return HEALTH_UNKNOWN;
-    return most < partition->replicas.count ? HEALTH_UNDER_REPLICATED : HEALTH_WELL;
+    return most < partition->replicas.count ? HEALTH_UNDER_REPLICATED : HEALTH_HEALTHY;
 }
 
-/* A process that hangs still accepts connections. Returns the first line that shows a failed
- * attempt to connect to the broker between its own last line and its fencing, or NULL. */
+/* Returns the first failed attempt to connect to the broker between its own last line and its
+ * fencing, or NULL. Such a failure indicates a crash, because a hung process still accepts
+ * connections. */
 static const struct fact *find_refusal(const struct logs *logs, const struct handover *fencing)
 {
     const uint64_t at_ns = fencing->at->low_ns;
@@ -545,7 +559,7 @@ static const struct fact *find_refusal(const struct logs *logs, const struct han
     return NULL;
 }
 
-static void end_handover(struct reading *reading, struct handover *handover)
+static void infer_remaining_cause(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
     uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
@@ -569,7 +583,7 @@ static int by_time(const void *a, const void *b)
     return (one->at > other->at) - (one->at < other->at);
 }
 
-/* "orders-2" comes before "orders-10". */
+/* Orders partitions by topic and then by number, so that "orders-2" comes before "orders-10". */
 static int by_name(const void *a, const void *b)
 {
     const struct logged_partition *one = a, *other = b;
@@ -584,14 +598,14 @@ static int by_name(const void *a, const void *b)
     return topic < other_topic ? -1 : 1;
 }
 
-static void end_reading(struct reading *reading)
+static void finish_reading(struct reading *reading)
 {
     struct logged_brokers *brokers = reading->brokers;
     for (size_t i = 0; i < brokers->partition_count; i++) {
         struct logged_partition *partition = &brokers->partitions[i];
         bool exists = partition->at && !map_find(&reading->topic_ids, 0, partition->topic_id);
         partition->min_isr = min_isr_of(reading, partition->topic);
-        partition->health = exists ? judge_partition(reading, partition) : HEALTH_COUNT;
+        partition->health = exists ? resolve_partition_health(reading, partition) : HEALTH_COUNT;
         brokers->healths[partition->health]++;
     }
     uint64_t active = active_controller(brokers->incident, UINT64_MAX);
@@ -600,9 +614,9 @@ static void end_reading(struct reading *reading)
     for (size_t i = 0; i < brokers->handover_count; i++) {
         struct handover handover = brokers->handovers[i];
         const struct fact *end = handover.fenced ? handover.back : handover.last;
-        end_handover(reading, &handover);
+        infer_remaining_cause(reading, &handover);
         if (end && end->low_ns < brokers->incident->logs->since.at_ns)
-            free(handover.takers);
+            free(handover.successors);
         else
             brokers->handovers[kept++] = handover;
     }
@@ -623,15 +637,16 @@ struct logged_brokers *brokers_open(const struct incident *incident)
     while (count > 0 && logs->until.grain_ns && logs->facts[count - 1].low_ns > logs->until.at_ns)
         count--;
     brokers->incident = incident;
-    reading.last_resigns = find_last_resigns(incident, count);
-    /* Fencings first: by its own clock, a broker may lead before the controller has decided. */
+    reading.last_resignation = find_last_resignation(incident, count);
+    /* Read the fencings first: with clock skew, a broker may log that it leads before the
+     * controller logs the decision. */
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);
     for (size_t i = 0; i < reading.count; i++)
-        forget_signs(&reading.items[i]);
+        clear_evidence(&reading.items[i]);
     for (size_t i = 0; i < count; i++)
         read_partition_line(&reading, &logs->facts[i]);
-    end_reading(&reading);
+    finish_reading(&reading);
     free(reading.items);
     map_close(&reading.positions);
     map_close(&reading.partitions);
@@ -650,7 +665,7 @@ void brokers_close(struct logged_brokers *brokers)
     if (!brokers)
         return;
     for (size_t i = 0; i < brokers->handover_count; i++)
-        free(brokers->handovers[i].takers);
+        free(brokers->handovers[i].successors);
     for (size_t i = 0; i < brokers->partition_count; i++)
         free(brokers->partitions[i].name);
     free(brokers->handovers);

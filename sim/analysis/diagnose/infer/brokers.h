@@ -1,14 +1,15 @@
-/* The history of Kafka's brokers and the last state of its partitions, as the facts tell them.
+/* Reconstructs from the logs the history of Kafka's brokers and the last state of its partitions.
  *
- * At level INFO the active controller logs which broker it fences, but not who leads instead; that
- * is in the logs of the replicas. So either half may be missing. */
+ * At level INFO the active controller logs which broker it fences, but only the replicas log who
+ * leads instead. So either half may be missing. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_BROKERS_H
 
 #include "sim/analysis/diagnose/infer/incident.h"
 #include "sim/logs/kafka_line.h"
 
-/* Why a broker lost its partitions. X(id, name, sentence): the sentence follows "Broker 1 ". */
+/* The reasons why a broker lost its partitions. In X(id, name, sentence), the sentence is printed
+ * after the broker's name, such as "Broker 1 ". */
 #define HANDOVER_CAUSES(X)                                                                         \
     X(EXIT, "exit", "crashed or was killed")                                                       \
     X(GONE, "exit",                                                                                \
@@ -28,14 +29,16 @@
 enum handover_cause { HANDOVER_CAUSES(X) };
 #undef X
 
-struct taker {
+/* A broker that took over partitions in a handover, and how many it took. */
+struct successor {
     int32_t broker; /* or KAFKA_NOBODY */
     size_t count;
 };
 
-/* A broker was fenced or began to shut down, or other brokers took partitions that it led. */
+/* One loss of partitions by a broker: it was fenced or began to shut down, or other brokers became
+ * the leaders of its partitions. */
 struct handover {
-    int32_t broker;          /* KAFKA_NOBODY: the partitions had no leader */
+    int32_t broker;          /* KAFKA_NOBODY if the partitions had no leader */
     const struct fact *at;   /* the controller's line, or else that of the first new leader */
     const struct fact *sign; /* the line that shows the cause, or NULL */
     const struct fact *exit; /* the line that fenced it after a controlled shutdown, or NULL */
@@ -43,21 +46,21 @@ struct handover {
     const struct fact *last; /* the latest line of a new leader, or NULL */
     enum handover_cause cause;
     bool fenced, timed_out, registered;
-    int32_t changed;     /* partitions with another leader or ISR, or KAFKA_UNSAID */
-    size_t led, unclean; /* partitions that lines show it to have lost */
-    const char *example; /* the name of one of them */
-    struct taker *takers;
-    size_t taker_count, taker_room;
-    size_t next; /* 1 + position of the broker's next fencing; 0: none */
+    int32_t changed;     /* number of partitions whose leader or ISR changed, or KAFKA_UNSAID */
+    size_t led, unclean; /* partitions logged as lost; how many of them in unclean elections */
+    const char *example; /* the name of one of the lost partitions */
+    struct successor *successors;
+    size_t successor_count, successor_room;
+    size_t next; /* 1 + index of the broker's next fencing, or 0 if there is none */
 };
 
-/* From the worst on. X(id, name) */
+/* The health states of a partition as X(id, name), worst first. */
 #define HEALTHS(X)                                                                                 \
     X(LEADERLESS, "no-leader")                                                                     \
     X(UNDER_MIN_ISR, "under-min-isr")                                                              \
     X(UNDER_REPLICATED, "under-replicated")                                                        \
     X(UNKNOWN, "unknown")                                                                          \
-    X(WELL, "well")
+    X(HEALTHY, "well")
 
 #define X(id, name) HEALTH_##id,
 enum logged_health { HEALTHS(X) HEALTH_COUNT };
@@ -65,38 +68,41 @@ enum logged_health { HEALTHS(X) HEALTH_COUNT };
 
 struct logged_partition {
     char *name;
-    uint64_t topic, topic_id; /* hashes */
+    uint64_t topic, topic_id; /* hashes of the topic's name and id */
     const struct fact *at;    /* the first line of its latest state */
     int32_t leader, leader_epoch, partition_epoch, min_isr;
     struct kafka_brokers isr, replicas;
-    size_t moved;      /* while lines are read: 1 + position of its handover, until found unclean */
-    bool has_replicas; /* else `replicas` holds only those that were seen */
+    /* While lines are read, this is 1 + the index of the partition's latest handover. It becomes 0
+     * once an unclean election has been counted there. */
+    size_t moved;
+    bool has_replicas; /* if false, `replicas` holds only those that lines happen to name */
     bool under_min_isr;
-    bool is_followed;          /* a log that would show changes of its ISR names it */
-    enum logged_health health; /* HEALTH_COUNT: it does not exist at the end */
+    bool is_followed;          /* it appears in a log that would show changes of its ISR */
+    enum logged_health health; /* HEALTH_COUNT if it does not exist at the end */
 };
 
 struct logged_brokers {
     const struct incident *incident;
-    struct handover *handovers; /* by time, within --since and --until */
+    struct handover *handovers; /* sorted by time, within --since and --until */
     size_t handover_count, handover_room;
-    struct logged_partition *partitions; /* by name, once all lines are read */
+    struct logged_partition *partitions; /* sorted by name once all lines are read */
     size_t partition_count, partition_room;
     size_t healths[HEALTH_COUNT + 1];
-    bool has_decisions; /* of the controller that is active at the end */
+    bool has_decisions; /* the logs contain decisions of the last active controller */
 };
 
-/* Facts number Kafka's nodes from 1. */
+/* Converts a broker id to a member id, because facts number Kafka's nodes from 1. */
 static inline uint64_t member_of_broker(int32_t broker)
 {
     return (uint64_t)broker + 1;
 }
 
-/* After the rest of the incident is known. NULL: no line tells of a broker or a partition. */
+/* Reads the lines about brokers and partitions, or returns NULL if there are none. Call it after
+ * the incident's leaderships are known. */
 struct logged_brokers *brokers_open(const struct incident *incident);
 void brokers_close(struct logged_brokers *brokers);
 
-/* The controller that was active at that time, or 0. */
+/* Returns the controller that was active at that time, or 0. */
 uint64_t active_controller(const struct incident *incident, uint64_t at_ns);
 
 #endif

@@ -1,26 +1,26 @@
-/* Why a leader was lost.
+/* Determines why a leader was lost.
  *
- * Each rule looks for lines that only its cause can leave behind. They are tried in order, and the
- * first that finds them decides. If none does, every cause stays possible that the logs at hand
- * could not have shown: a cause is sure only if a line says so. */
+ * Each rule looks for lines that only its cause can leave behind. The rules are tried in order, and
+ * the first that returns true decides. If no specific rule matches, every cause that the given logs
+ * cannot rule out stays possible. A cause is certain only if a line proves it. */
 #include "sim/analysis/diagnose/infer/parts.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
 
-/* What the rules look at. Positions are those of facts; times are on the common clock. */
+/* The input of the rules. Positions are indexes into logs->facts; times are on the common clock. */
 struct context {
     const struct incident *incident;
     const struct logs *logs;
     struct logged_outage *outage;
     uint64_t leader, term;
-    size_t begin, end;            /* from the leader's first sign to the next one's */
+    size_t begin, end;            /* positions of the first facts of this leader and the next */
     const struct fact *first;     /* the first sign that others want a new leader; never NULL */
-    const struct fact *learns;    /* when the leader heard of a later term, or NULL */
-    const struct fact *no_quorum; /* when it stepped down for want of answers, or NULL */
-    uint64_t early_ns, late_ns;   /* where lines about the cause may stand */
-    size_t own_end;               /* the leader's lines from here on are of a later outage */
-    size_t near_end;              /* all facts from here on are later */
-    bool own;                     /* the leader's own log covers that time */
+    const struct fact *learns;    /* the line where the leader learned of a later term, or NULL */
+    const struct fact *no_quorum; /* the line where it stepped down for lack of a quorum, or NULL */
+    uint64_t early_ns, late_ns;   /* the time range in which lines about the cause can appear */
+    size_t own_end;  /* the leader's lines from this position on belong to a later outage */
+    size_t near_end; /* the position of the first fact after late_ns */
+    bool own;        /* the leader's own log covers that time */
 };
 
 static size_t position(const struct context *context, const struct fact *fact)
@@ -28,37 +28,39 @@ static size_t position(const struct context *context, const struct fact *fact)
     return (size_t)(fact - context->logs->facts);
 }
 
-/* These lines say it. */
-static bool is_sure(const struct context *context, enum lost_cause cause)
+/* Records `cause` as proven. Returns true so that a rule can end with this call. */
+static bool conclude_proven(const struct context *context, enum lost_cause cause)
 {
     context->outage->possible = UINT32_C(1) << cause;
-    context->outage->sure = true;
+    context->outage->is_proven = true;
     return true;
 }
 
-static bool is_open(const struct context *context, uint32_t possible)
+/* Records a set of possible causes, none of them proven. Always returns true. */
+static bool conclude_possible(const struct context *context, uint32_t possible)
 {
     context->outage->possible = possible;
     return true;
 }
 
-/* The lines of several logs say it together, if their clocks agree. */
-static bool is_sure_by_clocks(const struct context *context, enum lost_cause cause)
+/* Records a cause that follows from comparing several logs, and so depends on their clocks. It
+ * counts as proven only if the system logs votes. Always returns true. */
+static bool conclude_by_clocks(const struct context *context, enum lost_cause cause)
 {
-    is_sure(context, cause);
-    context->outage->sure = !context->logs->format->hides_votes;
+    conclude_proven(context, cause);
+    context->outage->is_proven = !context->logs->format->hides_votes;
     return true;
 }
 
-static void lost_at(const struct context *context, uint64_t low_ns, uint64_t high_ns)
+static void set_loss_time(const struct context *context, uint64_t low_ns, uint64_t high_ns)
 {
     context->outage->low_ns = low_ns;
     context->outage->high_ns = high_ns;
 }
 
-static void lost_with(const struct context *context, const struct fact *fact)
+static void date_loss_by_line(const struct context *context, const struct fact *fact)
 {
-    lost_at(context, fact->low_ns, fact->high_ns);
+    set_loss_time(context, fact->low_ns, fact->high_ns);
     context->outage->is_dated = true;
 }
 
@@ -73,9 +75,10 @@ static void add_evidence(const struct context *context, const struct fact *fact)
     outage->evidence[outage->evidence_count++] = position(context, fact);
 }
 
-/* The next fact of the leader's time that was logged when the cause may have been. */
-static const struct fact *next_near(const struct context *context, uint64_t kinds, uint64_t node,
-                                    const struct fact *after)
+/* Returns the next fact after `after` (or the first, if that is NULL) that has one of these kinds
+ * and lies between early_ns and late_ns. Returns NULL if there is none. */
+static const struct fact *next_fact_near_loss(const struct context *context, uint64_t kinds,
+                                              uint64_t node, const struct fact *after)
 {
     const struct search search = {
         .kinds = kinds, .node = node, .from = context->begin, .to = context->near_end};
@@ -88,8 +91,8 @@ static const struct fact *next_near(const struct context *context, uint64_t kind
 
 /* ---- rules ---- */
 
-/* Might the leader's process have ended right after that line? The signal may be in a line that is
- * missing, that was cut off before it, or whose member is unknown. */
+/* Returns true if the leader's process may have ended right after that line. The shutdown signal
+ * may be in a line that is unrecognized, was cut from the log, or has no known member. */
 static bool may_have_ended(const struct context *context, const struct fact *after)
 {
     const struct logs *logs = context->logs;
@@ -101,7 +104,7 @@ static bool may_have_ended(const struct context *context, const struct fact *aft
            !logs_cover(logs, context->leader, after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
 }
 
-static bool handed_over(const struct context *context)
+static bool transferred_leadership(const struct context *context)
 {
     const struct search now = {.kinds = KIND(TIMEOUT_NOW),
                                .peer = context->leader,
@@ -124,34 +127,34 @@ static bool handed_over(const struct context *context)
     if (!received && !done)
         return false;
     /* etcd transfers leadership on SIGTERM. */
-    const struct fact *stopped = next_near(context, KIND(STOPPED), context->leader, NULL);
+    const struct fact *stopped = next_fact_near_loss(context, KIND(STOPPED), context->leader, NULL);
     const struct fact *first = transfer ? transfer : received;
     stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;
     add_evidence(context, stopped);
     add_evidence(context, transfer);
     add_evidence(context, received);
-    lost_with(context, stopped ? stopped : first);
+    date_loss_by_line(context, stopped ? stopped : first);
     if (stopped)
-        return is_sure(context, LOST_STOP);
-    return transfer && !may_have_ended(context, first) ? is_sure(context, LOST_TRANSFER)
-                                                       : is_open(context, BIT(TRANSFER));
+        return conclude_proven(context, LOST_STOP);
+    return transfer && !may_have_ended(context, first) ? conclude_proven(context, LOST_TRANSFER)
+                                                       : conclude_possible(context, BIT(TRANSFER));
 }
 
 static bool was_removed(const struct context *context)
 {
-    for (const struct fact *fact = next_near(context, KIND(REMOVED), 0, NULL); fact;
-         fact = next_near(context, KIND(REMOVED), 0, fact))
+    for (const struct fact *fact = next_fact_near_loss(context, KIND(REMOVED), 0, NULL); fact;
+         fact = next_fact_near_loss(context, KIND(REMOVED), 0, fact))
         if (fact->peer == context->leader) {
             add_evidence(context, fact);
-            lost_with(context, fact);
-            return is_sure(context, LOST_REMOVAL);
+            date_loss_by_line(context, fact);
+            return conclude_proven(context, LOST_REMOVAL);
         }
     return false;
 }
 
-/* Was the member's process down when the leader was lost? If it ran, before or after this start,
- * its own log shows that it followed or lost that leader. */
-static bool missed_the_loss(const struct context *context, const struct fact *start)
+/* Returns true if the member that logged `start` was down when the leader was lost. If it had been
+ * running, its own log would show that it followed or lost that leader. */
+static bool was_down_during_loss(const struct context *context, const struct fact *start)
 {
     enum { TIMEOUTS = 8 }; /* Vault waits up to 6 after its start */
     const struct search signs = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST),
@@ -162,7 +165,7 @@ static bool missed_the_loss(const struct context *context, const struct fact *st
          fact = search_next(context->logs, &signs, fact))
         if (fact->kind == FACT_FOLLOWS ? fact->term == context->term : fact->old == context->leader)
             return false;
-    /* Or the leader's log shows that it still ran, as in a rolling restart. */
+    /* The leader's own log may show that it was still running, as in a rolling restart. */
     const struct search own = {.kinds = KIND(STOPPED) | KIND(START),
                                .node = context->leader,
                                .from = position(context, start),
@@ -173,7 +176,7 @@ static bool missed_the_loss(const struct context *context, const struct fact *st
     return start->high_ns + TIMEOUTS * context->incident->election_ns > context->first->low_ns;
 }
 
-/* The members that restarted, and the others whose logs were begun by then. */
+/* Counts the members that restarted, plus the other members whose logs had begun by then. */
 static uint32_t count_witnesses(const struct context *context, const uint64_t *restarted,
                                 uint32_t count)
 {
@@ -188,7 +191,7 @@ static uint32_t count_witnesses(const struct context *context, const uint64_t *r
     return witnesses;
 }
 
-/* Processes that had run before and began anew before anybody campaigned. */
+/* Checks whether members restarted together before anyone campaigned. */
 static bool all_restarted(const struct context *context)
 {
     const struct search starts = {
@@ -198,10 +201,10 @@ static bool all_restarted(const struct context *context)
     const struct fact *last = NULL;
     bool own = false;
     if (context->no_quorum)
-        return false; /* the leader was there to see the others go */
+        return false; /* the leader outlived the others and saw its quorum go */
     for (const struct fact *fact = search_first(context->logs, &starts); fact;
          fact = search_next(context->logs, &starts, fact)) {
-        bool again = !fact->count || count == VOTES_MAX || !missed_the_loss(context, fact);
+        bool again = !fact->count || count == VOTES_MAX || !was_down_during_loss(context, fact);
         for (uint32_t i = 0; i < count; i++)
             again |= seen[i] == fact->node;
         if (again)
@@ -209,7 +212,7 @@ static bool all_restarted(const struct context *context)
         seen[count++] = fact->node;
         if (fact->node == context->leader) {
             own = true;
-            lost_at(context, fact->low_ns, fact->high_ns);
+            set_loss_time(context, fact->low_ns, fact->high_ns);
         }
         last = fact;
         add_evidence(context, fact);
@@ -219,22 +222,23 @@ static bool all_restarted(const struct context *context)
     /* A member whose log is missing may have outlived the leader, and campaigned. */
     if (count > context->incident->voters / 2 && own &&
         count_witnesses(context, seen, count) < context->incident->voters)
-        return is_open(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
+        return conclude_possible(context, BIT(RESTART) | BIT(EXIT) | BIT(STOP));
     if (count > context->incident->voters / 2 && own)
-        return is_sure_by_clocks(context, LOST_RESTART);
-    if (count >
-        context->incident->voters / 2) /* whether the leader ran on, its own log would say */
-        return is_open(context, BIT(RESTART) | BIT(QUORUM));
+        return conclude_by_clocks(context, LOST_RESTART);
+    /* Only the leader's own log would show whether it kept running. */
+    if (count > context->incident->voters / 2)
+        return conclude_possible(context, BIT(RESTART) | BIT(QUORUM));
     if (last && count == logs && !own) {
-        /* Whatever ended the leader, nobody was there to log it. */
+        /* No member with a log was running when the leader was lost, so the cause is unknown. */
         context->outage->unseen = true;
-        return is_open(context, 0);
+        return conclude_possible(context, 0);
     }
     context->outage->evidence_count = 0;
     return false;
 }
 
-/* Its own log has the signal, perhaps long before the others elect: it tries to hand over first. */
+/* Checks whether the leader logged a shutdown signal. That may be long before the election, because
+ * the leader first tries to transfer its leadership. */
 static bool was_stopped(const struct context *context)
 {
     const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
@@ -247,12 +251,12 @@ static bool was_stopped(const struct context *context)
         (context->learns && stopped > context->learns) || stopped->low_ns > context->late_ns)
         return false;
     add_evidence(context, stopped);
-    lost_with(context, stopped);
-    return is_sure(context, LOST_STOP);
+    date_loss_by_line(context, stopped);
+    return conclude_proven(context, LOST_STOP);
 }
 
-/* Did the process of this member not run after that line? Its own next start says so, or others
- * whom nobody answers at its address. */
+/* Returns true if the member's process ended after that line: it later logs a new start, or its
+ * port refuses connections. */
 static bool ended_after(const struct context *context, uint64_t member, const struct fact *after)
 {
     const struct search starts = {.kinds = KIND(START), .node = member, .to = context->logs->count};
@@ -268,8 +272,10 @@ static bool ended_after(const struct context *context, uint64_t member, const st
     return false;
 }
 
-/* How many voters the leader had lost for that reason when it stepped down. */
-static uint32_t count_lost(const struct context *context, enum reason reason, uint64_t until_ns)
+/* Returns how many voters the leader had lost for that reason when it stepped down, and adds the
+ * lines to the evidence. */
+static uint32_t count_lost_peers(const struct context *context, enum reason reason,
+                                 uint64_t until_ns)
 {
     const struct search ends = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
                                 .node = context->leader,
@@ -282,7 +288,7 @@ static uint32_t count_lost(const struct context *context, enum reason reason, ui
         uint32_t at = 0;
         while (at < count && lost[at]->peer != fact->peer)
             at++;
-        bool counts = reason == REASON_GONE ? is_gone(fact) : fact->reason == reason;
+        bool counts = reason == REASON_GONE ? suggests_peer_exited(fact) : fact->reason == reason;
         if (fact->kind == FACT_CONNECTED && at < count && fact < context->no_quorum) {
             for (count--; at < count; at++)
                 lost[at] = lost[at + 1];
@@ -295,34 +301,35 @@ static uint32_t count_lost(const struct context *context, enum reason reason, ui
     return count;
 }
 
-/* A connection ends when nothing came for some seconds; idle peers of etcd still send something
- * three times as often. */
-static void lost_before(const struct context *context, const struct fact *timed_out)
+/* Estimates the time of the loss from a connection that timed out. The timeout comes after
+ * silence_ns without data, and idle etcd peers send something three times in that period. */
+static void date_loss_by_timeout(const struct context *context, const struct fact *timed_out)
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
     uint64_t heard_ns = timed_out->low_ns - silence_ns;
     uint64_t election_ns = context->incident->election_ns, latest_ns = heard_ns + silence_ns / 3;
     if (latest_ns < context->first->high_ns + election_ns &&
         latest_ns + 3 * election_ns > context->first->low_ns)
-        lost_at(context, heard_ns, latest_ns);
+        set_loss_time(context, heard_ns, latest_ns);
 }
 
-/* The quorum was gone when one member too many was; the leader noticed later. */
-static bool lost_quorum(const struct context *context)
+/* Records a lost quorum as the cause. The loss dates from the disconnection that left too few
+ * voters, not from when the leader noticed it. */
+static bool conclude_quorum_lost(const struct context *context)
 {
     const struct fact *facts = context->logs->facts;
     uint32_t decisive = context->incident->voters - context->incident->voters / 2;
     if (decisive < context->outage->evidence_count)
-        lost_with(context, &facts[context->outage->evidence[decisive]]);
-    is_sure(context, LOST_QUORUM);
+        date_loss_by_line(context, &facts[context->outage->evidence[decisive]]);
+    conclude_proven(context, LOST_QUORUM);
     for (uint32_t i = 1; i < context->outage->evidence_count; i++) {
         const struct fact *ended = &facts[context->outage->evidence[i]];
-        context->outage->sure &= ended_after(context, ended->peer, ended);
+        context->outage->is_proven &= ended_after(context, ended->peer, ended);
     }
     return true;
 }
 
-/* The leader's warning, just before it stepped down, that a follower is silent; or NULL. */
+/* Returns the leader's warning about a silent follower just before it stepped down, or NULL. */
 static const struct fact *find_warning(const struct context *context)
 {
     const struct fact *step_down = context->no_quorum;
@@ -335,10 +342,9 @@ static const struct fact *find_warning(const struct context *context)
     return NULL;
 }
 
-/* Is the leader's log whole, and empty from its successor's election until shortly before that
- * line?
- */
-static bool stood_still(const struct context *context, const struct fact *woke)
+/* Returns true if the leader's log is complete, yet empty from its successor's election until
+ * shortly before the line `woke`. */
+static bool logged_nothing_until(const struct context *context, const struct fact *woke)
 {
     const struct logs *logs = context->logs;
     const struct search any = {.kinds = UINT64_MAX,
@@ -357,9 +363,10 @@ static bool stood_still(const struct context *context, const struct fact *woke)
            (!line || line->high_ns + NS_PER_S > woke->low_ns);
 }
 
-/* A leader that runs steps down within an election timeout of its successor's election, because no
- * quorum replies. This one took longer. The line with which it woke up, or NULL. */
-static const struct fact *find_late_notice(const struct context *context)
+/* Returns the line with which the leader woke up late, or NULL. A running leader steps down within
+ * an election timeout of its successor's election, because no quorum replies; one that takes longer
+ * was paused. */
+static const struct fact *find_late_step_down(const struct context *context)
 {
     const struct incident *incident = context->incident;
     const struct fact *notice = context->no_quorum ? context->no_quorum : context->learns;
@@ -368,14 +375,15 @@ static const struct fact *find_late_notice(const struct context *context)
         !context->outage->after || (warning && warning->took_ns < incident->election_ns))
         return NULL;
     uint64_t elected_ns = context->logs->facts[context->end].high_ns;
-    return notice->low_ns > elected_ns + incident->election_ns && stood_still(context, notice)
+    return notice->low_ns > elected_ns + incident->election_ns &&
+                   logged_nothing_until(context, notice)
                ? notice
                : NULL;
 }
 
-/* The leader ran on after its successor's election, and still heard nothing of it. The line that
- * shows this, or NULL. */
-static const struct fact *find_deaf_campaign(const struct context *context)
+/* Returns a line that shows the old leader campaigning well after its successor's election, or
+ * NULL. Such a line proves that it was running but did not hear the new leader. */
+static const struct fact *find_isolated_campaign(const struct context *context)
 {
     if (!context->outage->after)
         return NULL;
@@ -392,7 +400,8 @@ static const struct fact *find_deaf_campaign(const struct context *context)
     return NULL;
 }
 
-/* A write that blocked the leader within the two election timeouts before it stepped down. */
+/* Returns a slow write of the leader in the two election timeouts before it stepped down, or
+ * NULL. */
 static const struct fact *find_slow_sync(const struct context *context)
 {
     const uint64_t at_ns = context->no_quorum->low_ns;
@@ -405,21 +414,22 @@ static const struct fact *find_slow_sync(const struct context *context)
     return search_first(context->logs, &syncs);
 }
 
-/* The leader itself says that too few members answered. */
+/* Checks whether the leader itself logged that too few members replied, and if so, finds out
+ * why. */
 static bool quorum_was_inactive(const struct context *context)
 {
     enum { SLACK_S = 3 };
     const struct fact *step_down = context->no_quorum;
-    if (!step_down || find_late_notice(context))
+    if (!step_down || find_late_step_down(context))
         return false;
     add_evidence(context, step_down);
-    uint32_t gone = count_lost(context, REASON_GONE, step_down->high_ns);
+    uint32_t gone = count_lost_peers(context, REASON_GONE, step_down->high_ns);
     if (context->incident->voters - gone < context->incident->voters / 2 + 1)
-        return lost_quorum(context);
+        return conclude_quorum_lost(context);
     context->outage->evidence_count = 1;
-    uint32_t silent =
-        count_lost(context, REASON_SILENT,
-                   step_down->high_ns + context->logs->format->silence_ns + SLACK_S * NS_PER_S);
+    uint32_t silent = count_lost_peers(context, REASON_SILENT,
+                                       step_down->high_ns + context->logs->format->silence_ns +
+                                           SLACK_S * NS_PER_S);
     /* If others campaigned meanwhile, they ran, and did not hear the leader either. */
     const struct logged_campaign *first =
         context->outage->first == SIZE_MAX ? NULL
@@ -429,32 +439,32 @@ static bool quorum_was_inactive(const struct context *context)
     uint64_t within_ns = context->incident->election_ns * (warning ? 3 : 1);
     bool others = first && context->logs->facts[first->at].low_ns < step_down->low_ns + within_ns;
     if (warning)
-        lost_at(context, warning->low_ns - warning->took_ns,
-                warning->low_ns - warning->took_ns + context->incident->election_ns / 10);
+        set_loss_time(context, warning->low_ns - warning->took_ns,
+                      warning->low_ns - warning->took_ns + context->incident->election_ns / 10);
     else if (!first || step_down < context->first)
-        lost_at(context, step_down->low_ns - 2 * context->incident->election_ns,
-                step_down->high_ns);
+        set_loss_time(context, step_down->low_ns - 2 * context->incident->election_ns,
+                      step_down->high_ns);
     if (silent && others) {
         const struct fact *heard = &context->logs->facts[context->outage->evidence[1]];
         if (!warning)
-            lost_before(context, heard);
+            date_loss_by_timeout(context, heard);
         add_evidence(context, &context->logs->facts[first->at]);
-        return is_sure_by_clocks(context, LOST_ISOLATE);
+        return conclude_by_clocks(context, LOST_ISOLATE);
     }
-    const struct fact *deaf = others ? find_deaf_campaign(context) : NULL;
+    const struct fact *deaf = others ? find_isolated_campaign(context) : NULL;
     if (deaf) {
         add_evidence(context, &context->logs->facts[context->end]);
         add_evidence(context, deaf);
-        return is_open(context, BIT(ISOLATE));
+        return conclude_possible(context, BIT(ISOLATE));
     }
     const struct fact *stall = find_slow_sync(context);
     add_evidence(context, stall);
-    return is_open(context, BIT(ISOLATE) | BIT(QUORUM) | BIT(LATE) | (silent ? 0 : BIT(PAUSE)) |
-                                (stall ? BIT(DISK) : 0));
+    return conclude_possible(context, BIT(ISOLATE) | BIT(QUORUM) | BIT(LATE) |
+                                          (silent ? 0 : BIT(PAUSE)) | (stall ? BIT(DISK) : 0));
 }
 
-/* Had somebody moved on to a later term before the first election? Then its connections may have
- * ended for another reason, such as a network that was mended. */
+/* Returns true if any member had reached a later term before the line `until`. Connections may then
+ * have closed for a reason other than a crash, such as a network that was repaired. */
 static bool has_later_term(const struct context *context, const struct fact *until)
 {
     const struct search later = {.kinds = KIND(HIGHER_TERM) | KIND(CANDIDATE) | KIND(IGNORED) |
@@ -465,26 +475,28 @@ static bool has_later_term(const struct context *context, const struct fact *unt
     return search_first(context->logs, &later) != NULL;
 }
 
-/* Others lost their connections to it, and an election timeout later they campaigned. */
-static const struct fact *find_end(const struct context *context)
+/* Returns the first line in which another member's connection to the leader closed before the first
+ * campaign, or NULL. All such lines are added to the evidence. */
+static const struct fact *find_closed_connection(const struct context *context)
 {
     const struct fact *first = NULL;
-    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
-        if (fact->peer == context->leader && fact->node != context->leader && is_gone(fact) &&
-            fact->low_ns <= context->first->high_ns) {
+    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
+        if (fact->peer == context->leader && fact->node != context->leader &&
+            suggests_peer_exited(fact) && fact->low_ns <= context->first->high_ns) {
             add_evidence(context, fact);
             first = first ? first : fact;
         }
     return first;
 }
 
-/* Members that keep no connection to the leader find its port closed when they ask for votes. */
+/* Returns a line in which a member found the leader's port closed, or NULL. Members that keep no
+ * connection to the leader notice this only when they ask for votes. */
 static const struct fact *find_closed_port(const struct context *context)
 {
-    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
-        if (fact->peer == context->leader && is_gone(fact) &&
+    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
+        if (fact->peer == context->leader && suggests_peer_exited(fact) &&
             fact->low_ns < context->first->high_ns + context->incident->election_ns / 2)
             return fact;
     return NULL;
@@ -500,7 +512,7 @@ static bool process_ended(const struct context *context)
         .kinds = KIND(BOOT), .node = context->leader, .from = again.from, .to = again.to};
     const struct fact *started = search_first(context->logs, &again);
     started = started ? started : search_first(context->logs, &boots);
-    /* Its own log: the next that it says of itself after leading is that it starts. */
+    /* The process ended as the leader if it restarted before it learned of a later term. */
     bool ended_leading = started && (!context->learns || started < context->learns);
     /* Only the lack of a shutdown line tells a crash from a shutdown. */
     const bool may_be_stop = context->outage->may_hide_shutdown;
@@ -509,34 +521,35 @@ static bool process_ended(const struct context *context)
     if (closed && (ended_leading ? closed < started : !context->learns)) {
         add_evidence(context, closed);
         add_evidence(context, ended_leading ? started : NULL);
-        return ended_leading && !may_be_stop ? is_sure(context, LOST_EXIT)
-                                             : is_open(context, BIT(EXIT));
+        return ended_leading && !may_be_stop ? conclude_proven(context, LOST_EXIT)
+                                             : conclude_possible(context, BIT(EXIT));
     }
-    const struct fact *end = find_end(context);
+    const struct fact *end = find_closed_connection(context);
     if (ended_leading) {
-        if (end && end > started) { /* that is how a later process ended */
+        if (end && end > started) { /* the closed connection belongs to a later process */
             context->outage->evidence_count = 0;
             end = NULL;
         }
         add_evidence(context, started);
-        if (!end) /* nobody saw it, so it may have hung first, or the others ended as well */
-            return is_open(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK) |
-                                        (may_be_stop ? BIT(STOP) : 0));
+        /* No peer saw the process end, so it may have hung first, or the peers ended too. */
+        if (!end)
+            return conclude_possible(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK) |
+                                                  (may_be_stop ? BIT(STOP) : 0));
     } else if (!end || context->own || has_later_term(context, end) ||
                context->first->high_ns < end->low_ns + context->incident->election_ns / 5 * 3) {
         context->outage->evidence_count = 0;
         return false;
     }
-    lost_with(context, end);
-    is_sure(context, LOST_EXIT);
-    context->outage->sure =
+    date_loss_by_line(context, end);
+    conclude_proven(context, LOST_EXIT);
+    context->outage->is_proven =
         ended_leading ? !may_be_stop : ended_after(context, context->leader, end);
     return true;
 }
 
-/* The leader's own log shows that something held it up when the others began to campaign. Such
- * lines are written afterwards, and say how long it took. */
-static bool was_held_up(const struct context *context)
+/* Checks whether the leader's own log shows that it was stalled when the others began to campaign.
+ * Such lines are written after the stall and give its length. */
+static bool was_stalled(const struct context *context)
 {
     const struct incident *incident = context->incident;
     uint64_t until_ns =
@@ -550,8 +563,8 @@ static bool was_held_up(const struct context *context)
         bool disk = fact->kind == FACT_SYNC_SLOW;
         uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : incident->heartbeat_ns);
         uint64_t least_ns = incident->election_ns / 10 * (disk ? 7 : 5);
-        /* It led on after the stall, until a member that had not been elected told it a later
-         * term. The stall is still the cause if it made that member campaign. */
+        /* The leader may have kept leading after the stall, until a reply told it of a later term.
+         * The stall is still the cause if it made the replying member campaign. */
         bool provoked = context->first->low_ns > begin_ns + least_ns &&
                         context->first->low_ns <= fact->high_ns + incident->heartbeat_ns;
         bool recovered =
@@ -561,132 +574,140 @@ static bool was_held_up(const struct context *context)
             fact->high_ns + NS_PER_S < context->first->low_ns)
             continue;
         add_evidence(context, fact);
-        lost_at(context, begin_ns, begin_ns);
+        set_loss_time(context, begin_ns, begin_ns);
         context->outage->is_dated = true;
-        return is_sure(context, disk ? LOST_DISK : LOST_PAUSE);
+        return conclude_proven(context, disk ? LOST_DISK : LOST_PAUSE);
     }
     return false;
 }
 
-static bool noticed_late(const struct context *context)
+static bool stepped_down_late(const struct context *context)
 {
-    const struct fact *notice = find_late_notice(context);
+    const struct fact *notice = find_late_step_down(context);
     if (!notice)
         return false;
     add_evidence(context, notice);
     add_evidence(context, &context->logs->facts[context->end]);
     /* etcd would have logged a slow write, and hashicorp/raft sends heartbeats during one. But the
      * connections of a paused process stay open. */
-    bool closed =
-        context->logs->format->dials_to_vote ? find_closed_port(context) : find_end(context);
-    return is_open(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
+    bool closed = context->logs->format->dials_to_vote ? find_closed_port(context)
+                                                       : find_closed_connection(context);
+    return conclude_possible(context, closed ? BIT(PAUSE) | BIT(EXIT) | BIT(STOP) : BIT(PAUSE));
 }
 
 /* Did the reply come from a follower of a leader that was elected without the old one? */
-static bool was_replaced_before(const struct context *context, const struct fact *told)
+static bool was_replaced_before(const struct context *context, const struct fact *higher_term)
 {
     const struct search votes = {.kinds = KIND(VOTED),
                                  .node = context->leader,
-                                 .from = position(context, told),
+                                 .from = position(context, higher_term),
                                  .to = context->end};
     const struct logged_leadership *after = context->outage->after;
-    if (!after || after->term > told->term || search_first(context->logs, &votes))
+    if (!after || after->term > higher_term->term || search_first(context->logs, &votes))
         return false;
     const struct logged_campaign *won =
         campaign_of(context->incident, after->leader, after->term, false);
-    return !won || context->logs->facts[won->at].low_ns <= told->high_ns;
+    return !won || context->logs->facts[won->at].low_ns <= higher_term->high_ns;
 }
 
-/* The member that began the term which the leader was told: the sender may only pass it on. */
-static uint64_t find_rival(const struct context *context, const struct fact *told)
+/* Returns the member that began the higher term in `higher_term`. The sender of that message may
+ * only have passed the term on. */
+static uint64_t find_rival(const struct context *context, const struct fact *higher_term)
 {
-    if (campaign_of(context->incident, told->peer, told->term, false))
-        return told->peer;
-    for (size_t i = 0; i < context->logs->member_count && !told->term_at_least; i++) {
+    if (campaign_of(context->incident, higher_term->peer, higher_term->term, false))
+        return higher_term->peer;
+    for (size_t i = 0; i < context->logs->member_count && !higher_term->term_at_least; i++) {
         const struct logged_campaign *campaign =
-            campaign_of(context->incident, context->logs->members[i].id, told->term, false);
-        if (campaign && campaign->at < position(context, told))
+            campaign_of(context->incident, context->logs->members[i].id, higher_term->term, false);
+        if (campaign && campaign->at < position(context, higher_term))
             return campaign->node;
     }
-    return told->peer;
+    return higher_term->peer;
 }
 
 /* Did the leader run, and fail to reach this peer, well before it learned the peer's term? */
-static bool led_without(const struct context *context, const struct fact *told)
+static bool led_while_disconnected(const struct context *context, const struct fact *higher_term)
 {
     const struct search links = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
                                  .node = context->leader,
-                                 .peer = told->peer,
+                                 .peer = higher_term->peer,
                                  .from = context->begin,
-                                 .to = position(context, told)};
+                                 .to = position(context, higher_term)};
     bool lost = false;
     for (const struct fact *fact = search_first(context->logs, &links);
-         fact && fact->high_ns + context->incident->election_ns < told->low_ns;
+         fact && fact->high_ns + context->incident->election_ns < higher_term->low_ns;
          fact = search_next(context->logs, &links, fact))
         lost = fact->kind == FACT_DISCONNECTED;
     return lost;
 }
 
-/* A member that could not win has moved on to later terms; its term makes the leader step down. */
+/* Checks whether a member that could not win reached a higher term and so forced the leader to step
+ * down. */
 static bool was_deposed(const struct context *context)
 {
     const struct search higher = {.kinds = KIND(HIGHER_TERM),
                                   .above_term = context->term,
                                   .from = context->begin,
                                   .to = context->end};
-    const struct fact *told = NULL;
+    const struct fact *higher_term = NULL;
     for (const struct fact *fact = search_first(context->logs, &higher); fact;
          fact = search_next(context->logs, &higher, fact))
-        if (!fact->by_leader && (fact->node == context->leader || !told) &&
+        if (!fact->by_leader && (fact->node == context->leader || !higher_term) &&
             (fact->node == context->leader || fact->old_term == context->term) &&
-            (!told || told->node != context->leader))
-            told = fact;
-    if (!told || (told->by_reply && was_replaced_before(context, told)))
+            (!higher_term || higher_term->node != context->leader))
+            higher_term = fact;
+    if (!higher_term || (higher_term->by_reply && was_replaced_before(context, higher_term)))
         return false;
-    uint64_t rival = find_rival(context, told);
-    const struct search starts = {
-        .kinds = KIND(START), .node = rival, .from = context->begin, .to = position(context, told)};
+    uint64_t rival = find_rival(context, higher_term);
+    const struct search starts = {.kinds = KIND(START),
+                                  .node = rival,
+                                  .from = context->begin,
+                                  .to = position(context, higher_term)};
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
                                      .node = rival,
                                      .from = context->begin,
-                                     .to = position(context, told)};
+                                     .to = position(context, higher_term)};
     const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
                                  .node = rival,
                                  .from = context->begin,
-                                 .to = position(context, told)};
+                                 .to = position(context, higher_term)};
     const struct fact *alone = search_first(context->logs, &campaigns);
     const struct fact *started = search_first(context->logs, &starts);
     const struct fact *skipped = search_first(context->logs, &skips);
-    bool own = told->node == context->leader;
+    bool own = higher_term->node == context->leader;
     context->outage->rival = rival;
     /* A leader that checks its quorum ignores requests for votes: this one had stepped down. */
-    if (own && context->logs->format->checks_quorum && !told->by_reply && !told->term_at_least)
+    if (own && context->logs->format->checks_quorum && !higher_term->by_reply &&
+        !higher_term->term_at_least)
         own = false;
-    if (own && started && started->count && told->term == context->term + 1 &&
-        told->low_ns < started->high_ns + 3 * context->incident->election_ns) {
+    if (own && started && started->count && higher_term->term == context->term + 1 &&
+        higher_term->low_ns < started->high_ns + 3 * context->incident->election_ns) {
         add_evidence(context, started);
         add_evidence(context, skipped);
-        add_evidence(context, told);
-        lost_with(context, told);
-        return is_sure_by_clocks(context, LOST_STARTER);
+        add_evidence(context, higher_term);
+        date_loss_by_line(context, higher_term);
+        return conclude_by_clocks(context, LOST_STARTER);
     }
-    if (told->term < context->term + 2 && !(own && told->by_reply))
+    if (higher_term->term < context->term + 2 && !(own && higher_term->by_reply))
         return false;
     add_evidence(context, alone);
-    add_evidence(context, told);
-    lost_with(context, told);
-    if (own && (told->term_at_least ? led_without(context, told) : told->by_reply || alone))
-        return alone || told->term > context->outage->before->term + 1
-                   ? is_sure_by_clocks(context, LOST_REJOIN)
-                   : is_open(context, logs_cover(context->logs, rival, told->low_ns, 0)
-                                          ? BIT(REJOIN)
-                                          : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
-    return is_open(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) |
-                                BIT(QUORUM) | BIT(STARTER));
+    add_evidence(context, higher_term);
+    date_loss_by_line(context, higher_term);
+    if (own && (higher_term->term_at_least ? led_while_disconnected(context, higher_term)
+                                           : higher_term->by_reply || alone))
+        return alone || higher_term->term > context->outage->before->term + 1
+                   ? conclude_by_clocks(context, LOST_REJOIN)
+                   : conclude_possible(context,
+                                       logs_cover(context->logs, rival, higher_term->low_ns, 0)
+                                           ? BIT(REJOIN)
+                                           : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
+    return conclude_possible(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) |
+                                          BIT(LATE) | BIT(QUORUM) | BIT(STARTER));
 }
 
-/* A transfer takes one term, and no pre-vote. */
-static bool was_calm(const struct context *context)
+/* Returns true if the election looks like a leadership transfer: it took one term, with no timeout
+ * and no pre-vote. */
+static bool looks_like_transfer(const struct context *context)
 {
     const struct logs *logs = context->logs;
     const struct search timeouts = {.kinds = KIND(PRECANDIDATE) | KIND(TIMEOUT),
@@ -696,9 +717,10 @@ static bool was_calm(const struct context *context)
            !search_first(logs, &timeouts);
 }
 
-/* The leader's log is missing, but around the election its process was gone: the first thing that
- * others log of it is a closed connection or port, not a timeout. A leader that shuts down hands
- * over first, so its connections close only after its successor has campaigned. */
+/* Checks whether the leader's process was gone around the election, for the case that its log is
+ * missing. The others then log a closed connection or port, not a timeout. A leader that shuts down
+ * transfers its leadership first, so its connections close only after its successor has
+ * campaigned. */
 static bool was_found_gone(const struct context *context)
 {
     const struct logs *logs = context->logs;
@@ -717,7 +739,7 @@ static bool was_found_gone(const struct context *context)
          fact = search_next(logs, &failures, fact)) {
         if (fact->reason == REASON_OTHER)
             continue;
-        if (!is_gone(fact) && fact->reason != REASON_FAILED)
+        if (!suggests_peer_exited(fact) && fact->reason != REASON_FAILED)
             return false;
         first = first ? first : fact;
         is_closed |= fact->reason != REASON_GONE;
@@ -725,29 +747,30 @@ static bool was_found_gone(const struct context *context)
     bool hands_over = first && elected && first > context->first &&
                       first->reason != REASON_REFUSED && !logs->format->dials_to_vote &&
                       !logs->format->followers_fetch;
-    if (hands_over && !was_calm(context))
+    if (hands_over && !looks_like_transfer(context))
         return false;
     if (!hands_over && !is_closed)
         return false;
     add_evidence(context, first);
     add_evidence(context, context->first);
     if (hands_over)
-        lost_with(context, context->first);
-    return is_open(context, hands_over ? BIT(STOP) : BIT(EXIT));
+        date_loss_by_line(context, context->first);
+    return conclude_possible(context, hands_over ? BIT(STOP) : BIT(EXIT));
 }
 
-/* No line names the cause: what remains is what these logs could not have shown. */
-static bool fell_silent(const struct context *context)
+/* Handles the case that no line shows the cause: every cause that these logs cannot rule out stays
+ * possible. */
+static bool conclude_unknown(const struct context *context)
 {
     uint32_t possible =
         BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) | BIT(REJOIN) | BIT(STARTER);
     bool silent = false;
-    for (const struct fact *fact = next_near(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_near(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
+         fact = next_fact_near_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && fact->reason == REASON_SILENT) {
             add_evidence(context, fact);
             if (!silent)
-                lost_before(context, fact);
+                date_loss_by_timeout(context, fact);
             silent = true;
         }
     const struct fact *first_line = &context->logs->facts[context->begin];
@@ -757,12 +780,12 @@ static bool fell_silent(const struct context *context)
     add_evidence(context, context->first);
     if (!context->own || !context->learns)
         possible |= BIT(TRANSFER) | BIT(QUORUM) | BIT(STOP) | BIT(EXIT);
-    if (!context->own && next_near(context, KIND(START), 0, NULL))
+    if (!context->own && next_fact_near_loss(context, KIND(START), 0, NULL))
         possible |= BIT(RESTART);
-    return is_open(context, possible);
+    return conclude_possible(context, possible);
 }
 
-static const struct fact *when_it_learns(const struct context *context)
+static const struct fact *find_later_term_line(const struct context *context)
 {
     const struct search search = {.kinds = KIND(FOLLOWER) | KIND(CANDIDATE) | KIND(HIGHER_TERM) |
                                            KIND(FOLLOWS),
@@ -773,8 +796,10 @@ static const struct fact *when_it_learns(const struct context *context)
     return search_first(context->logs, &search);
 }
 
-/* Where lines are missing, the leader's next ones may tell how it lost a later term. */
-static size_t find_own_end(const struct incident *incident, const struct logged_outage *outage)
+/* Returns the position from which the old leader's lines may belong to a later outage. If lines are
+ * missing, its next ones may show how it lost a later term. */
+static size_t find_leader_lines_end(const struct incident *incident,
+                                    const struct logged_outage *outage)
 {
     const struct logged_leadership *end = incident->leaderships + incident->leadership_count;
     const struct logs *logs = incident->logs;
@@ -793,8 +818,8 @@ static size_t find_own_end(const struct incident *incident, const struct logged_
     return won ? (size_t)(won - logs->facts) : logs->count;
 }
 
-/* The first sign that others want a new leader. */
-static const struct fact *first_sign(const struct context *context)
+/* Returns the first line that shows other members wanting a new leader, or NULL. */
+static const struct fact *first_election_sign(const struct context *context)
 {
     const struct logged_outage *outage = context->outage;
     const struct search signs = {.kinds = KIND(HIGHER_TERM) | KIND(VOTED) | KIND(LEADER_LOST),
@@ -807,8 +832,9 @@ static const struct fact *first_sign(const struct context *context)
     return sign ? sign : outage->after ? &context->logs->facts[outage->after->at] : NULL;
 }
 
-/* A follower that polls for heartbeats notices a loss within three timeouts. The last one to notice
- * bounds the time best. */
+/* Returns the earliest time at which the leader can have gone silent. A follower that polls for
+ * heartbeats notices a loss within three timeouts, so the last one to notice gives the best
+ * bound. */
 static uint64_t earliest_silence_ns(const struct context *context)
 {
     const uint64_t election_ns = context->incident->election_ns;
@@ -824,9 +850,9 @@ static uint64_t earliest_silence_ns(const struct context *context)
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {
-        handed_over,         was_removed,    all_restarted, was_stopped,
-        quorum_was_inactive, process_ended,  was_held_up,   noticed_late,
-        was_deposed,         was_found_gone, fell_silent,
+        transferred_leadership, was_removed, all_restarted,     was_stopped, quorum_was_inactive,
+        process_ended,          was_stalled, stepped_down_late, was_deposed, was_found_gone,
+        conclude_unknown,
     };
     const struct logs *logs = incident->logs;
     must(logs->facts != NULL);
@@ -837,16 +863,16 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
                               .term = outage->before->term,
                               .begin = outage->before->at,
                               .end = outage->after ? outage->after->at : logs->count,
-                              .own_end = find_own_end(incident, outage)};
+                              .own_end = find_leader_lines_end(incident, outage)};
     outage->may_hide_shutdown = incident->is_unfamiliar;
-    context.learns = when_it_learns(&context);
+    context.learns = find_later_term_line(&context);
     const struct search step_down = {.kinds = KIND(QUORUM_LOST),
                                      .node = context.leader,
                                      .from = context.begin,
                                      .to = context.learns ? position(&context, context.learns)
                                                           : context.own_end};
     context.no_quorum = search_first(logs, &step_down);
-    context.first = first_sign(&context);
+    context.first = first_election_sign(&context);
     if (!context.first)
         context.first = context.no_quorum;
     if (!context.first) {
@@ -857,8 +883,8 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
         context.first = search_first(logs, &stop);
     }
     if (!context.first && incident->end.leader_is_lost) {
-        const struct standing *standing = standing_of(&incident->end, logs, context.leader);
-        context.first = standing->stance == STANCE_LEADS ? NULL : standing->since;
+        const struct member_state *state = member_state_of(&incident->end, logs, context.leader);
+        context.first = state->activity == ACTIVITY_LEADING ? NULL : state->since;
     }
     if (!context.first && incident->end.leader_is_lost)
         context.first = &logs->facts[logs->count - 1];
@@ -870,9 +896,10 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     context.late_ns = last->high_ns + NS_PER_S / 2;
     context.near_end = search_end(logs, context.late_ns);
     context.own = logs_cover(logs, context.leader, context.early_ns, context.first->high_ns);
-    /* Until a rule knows better: an election timeout before the first campaign. */
-    lost_at(&context, context.first->low_ns - 2 * incident->election_ns,
-            context.first->high_ns - incident->election_ns);
+    /* Assume that the loss came one to two election timeouts before the first campaign, unless a
+     * rule finds a better time. */
+    set_loss_time(&context, context.first->low_ns - 2 * incident->election_ns,
+                  context.first->high_ns - incident->election_ns);
     if (logs->format->polls_heartbeats)
         outage->low_ns = earliest_silence_ns(&context);
     for (size_t i = 0; i < countof(rules); i++)

@@ -6,10 +6,10 @@
 #include "sim/analysis/diagnose/infer/parts.h"
 #include "sim/logs/collect.h"
 
-/* What all logs show of one member in one term. */
+/* Flags for what the logs show about one member in one term. */
 enum {
     ENTERED = 1, /* its own log shows the start of the term */
-    LEFT = 2,    /* and a later term of the same process */
+    LEFT = 2,    /* its own log shows a later term in the same process */
     LED = 4,     /* it acted as the leader, or two members followed it */
 };
 
@@ -23,7 +23,7 @@ static void mark(struct map *terms, uint64_t node, uint64_t term, uint64_t flag)
     *map_put(terms, node, term, 0) |= flag;
 }
 
-static void take_own_line(struct map *terms, struct progress *own, const struct fact *fact)
+static void update_term_flags(struct map *terms, struct progress *own, const struct fact *fact)
 {
     const uint64_t roles = KIND(CANDIDATE) | KIND(FOLLOWER) | KIND(FOLLOWS) | KIND(LEADER);
     if (fact->kind == FACT_START || fact->kind == FACT_BOOT)
@@ -41,22 +41,22 @@ static void take_own_line(struct map *terms, struct progress *own, const struct 
     own->term = fact->term;
 }
 
-/* Returns the flags by member and term. */
-static struct map survey_terms(const struct logs *logs)
+/* Returns a map from (member, term) to the flags ENTERED, LEFT and LED. */
+static struct map collect_term_flags(const struct logs *logs)
 {
     struct map terms = {0}, first_follower = {0};
     struct progress *sources = allocate(logs->source_count + 1, sizeof *sources);
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         struct progress *own = &sources[fact->source];
-        const struct fact *told = own->higher_term;
-        take_own_line(&terms, own, fact);
+        const struct fact *raised_by = own->higher_term;
+        update_term_flags(&terms, own, fact);
         if (fact->kind == FACT_HIGHER_TERM) {
             own->higher_term = fact;
             if (fact->by_leader)
                 mark(&terms, fact->peer, fact->term, LED);
         }
-        bool by_reply =
-            told && told->by_reply && told->peer == fact->peer && told->term == fact->term;
+        bool by_reply = raised_by && raised_by->by_reply && raised_by->peer == fact->peer &&
+                        raised_by->term == fact->term;
         if (fact->kind == FACT_FOLLOWS && !by_reply &&
             *map_put(&first_follower, fact->peer, fact->term, fact->node) != fact->node)
             mark(&terms, fact->peer, fact->term, LED);
@@ -78,7 +78,7 @@ void drop_refuted_leaders(struct logs *logs)
 {
     if (logs->format->terms_before) /* a guessed term refutes nothing */
         return;
-    struct map terms = survey_terms(logs), false_leaders = {0};
+    struct map terms = collect_term_flags(logs), false_leaders = {0};
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind != FACT_FOLLOWS && fact->kind != FACT_LEADER_LOST)
             continue;

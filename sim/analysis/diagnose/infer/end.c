@@ -9,9 +9,9 @@
 
 enum { LINKS_MAX = 1000 };
 
-/* etcd derives a member's id from its settings, so members that disagree on them have several ids
- * for one machine. That of its own log stands for all. */
-static uint64_t own_id(const struct end *end, const struct logs *logs, uint64_t id)
+/* Returns the id that the member uses in its own log. etcd derives ids from the settings, so
+ * members that disagree on the settings use different ids for one machine. */
+static uint64_t canonical_member_id(const struct end *end, const struct logs *logs, uint64_t id)
 {
     const struct member *named = end->leader ? NULL : logs_member(logs, id);
     for (size_t i = 0; named && !named->has_log && *named->address && i < logs->member_count; i++)
@@ -22,7 +22,8 @@ static uint64_t own_id(const struct end *end, const struct logs *logs, uint64_t 
 
 /* ---- links ---- */
 
-/* "10.0.0.2:4648" and "n2.global" may be members that other lines call 10.0.0.2 and n2. */
+/* Returns the id of the member at `host`, or 0. It matches the address, or the name with the host's
+ * first label, so "n2.global" finds n2. */
 static uint64_t member_at(const struct logs *logs, const char *host)
 {
     size_t label = strcspn(host, ".");
@@ -35,10 +36,11 @@ static uint64_t member_at(const struct logs *logs, const char *host)
     return 0;
 }
 
-static struct broken_link link_in(const struct end *end, const struct logs *logs,
-                                  const struct fact *fact)
+static struct broken_link link_from_fact(const struct end *end, const struct logs *logs,
+                                         const struct fact *fact)
 {
-    struct broken_link link = {.node = fact->node, .peer = own_id(end, logs, fact->peer)};
+    struct broken_link link = {.node = fact->node,
+                               .peer = canonical_member_id(end, logs, fact->peer)};
     if (link.peer || !fact->host_at || fact->host_at >= strlen(fact->text))
         return link;
     const char *host = fact->text + fact->host_at;
@@ -48,7 +50,8 @@ static struct broken_link link_in(const struct end *end, const struct logs *logs
     return link;
 }
 
-/* NULL: there are too many. */
+/* Returns the stored link with the same endpoints, adding it if it is new. Returns NULL if there
+ * are already LINKS_MAX links. */
 static struct broken_link *find_link(struct end *end, struct map *places, struct broken_link link)
 {
     uint64_t target = link.peer ? link.peer : name_hash(link.host);
@@ -63,44 +66,49 @@ static struct broken_link *find_link(struct end *end, struct map *places, struct
     return &end->links[end->link_count++];
 }
 
-/* May the line tell of an attempt from before the last contact? */
-static bool is_old_news(const struct broken_link *link, const struct logs *logs,
-                        const struct fact *fact)
+/* Returns true if the line may report a failed attempt from before the link's last contact. */
+static bool is_stale_failure(const struct broken_link *link, const struct logs *logs,
+                             const struct fact *fact)
 {
     const struct fact *contact = link->contact;
     if (link->first || !contact)
         return false;
-    /* The reader keeps one such line a second, so another may have followed the failure. */
+    /* The reader keeps only one such line per second, so another may have followed the failure. */
     if (contact->kind == FACT_CONNECTED && contact->at_ns / NS_PER_S == fact->at_ns / NS_PER_S)
         return true;
     /* A member that starts does not know its peers until it has read its log. */
-    bool passes = reason_tells(fact->reason) < TELLS_MISTAKE || fact->reason == REASON_STRANGER;
+    bool passes = reason_specificity(fact->reason) < SPECIFICITY_CONFIG_ERROR ||
+                  fact->reason == REASON_STRANGER;
     return passes && fact->reason != REASON_GONE && fact->reason != REASON_SILENT &&
            fact->low_ns < contact->low_ns + logs->format->probe_ns;
 }
 
-/* Later evidence outranks earlier. Only a vague line waits until the telling one has not come back:
- * a failed TLS handshake is also logged as a closed connection. */
+/* Returns true if the later failure should be shown instead of the earlier one. A vaguer line wins
+ * only once the specific one has stopped recurring, because a failed TLS handshake, for example, is
+ * also logged as a closed connection. */
 static bool outranks(const struct fact *later, const struct fact *earlier)
 {
-    const int tells = reason_tells(later->reason);
+    const int specificity = reason_specificity(later->reason);
     bool is_tls = earlier->reason == REASON_CERTIFICATE || earlier->reason == REASON_PLAINTEXT;
     uint64_t wait_s = is_tls || later->reason == REASON_GONE ? 30 : 6;
-    if (later->reason == REASON_ERROR && reason_tells(earlier->reason) == TELLS_MISTAKE &&
+    if (later->reason == REASON_ERROR &&
+        reason_specificity(earlier->reason) == SPECIFICITY_CONFIG_ERROR &&
         earlier->reason != REASON_NAME)
         return later->low_ns > earlier->low_ns + wait_s * NS_PER_S;
-    return tells >= reason_tells(REASON_REFUSED) || tells >= reason_tells(earlier->reason) ||
+    return specificity >= reason_specificity(REASON_REFUSED) ||
+           specificity >= reason_specificity(earlier->reason) ||
            later->low_ns > earlier->low_ns + wait_s * NS_PER_S;
 }
 
-static void note_failure(struct broken_link *link, const struct logs *logs, const struct fact *fact)
+static void record_link_failure(struct broken_link *link, const struct logs *logs,
+                                const struct fact *fact)
 {
-    if (is_old_news(link, logs, fact))
+    if (is_stale_failure(link, logs, fact))
         return;
     bool replaces = !link->first || outranks(fact, link->shown);
     if (link->first && replaces &&
         reason_is_refusal(fact->reason) != reason_is_refusal(link->shown->reason))
-        link->first = NULL; /* another trouble begins */
+        link->first = NULL; /* a different problem begins, so start a new series */
     link->count = link->first ? link->count + 1 : 1;
     if (replaces)
         link->shown = fact;
@@ -108,7 +116,7 @@ static void note_failure(struct broken_link *link, const struct logs *logs, cons
     link->last_ns = fact->low_ns;
 }
 
-static void note_contact(struct broken_link *link, const struct fact *fact)
+static void record_link_contact(struct broken_link *link, const struct fact *fact)
 {
     if (!link)
         return;
@@ -116,47 +124,48 @@ static void note_contact(struct broken_link *link, const struct fact *fact)
     link->contact = fact;
 }
 
-static void take_link(struct end *end, struct map *places, const struct logs *logs,
-                      const struct fact *fact)
+static void update_links(struct end *end, struct map *places, const struct logs *logs,
+                         const struct fact *fact)
 {
     const uint64_t failures = KIND(DISCONNECTED) | KIND(JOIN_FAILED);
     const uint64_t requests = KIND(VOTED) | KIND(REJECTED) | KIND(IGNORED) | KIND(HIGHER_TERM);
     const uint64_t contacts =
         requests | KIND(CONNECTED) | KIND(JOINED) | KIND(GRANT) | KIND(REFUSAL) | KIND(FOLLOWS);
-    /* A start may have mended anything; what it has not is logged again. */
+    /* A restart may have fixed the links to this member. Failures that remain are logged again. */
     for (size_t i = 0; fact->kind == FACT_START && i < end->link_count; i++)
         if (end->links[i].peer == fact->node && end->links[i].first &&
-            reason_tells(end->links[i].shown->reason) < TELLS_MISTAKE)
-            note_contact(&end->links[i], fact);
-    /* A winner has heard from a majority. If no line says from whom, its failures must come again.
-     */
+            reason_specificity(end->links[i].shown->reason) < SPECIFICITY_CONFIG_ERROR)
+            record_link_contact(&end->links[i], fact);
+    /* A winner has heard from a majority. If votes are not logged, it is unknown from whom, so
+     * forget its link failures until they are logged again. */
     for (size_t i = 0;
          fact->kind == FACT_LEADER && logs->format->hides_votes && i < end->link_count; i++)
         if (end->links[i].node == fact->node && end->links[i].first &&
-            reason_tells(end->links[i].shown->reason) < TELLS_MISTAKE)
+            reason_specificity(end->links[i].shown->reason) < SPECIFICITY_CONFIG_ERROR)
             end->links[i].first = NULL;
     if (!((failures | contacts) >> fact->kind & 1))
         return;
-    struct broken_link named = link_in(end, logs, fact), *link;
+    struct broken_link named = link_from_fact(end, logs, fact), *link;
     if (named.peer == named.node || !(named.peer || *named.host) ||
         !(link = find_link(end, places, named)))
         return;
     if (contacts >> fact->kind & 1) {
         /* A request shows only that its sender reaches the node. */
         if (!(requests >> fact->kind & 1))
-            note_contact(link, fact);
+            record_link_contact(link, fact);
         if (named.peer)
-            note_contact(find_link(end, places,
-                                   (struct broken_link){.node = named.peer, .peer = named.node}),
-                         fact);
+            record_link_contact(
+                find_link(end, places,
+                          (struct broken_link){.node = named.peer, .peer = named.node}),
+                fact);
     } else if (fact->reason != REASON_OTHER) {
-        note_failure(link, logs, fact);
+        record_link_failure(link, logs, fact);
     }
 }
 
-static void keep_links(struct end *end, const struct incident *incident,
-                       bool (*keeps)(const struct end *, const struct incident *,
-                                     const struct broken_link *))
+static void filter_links(struct end *end, const struct incident *incident,
+                         bool (*keeps)(const struct end *, const struct incident *,
+                                       const struct broken_link *))
 {
     size_t kept = 0;
     for (size_t i = 0; i < end->link_count; i++)
@@ -165,8 +174,9 @@ static void keep_links(struct end *end, const struct incident *incident,
     end->link_count = kept;
 }
 
-/* A failure that was logged often and then no more is over, although no line says so. */
-static uint64_t stands_ns(const struct broken_link *link)
+/* Returns how long the link counts as broken after its last failure. A failure that was logged
+ * regularly and then stops is over, although no line says so. */
+static uint64_t failure_lifetime_ns(const struct broken_link *link)
 {
     enum { SERIES = 3, GAPS = 5, LEAST_S = 15 };
     if (link->count < SERIES)
@@ -184,37 +194,38 @@ static bool is_broken(const struct end *end, const struct incident *incident,
     const struct search removal = {
         .kinds = KIND(REMOVED), .peer = link->peer, .to = incident->logs->count};
     return link->first &&
-           link->last_ns + stands_ns(link) >= last_line_ns(end, incident->logs, link->node) &&
+           link->last_ns + failure_lifetime_ns(link) >=
+               last_line_ns(end, incident->logs, link->node) &&
            !(peer && !peer->is_voter && search_first(incident->logs, &removal));
 }
 
-/* Followers may not talk to each other, so their old failures are never taken back. Neither are
- * those of a member that has ended. */
-static bool still_matters(const struct end *end, const struct incident *incident,
-                          const struct broken_link *link)
+/* Returns true if the broken link is still worth reporting. Followers may never contact each other,
+ * so no line would clear their old failures. The same holds for a member that is down. */
+static bool is_link_relevant(const struct end *end, const struct incident *incident,
+                             const struct broken_link *link)
 {
-    const struct standing *from = standing_of(end, incident->logs, link->node);
-    if (!from || from->stance == STANCE_DOWN)
+    const struct member_state *from = member_state_of(end, incident->logs, link->node);
+    if (!from || from->activity == ACTIVITY_DOWN)
         return false;
-    const struct standing *leader = standing_of(end, incident->logs, end->leader);
+    const struct member_state *leader = member_state_of(end, incident->logs, end->leader);
     bool is_new = leader && (!leader->since || link->last_ns > leader->since->high_ns);
     return end->leading != LEADING_YES || link->node == end->leader || from->doubt ||
            (is_new && (link->peer == end->leader || !link->peer ||
-                       reason_tells(link->shown->reason) == TELLS_MISTAKE));
+                       reason_specificity(link->shown->reason) == SPECIFICITY_CONFIG_ERROR));
 }
 
 static void sort_links(struct end *end, const struct logs *logs)
 {
     for (size_t i = 1; i < end->link_count; i++) {
         const struct broken_link link = end->links[i];
-        const struct standing *node = standing_of(end, logs, link.node);
+        const struct member_state *node = member_state_of(end, logs, link.node);
         size_t at = i;
         for (; at > 0; at--) {
             const struct broken_link *before = &end->links[at - 1];
             int order = strcmp(link.peer ? member_name(logs, link.peer).text : link.host,
                                before->peer ? member_name(logs, before->peer).text : before->host);
             if (before->node == link.node ? order >= 0
-                                          : standing_of(end, logs, before->node) < node)
+                                          : member_state_of(end, logs, before->node) < node)
                 break;
             end->links[at] = *before;
         }
@@ -224,58 +235,61 @@ static void sort_links(struct end *end, const struct logs *logs)
 
 /* ---- members ---- */
 
-static void set_stance(struct standing *standing, enum stance stance, const struct fact *fact)
+static void set_activity(struct member_state *state, enum activity activity,
+                         const struct fact *fact)
 {
-    if (standing->stance != stance || stance != STANCE_SEEKS)
-        standing->since = fact;
-    if (stance == STANCE_SEEKS)
-        standing->sought_ns = fact->high_ns;
-    standing->stance = stance;
+    if (state->activity != activity || activity != ACTIVITY_LEADERLESS)
+        state->since = fact;
+    if (activity == ACTIVITY_LEADERLESS)
+        state->last_leaderless_ns = fact->high_ns;
+    state->activity = activity;
 }
 
-/* A process votes, follows and fails while it shuts down. Only an error that names a mistake says
- * more than the line with which it began to. */
-static bool is_of_shutdown(const struct standing *standing, const struct fact *fact)
+/* Returns true if the line was written while the member was shutting down, and should be ignored. A
+ * process still votes, follows and fails during that time; only a fatal configuration error adds
+ * information. */
+static bool is_during_shutdown(const struct member_state *state, const struct fact *fact)
 {
     const uint64_t longest_ns = 60 * NS_PER_S;
-    if (standing->stance != STANCE_DOWN || fact->kind == FACT_START || fact->kind == FACT_BOOT ||
-        (fact->kind == FACT_FATAL && reason_tells(fact->reason) == TELLS_MISTAKE))
+    if (state->activity != ACTIVITY_DOWN || fact->kind == FACT_START || fact->kind == FACT_BOOT ||
+        (fact->kind == FACT_FATAL && reason_specificity(fact->reason) == SPECIFICITY_CONFIG_ERROR))
         return false;
-    return fact->low_ns < standing->since->high_ns + longest_ns;
+    return fact->low_ns < state->since->high_ns + longest_ns;
 }
 
-/* A request that found no leader may fail some seconds after the next election. One that the leader
- * itself refuses was for another cluster. */
-static bool is_of_past_outage(const struct end *end, const struct standing *standing,
-                              const struct fact *fact)
+/* Returns true if a "no leader" error does not show a current outage. A request may fail some
+ * seconds after the next election, and one that the leader itself refuses was meant for another
+ * cluster. */
+static bool is_stale_no_leader_error(const struct end *end, const struct member_state *state,
+                                     const struct fact *fact)
 {
     const uint64_t longest_ns = 15 * NS_PER_S;
-    bool is_gossip =
-        standing->since && standing->since->kind == FACT_FOLLOWS && standing->since->by_leader;
+    bool is_gossip = state->since && state->since->kind == FACT_FOLLOWS && state->since->by_leader;
     return end->leader && (fact->low_ns < end->elected_ns + longest_ns ||
-                           (standing->stance == STANCE_LEADS && !is_gossip));
+                           (state->activity == ACTIVITY_LEADING && !is_gossip));
 }
 
-static void take_stance(const struct end *end, bool hides_votes, struct standing *standing,
-                        const struct fact *fact)
+static void update_activity(const struct end *end, bool hides_votes, struct member_state *state,
+                            const struct fact *fact)
 {
-    if (is_of_shutdown(standing, fact))
+    if (is_during_shutdown(state, fact))
         return;
-    /* The line of the win may be missing, but a campaign that won casts no doubt on its winner. */
+    /* This is the campaign that elected the last leader, so it is no sign that the leader was lost,
+     * even if the line that reports the win is missing. */
     if (fact->kind == FACT_CANDIDATE && !hides_votes && fact->node == end->leader &&
         fact->term == end->term) {
-        set_stance(standing, STANCE_QUIET, fact);
-        standing->doubt = NULL;
+        set_activity(state, ACTIVITY_QUIET, fact);
+        state->doubt = NULL;
         return;
     }
     switch ((int)fact->kind) {
     case FACT_LEADER:
     case FACT_FOLLOWS:
-        set_stance(standing,
-                   fact->kind == FACT_LEADER || fact->peer == fact->node ? STANCE_LEADS
-                                                                         : STANCE_FOLLOWS,
-                   fact);
-        standing->doubt = standing->denial = NULL;
+        set_activity(state,
+                     fact->kind == FACT_LEADER || fact->peer == fact->node ? ACTIVITY_LEADING
+                                                                           : ACTIVITY_FOLLOWING,
+                     fact);
+        state->doubt = state->denial = NULL;
         break;
     case FACT_CANDIDATE:
     case FACT_PRECANDIDATE:
@@ -283,67 +297,67 @@ static void take_stance(const struct end *end, bool hides_votes, struct standing
     case FACT_QUORUM_LOST:
     case FACT_TIMEOUT:
     case FACT_TIMEOUT_NOW:
-        set_stance(standing, STANCE_SEEKS, fact);
-        standing->doubt = standing->doubt ? standing->doubt : fact;
+        set_activity(state, ACTIVITY_LEADERLESS, fact);
+        state->doubt = state->doubt ? state->doubt : fact;
         break;
     case FACT_HIGHER_TERM:
     case FACT_FOLLOWER:
         /* Where votes are not logged, a candidate may have voted for the next leader. */
-        if (standing->stance == STANCE_SEEKS
-                ? hides_votes && standing->since->kind != FACT_QUORUM_LOST
-                : standing->stance != STANCE_WAITS)
-            set_stance(standing, STANCE_QUIET, fact);
-        if (end->leader && fact->term > end->term && !standing->doubt)
-            standing->doubt = fact;
+        if (state->activity == ACTIVITY_LEADERLESS
+                ? hides_votes && state->since->kind != FACT_QUORUM_LOST
+                : state->activity != ACTIVITY_NOT_VOTER)
+            set_activity(state, ACTIVITY_QUIET, fact);
+        if (end->leader && fact->term > end->term && !state->doubt)
+            state->doubt = fact;
         break;
     case FACT_BOOT:
     case FACT_START:
-        set_stance(standing, STANCE_QUIET, fact);
-        standing->doubt = standing->denial = NULL;
+        set_activity(state, ACTIVITY_QUIET, fact);
+        state->doubt = state->denial = NULL;
         break;
     case FACT_NO_VOTER:
-        set_stance(standing, STANCE_WAITS, fact);
+        set_activity(state, ACTIVITY_NOT_VOTER, fact);
         break;
     case FACT_NO_LEADER:
-        if (is_of_past_outage(end, standing, fact))
+        if (is_stale_no_leader_error(end, state, fact))
             break;
-        if (standing->stance != STANCE_WAITS)
-            set_stance(standing, STANCE_SEEKS, fact);
-        standing->doubt = standing->doubt ? standing->doubt : fact;
+        if (state->activity != ACTIVITY_NOT_VOTER)
+            set_activity(state, ACTIVITY_LEADERLESS, fact);
+        state->doubt = state->doubt ? state->doubt : fact;
         break;
     case FACT_STOPPED:
     case FACT_FATAL:
-        set_stance(standing, STANCE_DOWN, fact);
+        set_activity(state, ACTIVITY_DOWN, fact);
         break;
     default:
-        if (standing->stance == STANCE_UNKNOWN)
-            set_stance(standing, STANCE_QUIET, fact);
+        if (state->activity == ACTIVITY_UNKNOWN)
+            set_activity(state, ACTIVITY_QUIET, fact);
         break;
     }
 }
 
-static void take_voters(const struct end *end, const struct logs *logs, struct standing *standing,
-                        const struct fact *fact)
+static void update_voter_list(const struct end *end, const struct logs *logs,
+                              struct member_state *state, const struct fact *fact)
 {
     bool begins_list = logs->format->lists_voters_apart && fact->kind == FACT_START && fact->count;
     if (begins_list ||
         (fact->kind == FACT_VOTERS && (fact->count || logs->format->lists_voters_apart))) {
-        uint32_t count = begins_list ? 0 : log_voters(logs->format, fact, standing->voters);
-        if (!count && fact->count == standing->voter_count && !logs->format->lists_voters_apart)
+        uint32_t count = begins_list ? 0 : log_voters(logs->format, fact, state->voters);
+        if (!count && fact->count == state->voter_count && !logs->format->lists_voters_apart)
             return; /* the line was cut off before its list */
-        standing->configuration = fact;
-        standing->voter_count = count;
-        for (uint32_t i = 0; i < standing->voter_count; i++)
-            standing->voters[i] = own_id(end, logs, standing->voters[i]);
-    } else if (fact->kind == FACT_VOTER && standing->configuration &&
-               standing->voter_count < VOTERS_MAX) {
-        standing->voters[standing->voter_count++] = fact->peer;
+        state->configuration = fact;
+        state->voter_count = count;
+        for (uint32_t i = 0; i < state->voter_count; i++)
+            state->voters[i] = canonical_member_id(end, logs, state->voters[i]);
+    } else if (fact->kind == FACT_VOTER && state->configuration &&
+               state->voter_count < VOTERS_MAX) {
+        state->voters[state->voter_count++] = fact->peer;
     }
 }
 
-/* A member may not know its peers for a moment while it starts or stops. A log that begins with
- * the denial may have been cut after the line that says so. */
-static bool is_in_passing(const struct logs *logs, const struct fact *denial)
+/* Returns true if the denial may be transient: a member briefly does not know its peers while it
+ * starts or stops. A log that begins with the denial may have been cut just after such a start. */
+static bool is_transient_denial(const struct logs *logs, const struct fact *denial)
 {
     const uint64_t before_ns = denial->low_ns - min_u64(NS_PER_S, denial->low_ns);
     const struct search changes = {
@@ -355,53 +369,56 @@ static bool is_in_passing(const struct logs *logs, const struct fact *denial)
            (search_first(logs, &changes) || !logs_cover(logs, denial->node, before_ns, 0));
 }
 
-static void take_trouble(const struct incident *incident, struct standing *standing,
-                         const struct fact *fact)
+static void update_symptoms(const struct incident *incident, struct member_state *state,
+                            const struct fact *fact)
 {
-    if (fact->kind == FACT_DENIED && reason_tells(fact->reason) == TELLS_MISTAKE &&
-        !is_in_passing(incident->logs, fact))
-        standing->denial = fact;
-    if (standing->denial &&
-        (standing->stance == STANCE_DOWN || fact->low_ns > standing->denial->high_ns + REPEAT_NS))
-        standing->denial = NULL;
+    if (fact->kind == FACT_DENIED && reason_specificity(fact->reason) == SPECIFICITY_CONFIG_ERROR &&
+        !is_transient_denial(incident->logs, fact))
+        state->denial = fact;
+    if (state->denial &&
+        (state->activity == ACTIVITY_DOWN || fact->low_ns > state->denial->high_ns + REPEAT_NS))
+        state->denial = NULL;
     if (fact->kind == FACT_FOLLOWS || (fact->kind == FACT_IGNORED && fact->old))
-        standing->naming = fact;
-    else if (standing->since == fact && fact->kind != FACT_IGNORED)
-        standing->naming = NULL;
-    if (fact->kind == FACT_UNANSWERED || held_up(incident, fact))
-        standing->strain = fact;
-    if (!held_up(incident, fact) || fact->low_ns < incident->logs->since.at_ns)
+        state->naming = fact;
+    else if (state->since == fact && fact->kind != FACT_IGNORED)
+        state->naming = NULL;
+    if (fact->kind == FACT_UNANSWERED || is_long_stall(incident, fact))
+        state->last_warning = fact;
+    if (!is_long_stall(incident, fact) || fact->low_ns < incident->logs->since.at_ns)
         return;
-    struct stalls *stalls = fact->kind == FACT_SYNC_SLOW ? &standing->disk : &standing->late;
+    struct stalls *stalls = fact->kind == FACT_SYNC_SLOW ? &state->disk : &state->late;
     stalls->count++;
     if (!stalls->longest || fact->took_ns > stalls->longest->took_ns)
         stalls->longest = fact;
 }
 
-/* Where a member does not log that it follows, the leader's lines show it. */
-static void take_follower(struct end *end, const struct logs *logs, const struct fact *fact)
+/* Infers followers from the leader's lines, for systems whose members do not log that they
+ * follow. */
+static void infer_followers(struct end *end, const struct logs *logs, const struct fact *fact)
 {
     bool wins = fact->kind == FACT_LEADER && fact->term == end->term;
     bool replicates = fact->kind == FACT_CONNECTED && fact->node == end->leader;
     for (size_t i = 0; logs->format->hides_following && i < logs->member_count; i++) {
-        struct standing *standing = &end->standings[i];
-        if (standing->id == fact->node || standing->stance == STANCE_UNKNOWN ||
-            standing->stance == STANCE_DOWN)
+        struct member_state *state = &end->member_states[i];
+        if (state->id == fact->node || state->activity == ACTIVITY_UNKNOWN ||
+            state->activity == ACTIVITY_DOWN)
             continue;
-        if (wins || (replicates && standing->id == fact->peer)) {
-            set_stance(standing, wins ? STANCE_QUIET : STANCE_FOLLOWS, fact);
-            standing->doubt = standing->denial = NULL;
+        if (wins || (replicates && state->id == fact->peer)) {
+            set_activity(state, wins ? ACTIVITY_QUIET : ACTIVITY_FOLLOWING, fact);
+            state->doubt = state->denial = NULL;
         }
     }
 }
 
-/* A member that had no leader before an election is no evidence that the winner was lost. */
+/* At the last election, clears the doubts of members whose logs end before it. They had no leader
+ * then, which is no evidence that the winner was lost. */
 static void clear_earlier_doubts(struct end *end, const struct logs *logs, const struct fact *fact)
 {
     if (fact->kind != FACT_LEADER || fact->term != end->term)
         return;
-    for (struct standing *one = end->standings; one < end->standings + logs->member_count; one++)
-        if (one->stance == STANCE_SEEKS && one->doubt && one->doubt->term <= end->term &&
+    for (struct member_state *one = end->member_states;
+         one < end->member_states + logs->member_count; one++)
+        if (one->activity == ACTIVITY_LEADERLESS && one->doubt && one->doubt->term <= end->term &&
             last_line_ns(end, logs, one->id) <= fact->high_ns)
             one->doubt = NULL;
 }
@@ -418,7 +435,8 @@ static bool was_heard_later(const struct end *end, const struct logs *logs,
     return search_first(logs, &messages) != NULL;
 }
 
-/* A process logs for a while before it opens its port. */
+/* Returns true if the link failed only because the peer was starting. A process logs for a while
+ * before it opens its port. */
 static bool is_starting(const struct logs *logs, const struct broken_link *link)
 {
     const uint64_t failed_ns = link->first->low_ns, opens_ns = 2 * NS_PER_S;
@@ -431,83 +449,91 @@ static bool is_starting(const struct logs *logs, const struct broken_link *link)
            search_first(logs, &starts);
 }
 
-/* A process that is killed logs nothing: others fail to reach it, and its log ends. Without its
- * log, a closed port shows as much, unless the cluster never worked and the port may be wrong. */
-static void find_ended(struct end *end, const struct incident *incident)
+/* Marks killed members as down. A killed process logs nothing: its log just ends, and others fail
+ * to reach it. If its log is missing, a closed port is enough evidence, unless the cluster never
+ * had a leader and the port may be wrong. */
+static void mark_killed_members(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     for (size_t i = 0; i < end->link_count; i++) {
         const struct broken_link *link = &end->links[i];
-        struct standing *peer = standing_of(end, logs, link->peer);
-        if (!peer || peer->stance == STANCE_DOWN || !end->leader ||
-            reason_tells(link->shown->reason) == TELLS_MISTAKE ||
-            !(is_gone(link->first) || is_gone(link->shown) || link->first->reason == REASON_FAILED))
+        struct member_state *peer = member_state_of(end, logs, link->peer);
+        if (!peer || peer->activity == ACTIVITY_DOWN || !end->leader ||
+            reason_specificity(link->shown->reason) == SPECIFICITY_CONFIG_ERROR ||
+            !(suggests_peer_exited(link->first) || suggests_peer_exited(link->shown) ||
+              link->first->reason == REASON_FAILED))
             continue;
         uint64_t last_ns = last_line_ns(end, logs, peer->id);
         if (!is_starting(logs, link) &&
             (last_ns ? last_ns <= link->first->high_ns + NS_PER_S / 2
                      : link->shown->reason == REASON_REFUSED) &&
             !was_heard_later(end, logs, link))
-            set_stance(peer, STANCE_DOWN, link->first);
+            set_activity(peer, ACTIVITY_DOWN, link->first);
     }
 }
 
-/* Where a member does not log that it follows, it does once it has stopped campaigning. */
-static void find_settled(struct end *end, const struct incident *incident)
+/* Finds members that stopped campaigning and kept running. In systems whose members do not log that
+ * they follow, this means that they have a leader. */
+static void mark_silent_followers(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     for (size_t i = 0; logs->format->hides_following && i < logs->member_count; i++) {
-        struct standing *standing = &end->standings[i];
-        if (standing->stance == STANCE_SEEKS &&
-            (end->leader || standing->since->kind != FACT_NO_LEADER) &&
-            standing->sought_ns + 4 * incident->election_ns < last_line_ns(end, logs, standing->id))
-            standing->stance = STANCE_QUIET;
-        standing->has_settled =
-            standing->stance == STANCE_QUIET && standing->sought_ns && standing->doubt &&
-            standing->sought_ns + 4 * incident->election_ns < last_line_ns(end, logs, standing->id);
+        struct member_state *state = &end->member_states[i];
+        if (state->activity == ACTIVITY_LEADERLESS &&
+            (end->leader || state->since->kind != FACT_NO_LEADER) &&
+            state->last_leaderless_ns + 4 * incident->election_ns <
+                last_line_ns(end, logs, state->id))
+            state->activity = ACTIVITY_QUIET;
+        state->has_settled = state->activity == ACTIVITY_QUIET && state->last_leaderless_ns &&
+                             state->doubt &&
+                             state->last_leaderless_ns + 4 * incident->election_ns <
+                                 last_line_ns(end, logs, state->id);
     }
 }
 
-/* Others hear from it, if only a refusal. */
-static bool answers(const struct broken_link *link)
+/* Returns true if the link's failure shows that the peer responds, if only with a refusal. */
+static bool peer_responds(const struct broken_link *link)
 {
     enum reason reason = link->shown->reason;
     return reason_is_refusal(reason) ||
-           (reason_tells(reason) == TELLS_MISTAKE && reason != REASON_NAME);
+           (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
 }
 
-/* A member without a log is missing for as long as others go on failing to reach it. */
-static void find_presence(const struct end *end, const struct logs *logs, struct standing *standing)
+/* Determines whether the member is running, unreachable or down, and for how long. A member without
+ * a log is missing for as long as others keep failing to reach it. */
+static void find_presence(const struct end *end, const struct logs *logs,
+                          struct member_state *state)
 {
-    const uint64_t own_ns = last_line_ns(end, logs, standing->id);
+    const uint64_t own_ns = last_line_ns(end, logs, state->id);
     bool runs = false, fails = false;
     for (const struct broken_link *link = end->links; link < end->links + end->link_count; link++) {
-        if (link->peer != standing->id)
+        if (link->peer != state->id)
             continue;
-        if (answers(link) || own_ns > link->first->high_ns + NS_PER_S ||
+        if (peer_responds(link) || own_ns > link->first->high_ns + NS_PER_S ||
             was_heard_later(end, logs, link)) {
             runs = true;
             continue;
         }
         fails = true;
-        standing->missing_ns = max_u64(standing->missing_ns,
-                                       link->last_ns - min_u64(link->first->low_ns, link->last_ns));
+        state->missing_ns =
+            max_u64(state->missing_ns, link->last_ns - min_u64(link->first->low_ns, link->last_ns));
     }
-    if (standing->stance == STANCE_DOWN) {
-        standing->presence = PRESENCE_DOWN;
-        if (own_ns) /* a process may lead on while it shuts down */
-            standing->missing_ns = end->at_ns - own_ns;
+    if (state->activity == ACTIVITY_DOWN) {
+        state->presence = PRESENCE_DOWN;
+        /* A process may keep leading while it shuts down, so count from its last line. */
+        if (own_ns)
+            state->missing_ns = end->at_ns - own_ns;
     } else if (fails && !runs) {
-        standing->presence = PRESENCE_UNREACHABLE;
+        state->presence = PRESENCE_UNREACHABLE;
     } else {
-        standing->presence = runs || own_ns ? PRESENCE_RUNS : PRESENCE_UNKNOWN;
-        standing->missing_ns = 0;
+        state->presence = runs || own_ns ? PRESENCE_RUNS : PRESENCE_UNKNOWN;
+        state->missing_ns = 0;
     }
 }
 
-/* Where members are named by their addresses, one that starts with a new address goes on in the
- * same log under another name. Its old name no longer leads or follows. */
-static void find_moved(struct end *end, const struct logs *logs)
+/* Finds members that restarted with a new address. If members are named by their addresses, the
+ * same log then continues under another name, and the old name no longer leads or follows. */
+static void mark_moved_members(struct end *end, const struct logs *logs)
 {
     const struct log_source *sources = logs->sources, *last = sources + logs->source_count;
     for (const struct log_source *now = sources; now < last; now++) {
@@ -516,32 +542,33 @@ static void find_moved(struct end *end, const struct logs *logs)
                                       .to = search_end(logs, end->at_ns)};
         const struct fact *start = search_first(logs, &starts);
         for (const struct log_source *old = sources; start && old < last; old++) {
-            struct standing *standing = standing_of(end, logs, old->node);
-            if (standing && old->node != now->node && old->file == now->file &&
-                strcmp(old->label, now->label) == 0 && standing->stance != STANCE_DOWN &&
+            struct member_state *state = member_state_of(end, logs, old->node);
+            if (state && old->node != now->node && old->file == now->file &&
+                strcmp(old->label, now->label) == 0 && state->activity != ACTIVITY_DOWN &&
                 last_line_ns(end, logs, old->node) <= start->high_ns)
-                set_stance(standing, STANCE_QUIET, start);
+                set_activity(state, ACTIVITY_QUIET, start);
         }
     }
 }
 
-static void judge(struct incident *incident)
+static void conclude_end_state(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     struct end *end = &incident->end;
     uint32_t named = 0;
-    for (struct standing *one = end->standings; one < end->standings + logs->member_count; one++) {
+    for (struct member_state *one = end->member_states;
+         one < end->member_states + logs->member_count; one++) {
         find_presence(end, logs, one);
         end->voters[one->presence] += one->is_voter;
         named += one->is_voter;
     }
     end->voters[PRESENCE_UNKNOWN] += incident->voters > named ? incident->voters - named : 0;
     end->voters_known = incident->voters_known || incident->quorum_known;
-    end->majority_is_lost = may_say(incident, SAY_MAJORITY_LOST);
-    end->leader_is_lost = may_say(incident, SAY_LEADER_LOST);
-    end->leading = may_say(incident, SAY_LEADS)       ? LEADING_YES
-                   : may_say(incident, SAY_NO_LEADER) ? LEADING_NO
-                                                      : LEADING_UNKNOWN;
+    end->majority_is_lost = logs_prove(incident, STATEMENT_MAJORITY_LOST);
+    end->leader_is_lost = logs_prove(incident, STATEMENT_LEADER_LOST);
+    end->leading = logs_prove(incident, STATEMENT_LEADS)       ? LEADING_YES
+                   : logs_prove(incident, STATEMENT_NO_LEADER) ? LEADING_NO
+                                                               : LEADING_UNKNOWN;
 }
 
 void end_open(struct incident *incident, uint64_t until_ns)
@@ -551,7 +578,7 @@ void end_open(struct incident *incident, uint64_t until_ns)
     struct map places = {0};
     *end = (struct end){.at_ns = until_ns};
     end->at_ns = last_line_ns(end, logs, 0);
-    end->standings = allocate(logs->member_count + 1, sizeof *end->standings);
+    end->member_states = allocate(logs->member_count + 1, sizeof *end->member_states);
     for (size_t i = 0; i < incident->leadership_count; i++)
         if (logs->facts[incident->leaderships[i].at].low_ns <= until_ns) {
             end->leader = incident->leaderships[i].leader;
@@ -559,41 +586,42 @@ void end_open(struct incident *incident, uint64_t until_ns)
             end->elected_ns = logs->facts[incident->leaderships[i].at].high_ns;
         }
     for (size_t i = 0; i < logs->member_count; i++) {
-        end->standings[i].id = logs->members[i].id;
+        end->member_states[i].id = logs->members[i].id;
         if (logs->members[i].is_voter || !incident->voters_known)
-            standing_of(end, logs, own_id(end, logs, logs->members[i].id))->is_voter = true;
+            member_state_of(end, logs, canonical_member_id(end, logs, logs->members[i].id))
+                ->is_voter = true;
     }
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
-        struct standing *standing = standing_of(end, logs, fact->node);
-        if (!standing || fact->low_ns > until_ns)
+        struct member_state *state = member_state_of(end, logs, fact->node);
+        if (!state || fact->low_ns > until_ns)
             continue;
         end->at_ns = max_u64(end->at_ns, fact->low_ns);
-        take_stance(end, logs->format->hides_votes, standing, fact);
-        take_follower(end, logs, fact);
+        update_activity(end, logs->format->hides_votes, state, fact);
+        infer_followers(end, logs, fact);
         clear_earlier_doubts(end, logs, fact);
-        take_voters(end, logs, standing, fact);
-        take_trouble(incident, standing, fact);
-        take_link(end, &places, logs, fact);
+        update_voter_list(end, logs, state, fact);
+        update_symptoms(incident, state, fact);
+        update_links(end, &places, logs, fact);
     }
     map_close(&places);
-    keep_links(end, incident, is_broken);
+    filter_links(end, incident, is_broken);
     if (logs->format->ids == IDS_NAMES)
-        find_moved(end, logs);
-    find_ended(end, incident);
-    find_settled(end, incident);
+        mark_moved_members(end, logs);
+    mark_killed_members(end, incident);
+    mark_silent_followers(end, incident);
     for (size_t i = 0; i < incident->wipe_count; i++)
         if (incident->wipes[i].start->low_ns <= until_ns)
-            standing_of(end, logs, incident->wipes[i].start->node)->wiped =
+            member_state_of(end, logs, incident->wipes[i].start->node)->wiped =
                 incident->wipes[i].start;
-    judge(incident);
-    keep_links(end, incident, still_matters);
+    conclude_end_state(incident);
+    filter_links(end, incident, is_link_relevant);
     sort_links(end, logs);
 }
 
 void end_close(struct end *end)
 {
-    free(end->standings);
+    free(end->member_states);
     free(end->links);
     *end = (struct end){0};
 }

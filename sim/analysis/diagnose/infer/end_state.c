@@ -1,6 +1,6 @@
 #include "sim/analysis/diagnose/infer/end_state.h"
 
-int reason_tells(enum reason reason)
+int reason_specificity(enum reason reason)
 {
     switch ((int)reason) {
     case REASON_OTHER:
@@ -16,7 +16,7 @@ int reason_tells(enum reason reason)
     case REASON_ERROR:
         return 3;
     default:
-        return TELLS_MISTAKE;
+        return SPECIFICITY_CONFIG_ERROR;
     }
 }
 
@@ -26,10 +26,10 @@ bool reason_is_refusal(enum reason reason)
            reason == REASON_ERROR;
 }
 
-struct standing *standing_of(const struct end *end, const struct logs *logs, uint64_t id)
+struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
-    return member ? &end->standings[member - logs->members] : NULL;
+    return member ? &end->member_states[member - logs->members] : NULL;
 }
 
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id)

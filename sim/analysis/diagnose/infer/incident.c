@@ -1,12 +1,12 @@
 #include "sim/analysis/diagnose/infer/incident.h"
 
-struct cause_words {
+struct cause_texts {
     const char *name, *row, *sentence, *noun;
 };
 
-static const struct cause_words *words_of(enum lost_cause cause)
+static const struct cause_texts *cause_texts_of(enum lost_cause cause)
 {
-    static const struct cause_words all[] = {
+    static const struct cause_texts all[] = {
 #define X(id, name, row, sentence, noun) {name, row, sentence, noun},
         LOST_CAUSES(X)
 #undef X
@@ -17,22 +17,22 @@ static const struct cause_words *words_of(enum lost_cause cause)
 
 const char *lost_name(enum lost_cause cause)
 {
-    return words_of(cause)->name;
+    return cause_texts_of(cause)->name;
 }
 
 const char *lost_row(enum lost_cause cause)
 {
-    return words_of(cause)->row;
+    return cause_texts_of(cause)->row;
 }
 
 const char *lost_sentence(enum lost_cause cause)
 {
-    return words_of(cause)->sentence;
+    return cause_texts_of(cause)->sentence;
 }
 
 const char *lost_noun(enum lost_cause cause)
 {
-    return words_of(cause)->noun;
+    return cause_texts_of(cause)->noun;
 }
 
 enum lost_cause outage_cause(const struct logged_outage *outage)
@@ -62,21 +62,22 @@ bool is_before_start(const struct logs *logs, const struct fact *fact)
            (fact->kind == FACT_FOLLOWER && next && next->kind == FACT_START);
 }
 
-bool is_gone(const struct fact *fact)
+bool suggests_peer_exited(const struct fact *fact)
 {
     return fact->reason == REASON_GONE || fact->reason == REASON_REFUSED;
 }
 
-bool held_up(const struct incident *incident, const struct fact *fact)
+bool is_long_stall(const struct incident *incident, const struct fact *fact)
 {
     return (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE) &&
            fact->took_ns >= incident->election_ns / 2;
 }
 
-uint32_t count_voters(const struct end *end, const struct incident *incident, enum stance stance)
+uint32_t count_voters(const struct end *end, const struct incident *incident,
+                      enum activity activity)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        count += end->standings[i].is_voter && end->standings[i].stance == stance;
+        count += end->member_states[i].is_voter && end->member_states[i].activity == activity;
     return count;
 }

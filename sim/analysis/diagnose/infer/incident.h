@@ -1,5 +1,5 @@
-/* What the facts of all logs add up to: who led when, who campaigned, and why each leader was lost.
- */
+/* Defines the incident, the history that is reconstructed from the facts of all logs: who led when,
+ * who campaigned, and why each leader was lost. infer.h builds it. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_INCIDENT_H
 
@@ -8,9 +8,9 @@
 #include "sim/logs/search.h"
 #include "sim/observe/measure/measure.h"
 
-/* Why a leader was lost. X(id, name, row, sentence, noun): `row` is for tables, before the leader's
- * name; `sentence` goes on after "m1, the leader, ", with @ for the member that made it step down;
- * `noun` is for lists of what is possible. */
+/* The reasons why a leader was lost, as X(id, name, row, sentence, noun). Tables print `row` before
+ * the leader's name. `sentence` continues "m1, the leader, ", and its @ stands for the member that
+ * made the leader step down. `noun` is used in lists of possible causes. */
 #define LOST_CAUSES(X)                                                                             \
     X(EXIT, "exit", "crash of", "crashed or was killed", "a crashed or killed process")            \
     X(STOP, "stop", "shutdown of", "was shut down", "a shutdown")                                  \
@@ -37,12 +37,13 @@
 enum lost_cause { LOST_CAUSES(X) LOST_COUNT };
 #undef X
 
-/* Was the line written by a process that has not said yet that it starts? */
+/* Returns true if the line is of a kind that a starting process writes before it logs its start. */
 bool is_before_start(const struct logs *logs, const struct fact *fact);
 
-/* Of a lost connection: does it look as if the peer's process ended? */
-bool is_gone(const struct fact *fact);
+/* Returns true if the line about a lost connection suggests that the peer's process has ended. */
+bool suggests_peer_exited(const struct fact *fact);
 
+/* These return the columns of LOST_CAUSES. */
 const char *lost_name(enum lost_cause cause);
 const char *lost_row(enum lost_cause cause);
 const char *lost_sentence(enum lost_cause cause);
@@ -51,14 +52,14 @@ const char *lost_noun(enum lost_cause cause);
 /* A leader and its term. */
 struct logged_leadership {
     uint64_t term, leader;
-    size_t at;  /* position of the first fact that tells of it */
-    size_t era; /* how often terms had begun again before it */
+    size_t at;  /* position of the first fact that shows this leadership */
+    size_t era; /* how many times the term numbers had restarted before it */
 };
 
-/* A member that started again without the data that it had had. */
+/* A member that restarted after losing its data. */
 struct wipe {
     const struct fact *start;
-    uint64_t term;   /* that it had reached; 0: no line says */
+    uint64_t term;   /* the term that it had reached, or 0 if unknown */
     bool begins_era; /* a leader was then elected in a term that had been used already */
 };
 
@@ -66,34 +67,35 @@ enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
 
 /* A member that asks for votes, or pre-votes, in one term. */
 struct logged_campaign {
-    uint64_t node, term; /* a pre-vote: the term that it would begin */
-    size_t at;           /* its fact */
-    bool prevote, seen;  /* seen: by its own log; else only voters tell of it */
+    uint64_t node, term; /* for a pre-vote, the term that the member would begin */
+    size_t at;           /* position of the campaign's first fact */
+    bool prevote, seen;  /* `seen`: its own log shows the campaign, not only a voter's */
     enum trigger trigger;
     uint64_t votes[VOTES_MAX];
     uint32_t vote_count, log_refusals, lease_refusals, refusals;
-    bool won, known;      /* known: the logs say how it ended */
-    enum failure failure; /* if it is known and not won */
+    bool won, known;      /* `known`: the logs show how the campaign ended */
+    enum failure failure; /* valid if `known` and not `won` */
 };
 
 /* A time without a leader. */
 struct logged_outage {
-    const struct logged_leadership *before; /* NULL: the logs begin without a leader */
-    const struct logged_leadership *after;  /* NULL: they end without one */
-    size_t first;                           /* the first campaign in it, or SIZE_MAX */
-    uint64_t low_ns, high_ns;               /* when the leader was lost, most likely */
-    uint64_t earliest_ns, latest_ns;        /* and what the logs allow */
-    uint64_t least_ns, most_ns;             /* without a leader, if there is a next one */
-    bool is_dated;                          /* by a line about the cause, and not by timeouts */
-    uint32_t possible;                      /* a bit for each enum lost_cause that the logs allow */
-    bool sure;                              /* exactly one is, and a line says so */
-    bool unseen;                            /* no log at hand was written then */
-    size_t evidence[QUOTED_MAX];            /* positions of facts */
+    const struct logged_leadership *before; /* NULL if the logs begin without a leader */
+    const struct logged_leadership *after;  /* NULL if the logs end without a leader */
+    size_t first;                           /* index of its first campaign, or SIZE_MAX */
+    uint64_t low_ns, high_ns;               /* the most likely range for the time of the loss */
+    uint64_t earliest_ns, latest_ns;        /* the widest range that the logs allow */
+    uint64_t least_ns, most_ns;             /* bounds on its duration, if there is a next leader */
+    bool is_dated;               /* a line about the cause gives the time, not a timeout estimate */
+    uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
+    bool is_proven;              /* only one cause is possible, and a line proves it */
+    bool unseen;                 /* none of the given logs covers that time */
+    size_t evidence[QUOTED_MAX]; /* positions of facts */
     uint32_t evidence_count;
-    uint64_t rival; /* who made the leader step down; 0: nobody */
-    /* The program may log a shutdown in words that raftsim does not read. */
+    uint64_t rival; /* the member that made the leader step down, or 0 */
+    /* True if the program may log a shutdown in a form that raftsim does not recognize. */
     bool may_hide_shutdown;
-    /* Without `after`: a later line that names a leader whose election is not logged; or NULL. */
+    /* If `after` is NULL, this is a later line that names a leader whose election is not logged. It
+     * is NULL if there is no such line. */
     const struct fact *later_naming;
 };
 
@@ -106,43 +108,44 @@ struct down {
 struct incident {
     const struct logs *logs;
     struct end end;
-    struct logged_brokers *brokers; /* of Kafka, or NULL */
+    struct logged_brokers *brokers; /* Kafka's brokers, or NULL */
     struct down *downs;             /* in the order of the starts */
     size_t down_count, down_room;
     struct wipe *wipes;
     size_t wipe_count, wipe_room;
-    size_t *eras; /* positions of the facts with which terms begin again */
+    size_t *eras; /* positions of the facts at which term numbers restart */
     size_t era_count, era_room;
-    struct logged_leadership *leaderships; /* by era and term */
+    struct logged_leadership *leaderships; /* sorted by era and term */
     size_t leadership_count, leadership_room;
-    struct map leaders;                /* by term and era: who led */
+    struct map leaders;                /* maps (term, era) to the leader */
     struct logged_campaign *campaigns; /* in the order of their facts */
     size_t campaign_count, campaign_room;
-    struct map latest; /* by node and term: 1 + position of its latest campaign */
+    struct map latest; /* maps (node, term) to 1 + the index of its latest campaign */
     struct logged_outage *outages;
     size_t outage_count, outage_room;
     uint64_t heartbeat_ns, election_ns; /* as logged, or the program's defaults */
-    uint32_t voters;                    /* as many as there are at the end */
-    bool voters_known;                  /* else: everybody who was heard of, and at least 3 */
-    bool quorum_known;                  /* a line gives its size, though not the voters */
-    uint32_t most_voters;               /* that the logs allow */
+    uint32_t voters;                    /* the number of voters at the end */
+    bool voters_known;                  /* if false, `voters` is an estimate */
+    bool quorum_known;                  /* a line gives the quorum size, but not the voters */
+    uint32_t most_voters;               /* the largest number of voters that the logs allow */
     bool begins_cold;                   /* the first election followed the start of the members */
     bool is_unfamiliar;                 /* the program or version may have unknown lines */
     bool said_gone;                     /* the user says that missing members never return */
-    uint64_t from_ns, to_ns;            /* what is told */
+    uint64_t from_ns, to_ns;            /* the time range that is reported */
     struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
-    /* Of an unknown leader, before logs that begin with a restart of all members. */
+    /* A placeholder for the unknown leader before logs that begin with a restart of all members. */
     struct logged_leadership earlier;
 };
 
-uint32_t count_voters(const struct end *end, const struct incident *incident, enum stance stance);
-/* Does the line say that something blocked the member long enough for an election? */
-bool held_up(const struct incident *incident, const struct fact *fact);
-/* The node's latest campaign for that term, or NULL. Only while the incident is being opened. */
+uint32_t count_voters(const struct end *end, const struct incident *incident,
+                      enum activity activity);
+/* Returns true if the line reports a stall that was long enough to cause an election. */
+bool is_long_stall(const struct incident *incident, const struct fact *fact);
+/* Returns the node's latest campaign for that term, or NULL. Use it only during incident_open. */
 struct logged_campaign *campaign_of(const struct incident *incident, uint64_t node, uint64_t term,
                                     bool prevote);
 
-/* The cause if there is only one, else LOST_COUNT. */
+/* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage);
 
 /* Returns the source and line of a reboot that follows the member's last fact. The line is 0 if

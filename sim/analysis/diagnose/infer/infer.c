@@ -33,7 +33,8 @@ static struct logged_campaign *add_campaign(struct incident *incident, const str
     return campaign;
 }
 
-/* Lines of some systems do not say for which term the vote was asked: for the latest. */
+/* Returns the node's latest campaign, or NULL. It is used for systems whose lines do not give the
+ * term of a vote request. */
 static struct logged_campaign *latest_campaign(const struct incident *incident, uint64_t node)
 {
     enum { NEAR = 100 };
@@ -44,9 +45,9 @@ static struct logged_campaign *latest_campaign(const struct incident *incident, 
     return NULL;
 }
 
-/* The campaign that a voter's line is about. Without the candidate's own log this line is the
- * first sign of it. */
-static struct logged_campaign *campaign_heard(struct incident *incident, const struct fact *fact)
+/* Returns the campaign that a voter's line is about, or NULL. If the candidate's own log is
+ * missing, the campaign is added from this line. */
+static struct logged_campaign *campaign_for_vote(struct incident *incident, const struct fact *fact)
 {
     uint64_t term = fact->term + (fact->prevote || fact->kind == FACT_IGNORED);
     struct logged_campaign *campaign =
@@ -63,7 +64,8 @@ static struct logged_campaign *campaign_heard(struct incident *incident, const s
     return add_campaign(incident, fact, fact->peer, term);
 }
 
-/* Why it campaigns: by what its own log has last said of itself before. */
+/* Returns why the member campaigned, judging by its own preceding lines, or TRIGGER_COUNT if that
+ * is unknown. */
 static enum trigger trigger_of(const struct incident *incident,
                                const struct logged_campaign *campaign)
 {
@@ -78,7 +80,7 @@ static enum trigger trigger_of(const struct incident *incident,
             return lost ? TRIGGER_LEADER_LOST : TRIGGER_FIRST;
         case FACT_TIMEOUT_NOW:
             return TRIGGER_TRANSFER;
-        case FACT_PRECANDIDATE: /* a won pre-vote goes on as a vote, for the same reason */
+        case FACT_PRECANDIDATE: /* a vote that follows a pre-vote has the same trigger */
             prevote = campaign_of(incident, campaign->node, campaign->term, true);
             return prevote && !campaign->prevote ? prevote->trigger : TRIGGER_TERM_FAILED;
         case FACT_CANDIDATE:
@@ -100,7 +102,7 @@ static enum trigger trigger_of(const struct incident *incident,
     return lost ? TRIGGER_LEADER_LOST : TRIGGER_COUNT;
 }
 
-static void take_campaign(struct incident *incident, const struct fact *fact)
+static void record_own_campaign(struct incident *incident, const struct fact *fact)
 {
     uint64_t term = fact->term + (fact->kind == FACT_PRECANDIDATE);
     struct logged_campaign *campaign = campaign_of(incident, fact->node, term, fact->prevote);
@@ -121,7 +123,7 @@ static void find_campaigns(struct incident *incident)
         switch ((int)fact->kind) {
         case FACT_CANDIDATE:
         case FACT_PRECANDIDATE:
-            take_campaign(incident, fact);
+            record_own_campaign(incident, fact);
             break;
         case FACT_GRANT:
         case FACT_REFUSAL:
@@ -134,7 +136,7 @@ static void find_campaigns(struct incident *incident)
         case FACT_VOTED:
         case FACT_REJECTED:
         case FACT_IGNORED:
-            if (!(campaign = campaign_heard(incident, fact)))
+            if (!(campaign = campaign_for_vote(incident, fact)))
                 break;
             if (fact->kind == FACT_VOTED)
                 add_vote(campaign, fact->node);
@@ -187,7 +189,7 @@ static bool is_overtaken(const struct incident *incident, const struct logged_ca
     return search_first(logs, &higher) != NULL;
 }
 
-static void end_campaign(const struct incident *incident, struct logged_campaign *campaign)
+static void set_campaign_outcome(const struct incident *incident, struct logged_campaign *campaign)
 {
     const uint64_t leader = leader_in(incident, campaign->term, campaign->at);
     const struct logged_campaign *vote =
@@ -215,13 +217,14 @@ static void end_campaign(const struct incident *incident, struct logged_campaign
 
 /* ---- processes ---- */
 
-/* When a process that started again had ended: its peers lost their connections, or its own last
- * line before. */
+/* Estimates when a restarted process had ended: when a peer lost its connection to it, or else at
+ * its last line, `before`. */
 static uint64_t ended_ns(const struct fact *before, const struct fact *start)
 {
     for (const struct fact *fact = before; fact < start; fact++)
         if (fact->kind == FACT_DISCONNECTED && fact->peer == start->node &&
-            fact->node != start->node && is_gone(fact) && fact->low_ns > before->low_ns)
+            fact->node != start->node && suggests_peer_exited(fact) &&
+            fact->low_ns > before->low_ns)
             return fact->low_ns;
     return before->high_ns;
 }
@@ -237,7 +240,7 @@ static void find_downs(struct incident *incident)
                (before == start || before->node != start->node || is_before_start(logs, before)))
             before--;
         if (before == start || before->node != start->node || !start->count)
-            continue; /* without entries before it, it is the first start */
+            continue; /* a start without log entries is the first one */
         incident->downs = make_room(incident->downs, &incident->down_room, incident->down_count + 1,
                                     sizeof *incident->downs);
         incident->downs[incident->down_count++] = (struct down){
@@ -247,7 +250,8 @@ static void find_downs(struct incident *incident)
 
 /* ---- outages ---- */
 
-static bool begins_term(const struct incident *incident, const struct logged_leadership *before)
+static bool has_later_term_campaign(const struct incident *incident,
+                                    const struct logged_leadership *before)
 {
     for (size_t i = 0; i < incident->campaign_count; i++)
         if (!incident->campaigns[i].prevote && incident->campaigns[i].term > before->term &&
@@ -256,7 +260,7 @@ static bool begins_term(const struct incident *incident, const struct logged_lea
     return false;
 }
 
-/* The first election began when the last member that took part in it had started. */
+/* Dates the initial outage from the last start of a member before the first election. */
 static void find_cold_start(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -272,8 +276,8 @@ static void find_cold_start(struct incident *incident, struct logged_outage *out
     }
 }
 
-/* Bootstrapping writes one entry in term 1, so only more entries or a first campaign beyond term 2
- * show an earlier run. */
+/* Returns true if the member had run before this start. Bootstrapping writes one entry in term 1,
+ * so only more entries or a first campaign beyond term 2 show an earlier run. */
 static bool ran_before(const struct incident *incident, const struct logged_outage *outage,
                        const struct fact *start)
 {
@@ -285,8 +289,8 @@ static bool ran_before(const struct incident *incident, const struct logged_outa
     return campaign->term + campaign->prevote > 2;
 }
 
-/* Members that had run before and began anew ended a leadership, whoever led. Rotated files may
- * hold nothing older. */
+/* Detects that the logs begin with a restart of a majority, which ended some unknown leader's term.
+ * After log rotation, the files may hold nothing older. */
 static void find_earlier_restart(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -309,12 +313,13 @@ static void find_earlier_restart(struct incident *incident, struct logged_outage
     outage->evidence_count = count;
     outage->before = &incident->earlier;
     outage->possible = UINT32_C(1) << LOST_RESTART;
-    outage->sure = count == incident->voters || count == QUOTED_MAX;
-    if (!outage->sure) /* the leader may have run on, without a quorum or until its turn came */
+    outage->is_proven = count == incident->voters || count == QUOTED_MAX;
+    /* The leader may have kept running, without a quorum or until it was restarted too. */
+    if (!outage->is_proven)
         outage->possible |= UINT32_C(1) << LOST_QUORUM | UINT32_C(1) << LOST_STOP;
 }
 
-/* When the next leader last stopped following the one before; NULL: its log does not say. */
+/* Returns the line where the next leader last lost the previous one, or NULL if it logged none. */
 static const struct fact *winner_lost_leader(const struct incident *incident,
                                              const struct logged_outage *outage)
 {
@@ -327,9 +332,10 @@ static const struct fact *winner_lost_leader(const struct incident *incident,
     return NULL;
 }
 
-/* A voter rejected it because it had a leader, and kept that leader for long afterwards. */
-static bool was_in_vain(const struct incident *incident, const struct logged_campaign *campaign,
-                        size_t to)
+/* Returns true if a voter ignored the campaign because it had a leader, and kept that leader for
+ * long afterwards. */
+static bool was_ignored_for_live_leader(const struct incident *incident,
+                                        const struct logged_campaign *campaign, size_t to)
 {
     const struct fact *fact = &incident->logs->facts[campaign->at];
     const struct search losses = {.kinds = KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(STOPPED),
@@ -341,8 +347,8 @@ static bool was_in_vain(const struct incident *incident, const struct logged_cam
     return lost && fact->high_ns + 3 * incident->election_ns < lost->low_ns;
 }
 
-/* The position of the first campaign whose fact is at `at` or later. */
-static size_t campaign_from(const struct incident *incident, size_t at)
+/* Returns the index of the first campaign whose fact is at position `at` or later. */
+static size_t first_campaign_from(const struct incident *incident, size_t at)
 {
     size_t low = 0;
     for (size_t high = incident->campaign_count; low < high;) {
@@ -355,25 +361,25 @@ static size_t campaign_from(const struct incident *incident, size_t at)
     return low;
 }
 
-/* The first campaign of the outage, or SIZE_MAX. A member that was cut off may have campaigned
- * long before, while the leader still had its quorum. */
+/* Returns the index of the outage's first campaign, or SIZE_MAX. It skips campaigns that a cut-off
+ * member began long before, while the leader still had its quorum. */
 static size_t first_campaign(const struct incident *incident, const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct logged_leadership *before = outage->before;
     const struct fact *noticed = before ? winner_lost_leader(incident, outage) : NULL;
     size_t from = before ? before->at : 0, to = outage->after ? outage->after->at : logs->count;
-    struct map returned = {0}; /* by node: where it last began to follow that leader */
+    struct map returned = {0}; /* maps a node to where it last began to follow the old leader */
     size_t first = SIZE_MAX;
     for (size_t i = from; before && i < to; i++)
         if (logs->facts[i].kind == FACT_FOLLOWS && logs->facts[i].term == before->term)
             *map_put(&returned, logs->facts[i].node, 0, 0) = i;
-    size_t end = campaign_from(incident, to);
-    for (size_t i = campaign_from(incident, from); i < end && first == SIZE_MAX; i++) {
+    size_t end = first_campaign_from(incident, to);
+    for (size_t i = first_campaign_from(incident, from); i < end && first == SIZE_MAX; i++) {
         const struct logged_campaign *campaign = &incident->campaigns[i];
         const struct fact *fact = &logs->facts[campaign->at];
         if (before && (campaign->term <= before->term || campaign->node == before->leader ||
-                       was_in_vain(incident, campaign, to)))
+                       was_ignored_for_live_leader(incident, campaign, to)))
             continue;
         bool earlier = noticed && fact < noticed && campaign->node != noticed->node &&
                        (campaign->trigger == TRIGGER_TERM_FAILED ||
@@ -385,10 +391,10 @@ static size_t first_campaign(const struct incident *incident, const struct logge
     return first;
 }
 
-/* The last line that names a leader after the loss. Followers go on naming the lost leader until
- * their timeouts expire. */
-static const struct fact *find_later_naming(const struct incident *incident,
-                                            const struct logged_outage *outage)
+/* Returns the last line that names a leader after the loss, or NULL. Lines that name the lost
+ * leader count only once the followers' timeouts have expired. */
+static const struct fact *find_later_leader_mention(const struct incident *incident,
+                                                    const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct search namings = {.kinds = KIND(FOLLOWS) | KIND(IGNORED) | KIND(LEADER_LOST),
@@ -424,18 +430,20 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     bool unlogged = incident->logs->format->hides_votes && outage.first != SIZE_MAX;
     if (!after && before && !incident->end.leader_is_lost &&
         (incident->end.leading == LEADING_YES ||
-         (outage_cause(&outage) == LOST_COUNT && !unlogged && !begins_term(incident, before))))
+         (outage_cause(&outage) == LOST_COUNT && !unlogged &&
+          !has_later_term_campaign(incident, before))))
         return;
     bound_outage(incident, &outage);
     if (outage.before && !after)
-        outage.later_naming = find_later_naming(incident, &outage);
+        outage.later_naming = find_later_leader_mention(incident, &outage);
     incident->outages = make_room(incident->outages, &incident->outage_room,
                                   incident->outage_count + 1, sizeof *incident->outages);
     incident->outages[incident->outage_count++] = outage;
 }
 
-/* Members campaign an election timeout after they last heard the leader, less the ticks that were
- * counted before. Lines with whole seconds alone would allow them to do so at once. */
+/* Narrows the times of campaign lines that have only whole seconds, which would allow a campaign
+ * right at the loss. Members campaign an election timeout after they last heard the leader, less
+ * the ticks that they had already counted. */
 static void delay_campaigns(const struct incident *incident, struct logs *logs,
                             const struct logged_outage *outage)
 {
@@ -451,9 +459,9 @@ static void delay_campaigns(const struct incident *incident, struct logs *logs,
     }
 }
 
-/* Chooses one instant for each fact, so that pictures show them in their order. Those of one second
- * are a little apart, or a request and its answer would be one line. */
-static void set_points(struct logs *logs)
+/* Chooses one instant for each fact, so that diagrams show the facts in order. Facts of the same
+ * second are set slightly apart, or a request and its reply would be drawn as one line. */
+static void choose_fact_times(struct logs *logs)
 {
     const uint64_t apart_ns = NS_PER_MS;
     uint64_t next_ns = UINT64_MAX, before_ns = 0;
@@ -472,20 +480,20 @@ static void set_points(struct logs *logs)
     }
 }
 
-/* ---- a stretch of time ---- */
+/* ---- limiting to --since and --until ---- */
 
-static uint64_t point_of(const struct incident *incident, size_t at)
+static uint64_t fact_time_ns(const struct incident *incident, size_t at)
 {
     return incident->logs->facts[at].point_ns;
 }
 
-/* Leaves the outages that reach into the stretch, and before them the election of the leader that
- * the first one lost. */
+/* Keeps only the outages that overlap the time range, preceded by the election of the leader that
+ * the first of them lost. */
 static void limit_outages(struct incident *incident)
 {
     size_t from = 0, to = incident->outage_count;
     while (from < to && incident->outages[from].after &&
-           point_of(incident, incident->outages[from].after->at) < incident->from_ns)
+           fact_time_ns(incident, incident->outages[from].after->at) < incident->from_ns)
         from++;
     while (to > from && incident->outages[to - 1].low_ns > incident->to_ns)
         to--;
@@ -500,7 +508,8 @@ static void limit_outages(struct incident *incident)
                 incident->outage_count * sizeof *incident->outages);
     for (size_t i = 1; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        uint64_t end_ns = outage->after ? point_of(incident, outage->after->at) : outage->high_ns;
+        uint64_t end_ns =
+            outage->after ? fact_time_ns(incident, outage->after->at) : outage->high_ns;
         incident->from_ns = outage->low_ns < incident->from_ns ? outage->low_ns : incident->from_ns;
         incident->to_ns = end_ns > incident->to_ns ? end_ns : incident->to_ns;
     }
@@ -509,9 +518,9 @@ static void limit_outages(struct incident *incident)
 static void limit_campaigns(struct incident *incident)
 {
     size_t from = 0, to = incident->campaign_count;
-    while (from < to && point_of(incident, incident->campaigns[from].at) < incident->from_ns)
+    while (from < to && fact_time_ns(incident, incident->campaigns[from].at) < incident->from_ns)
         from++;
-    while (to > from && point_of(incident, incident->campaigns[to - 1].at) > incident->to_ns)
+    while (to > from && fact_time_ns(incident, incident->campaigns[to - 1].at) > incident->to_ns)
         to--;
     incident->campaign_count = to - from;
     if (from > 0)
@@ -523,14 +532,14 @@ static void limit_campaigns(struct incident *incident)
     }
 }
 
-/* Those that led within the stretch. */
+/* Keeps only the leaderships that overlap the time range. */
 static void limit_leaderships(struct incident *incident)
 {
     size_t from = 0, to = incident->leadership_count;
     while (from + 1 < to &&
-           point_of(incident, incident->leaderships[from + 1].at) < incident->from_ns)
+           fact_time_ns(incident, incident->leaderships[from + 1].at) < incident->from_ns)
         from++;
-    while (to > from && point_of(incident, incident->leaderships[to - 1].at) > incident->to_ns)
+    while (to > from && fact_time_ns(incident, incident->leaderships[to - 1].at) > incident->to_ns)
         to--;
     incident->leadership_count = to - from;
     if (from > 0)
@@ -576,7 +585,7 @@ void incident_open(struct incident *incident, struct logs *logs)
     find_downs(incident);
     end_open(incident, UINT64_MAX);
     for (size_t i = 0; i < incident->campaign_count; i++)
-        end_campaign(incident, &incident->campaigns[i]);
+        set_campaign_outcome(incident, &incident->campaigns[i]);
     for (size_t i = 0; i <= incident->leadership_count; i++)
         if (i > 0 || incident->campaign_count > 0 || incident->leadership_count > 0)
             add_outage(incident, i ? &incident->leaderships[i - 1] : NULL,
@@ -584,7 +593,7 @@ void incident_open(struct incident *incident, struct logs *logs)
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before)
             delay_campaigns(incident, logs, &incident->outages[i]);
-    set_points(logs);
+    choose_fact_times(logs);
     incident->brokers = brokers_open(incident);
     incident->from_ns = logs->since.at_ns;
     incident->to_ns = logs->until.grain_ns ? logs->until.at_ns : UINT64_MAX;

@@ -1,13 +1,12 @@
-/* From the facts of all logs to the incident: leaders, campaigns, outages and the state at the end.
- */
+/* Builds the incident from the facts of all logs: leaders, campaigns, outages and the end state. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_INFER_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_INFER_H
 
 #include "sim/analysis/diagnose/infer/incident.h"
 
-/* Narrows the times of facts further: an election timeout passes before a member campaigns. Outages
- * and campaigns outside logs->since and until are left out; their lines still count as evidence.
- */
+/* Builds the incident. It also narrows the times of the facts in `logs`, because an election
+ * timeout passes before a member campaigns. Outages and campaigns outside logs->since and
+ * logs->until are left out, but their lines still count as evidence. */
 void incident_open(struct incident *incident, struct logs *logs);
 void incident_close(struct incident *incident);
 

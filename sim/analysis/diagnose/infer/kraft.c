@@ -1,8 +1,8 @@
-/* Rules for KRaft's controllers.
+/* Refines the time and cause of an outage of KRaft's controllers.
  *
  * Followers fetch from the leader, and campaign exactly one fetch timeout after its last answer.
  * The leader resigns after one and a half fetch timeouts without requests from a majority. So these
- * lines tell the time of a fault better than the random timeouts of other systems do. */
+ * lines date a fault more precisely than the random timeouts of other systems do. */
 #include "sim/logs/formats/kraft.h"
 #include "sim/analysis/diagnose/infer/parts.h"
 
@@ -10,7 +10,7 @@
 
 /* The followers that timed out on a leader and did not return to it. */
 struct timeouts {
-    const struct fact *last; /* NULL: there are none */
+    const struct fact *last; /* the last timeout, or NULL if there was none */
     uint32_t count;
     uint64_t fetch_ns;
 };
@@ -37,9 +37,9 @@ static struct timeouts find_timeouts(const struct logs *logs, const struct logge
     return timeouts;
 }
 
-/* The leader's first line that shows it no longer leads, or NULL. */
-static const struct fact *find_own_end(const struct logs *logs,
-                                       const struct logged_leadership *before)
+/* Returns the leader's first line that shows that it no longer leads, or NULL. */
+static const struct fact *find_leadership_end(const struct logs *logs,
+                                              const struct logged_leadership *before)
 {
     const struct search search = {.kinds = KIND(STOPPED) | KIND(START) | KIND(QUORUM_LOST) |
                                            KIND(FOLLOWER) | KIND(FOLLOWS),
@@ -57,30 +57,31 @@ static void set_cause(const struct logs *logs, struct logged_outage *outage, uin
                       const struct fact *one, const struct fact *other)
 {
     outage->possible = possible;
-    outage->sure = (possible & (possible - 1)) == 0;
+    outage->is_proven = (possible & (possible - 1)) == 0;
     outage->evidence[0] = (size_t)(one - logs->facts);
     outage->evidence[1] = (size_t)(other - logs->facts);
     outage->evidence_count = 2;
 }
 
-/* The leader had its quorum until it learned of a later epoch. */
-static void explain_deposal(const struct incident *incident, struct logged_outage *outage,
-                            const struct fact *told)
+/* Attributes the outage to a member that rejoined with a higher epoch, if its campaign is logged.
+ * The leader had its quorum until it learned of that epoch. */
+static void explain_higher_epoch(const struct incident *incident, struct logged_outage *outage,
+                                 const struct fact *higher_term)
 {
     const struct logs *logs = incident->logs;
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
-                                     .above_term = told->term - 1,
+                                     .above_term = higher_term->term - 1,
                                      .from = outage->before->at,
-                                     .to = (size_t)(told - logs->facts)};
+                                     .to = (size_t)(higher_term - logs->facts)};
     const struct fact *rival = search_first(logs, &campaigns);
     if (!rival)
         return;
-    outage->low_ns = told->low_ns;
-    outage->high_ns = told->high_ns;
+    outage->low_ns = higher_term->low_ns;
+    outage->high_ns = higher_term->high_ns;
     outage->rival = rival->node;
-    set_cause(logs, outage, BIT(REJOIN), rival, told);
+    set_cause(logs, outage, BIT(REJOIN), rival, higher_term);
     for (size_t i = 0; i < logs->member_count; i++)
-        outage->sure &= !logs->members[i].is_voter || logs->members[i].has_log;
+        outage->is_proven &= !logs->members[i].is_voter || logs->members[i].has_log;
 }
 
 static bool found_leader_at_once(const struct logs *logs, const struct fact *resigned)
@@ -91,8 +92,8 @@ static bool found_leader_at_once(const struct logs *logs, const struct fact *res
     return next && next->low_ns < resigned->high_ns + FETCH_WAIT_NS;
 }
 
-/* A leader that runs resigns on time. One that was blocked resigns when it wakes up, and then finds
- * its successor at once. */
+/* Distinguishes an isolated leader from a blocked one. A running leader resigns on time. A blocked
+ * one resigns when it wakes up, and then finds its successor at once. */
 static void explain_resignation(const struct logs *logs, struct logged_outage *outage,
                                 const struct fact *resigned, const struct timeouts *timeouts)
 {
@@ -103,8 +104,9 @@ static void explain_resignation(const struct logs *logs, struct logged_outage *o
     set_cause(logs, outage, possible, resigned, timeouts->last);
 }
 
-/* No follower's log shows a timeout, so they may not have run. A cut network swallows attempts to
- * connect, whereas a machine without the process rejects them at once. */
+/* Explains a resignation when no follower logged a timeout, so the followers may have been down. A
+ * network partition makes connection attempts hang, whereas a host without the process rejects them
+ * at once. */
 static void explain_lone_resignation(const struct incident *incident, struct logged_outage *outage,
                                      const struct fact *resigned, uint64_t fetch_ns)
 {
@@ -125,16 +127,17 @@ static void explain_lone_resignation(const struct incident *incident, struct log
             first = first ? first : fact;
             map_put(&rejected, fact->peer, 0, 1);
         }
-    if (first && rejected.count + incident->voters / 2 >= incident->voters && !outage->sure) {
+    if (first && rejected.count + incident->voters / 2 >= incident->voters && !outage->is_proven) {
         set_cause(logs, outage, BIT(QUORUM), resigned, first);
-        outage->sure = false;
+        outage->is_proven = false;
     }
     map_close(&rejected);
 }
 
-/* The line with which a node left the lost leader for a later epoch without a timeout, or NULL. */
-static const struct fact *find_desertion(const struct logs *logs,
-                                         const struct logged_outage *outage, uint64_t node)
+/* Returns the line where the node left the old leader for a later epoch without a timeout, or
+ * NULL. */
+static const struct fact *find_epoch_change(const struct logs *logs,
+                                            const struct logged_outage *outage, uint64_t node)
 {
     const struct search states = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST) | KIND(FOLLOWER) |
                                            KIND(START) | KIND(STOPPED),
@@ -151,9 +154,11 @@ static const struct fact *find_desertion(const struct logs *logs,
     return NULL;
 }
 
-/* The first line about a failed connection of the node around the loss, or NULL. */
-static const struct fact *find_break(const struct logs *logs, const struct logged_outage *outage,
-                                     uint64_t node, uint64_t peer, uint64_t until_ns)
+/* Returns the first line about a failed connection from `node` to `peer` around the loss, or
+ * NULL. */
+static const struct fact *find_failed_connection(const struct logs *logs,
+                                                 const struct logged_outage *outage, uint64_t node,
+                                                 uint64_t peer, uint64_t until_ns)
 {
     const struct search links = {
         .kinds = KIND(DISCONNECTED),
@@ -164,9 +169,10 @@ static const struct fact *find_break(const struct logs *logs, const struct logge
     return search_first(logs, &links);
 }
 
-/* A closed connection is no sign of a crash if another follower's stayed open, or if its node lost
- * all other voters at once although they went on to elect a leader. */
-static void doubt_crash(const struct incident *incident, struct logged_outage *outage)
+/* Allows causes other than a crash if the closed connection is weak evidence: another follower's
+ * connection stayed open, or the same node lost all other voters at once although they went on to
+ * elect a leader. */
+static void widen_crash_cause(const struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const uint64_t leader = outage->before->leader;
@@ -177,25 +183,26 @@ static void doubt_crash(const struct incident *incident, struct logged_outage *o
         uint64_t id = logs->members[i].id;
         if (id == leader || id == witness)
             continue;
-        const struct fact *left = find_desertion(logs, outage, id);
-        stayed_open |= left && !find_break(logs, outage, id, leader, left->high_ns + NS_PER_S);
-        unreachable +=
-            find_break(logs, outage, witness, id, outage->high_ns + FETCH_WAIT_NS) != NULL;
+        const struct fact *left = find_epoch_change(logs, outage, id);
+        stayed_open |=
+            left && !find_failed_connection(logs, outage, id, leader, left->high_ns + NS_PER_S);
+        unreachable += find_failed_connection(logs, outage, witness, id,
+                                              outage->high_ns + FETCH_WAIT_NS) != NULL;
     }
     if (stayed_open || (unreachable && unreachable + 2 >= incident->voters))
         outage->possible |= BIT(STOP) | BIT(ISOLATE) | BIT(REJOIN);
 }
 
-/* One follower's timeout does not date the loss if a majority went on following: each of them had
- * an answer from the leader less than a fetch timeout before it left. */
-static void time_by_majority(const struct incident *incident, struct logged_outage *outage,
-                             uint64_t fetch_ns)
+/* Moves the time of the loss later if a majority kept following after one follower timed out. Each
+ * of them had an answer from the leader less than a fetch timeout before it left. */
+static void date_loss_by_majority(const struct incident *incident, struct logged_outage *outage,
+                                  uint64_t fetch_ns)
 {
     const struct logs *logs = incident->logs;
     const struct fact *first = NULL;
     uint32_t loyal = 1; /* the leader */
     for (size_t i = 0; i < logs->member_count; i++) {
-        const struct fact *left = find_desertion(logs, outage, logs->members[i].id);
+        const struct fact *left = find_epoch_change(logs, outage, logs->members[i].id);
         if (!left || left->low_ns < outage->high_ns + fetch_ns)
             continue;
         loyal++;
@@ -207,8 +214,9 @@ static void time_by_majority(const struct incident *incident, struct logged_outa
     outage->high_ns = first->high_ns;
 }
 
-/* A node that is a broker too leads the quorum until its partitions have moved. */
-static void time_shutdown(const struct logs *logs, struct logged_outage *outage)
+/* Dates a shutdown by the resignation, not the signal: a node that is also a broker leads the
+ * quorum until its partitions have moved. */
+static void date_loss_by_resignation(const struct logs *logs, struct logged_outage *outage)
 {
     const struct search resigns = {.kinds = KIND(LEADER_LOST),
                                    .node = outage->before->leader,
@@ -220,13 +228,14 @@ static void time_shutdown(const struct logs *logs, struct logged_outage *outage)
         outage->high_ns = resigned->high_ns;
     } else if (!resigned && outage->after &&
                logs->facts[outage->after->at].low_ns >
-                   outage->high_ns + FETCH_WAIT_NS) { /* that line is missing */
+                   outage->high_ns + FETCH_WAIT_NS) { /* the resignation is not in the logs */
         outage->high_ns = max_u64(outage->high_ns, logs->facts[outage->after->at].low_ns);
     }
 }
 
-/* A leader is not lost before it has won, although the next campaign may have begun by then. */
-static void keep_after_win(const struct incident *incident, struct logged_outage *outage)
+/* Keeps the time of the loss from preceding the leader's own win, although the next campaign may
+ * have begun before that. */
+static void clamp_loss_after_win(const struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct fact *won = &logs->facts[outage->before->at];
@@ -242,18 +251,19 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     if (!logs->format->followers_fetch || !outage->before || !outage->before->leader)
         return;
     if (outage_cause(outage) == LOST_STOP)
-        time_shutdown(logs, outage);
-    if (outage->sure && outage_cause(outage) != LOST_ISOLATE && outage_cause(outage) != LOST_QUORUM)
+        date_loss_by_resignation(logs, outage);
+    if (outage->is_proven && outage_cause(outage) != LOST_ISOLATE &&
+        outage_cause(outage) != LOST_QUORUM)
         return;
     const struct timeouts timeouts = find_timeouts(logs, outage);
-    const struct fact *own = find_own_end(logs, outage->before);
+    const struct fact *own = find_leadership_end(logs, outage->before);
     const struct fact *elected = outage->after ? &logs->facts[outage->after->at] : NULL;
     bool resigned = own && own->kind == FACT_QUORUM_LOST;
     bool had_quorum = incident->voters > timeouts.count + incident->voters / 2;
     if (elected && !own && outage_cause(outage) == LOST_EXIT && outage->evidence_count)
-        doubt_crash(incident, outage);
+        widen_crash_cause(incident, outage);
     if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
-        explain_deposal(incident, outage, own);
+        explain_higher_epoch(incident, outage, own);
     } else if (timeouts.last && outage_cause(outage) != LOST_EXIT &&
                timeouts.last->low_ns > timeouts.fetch_ns) {
         outage->low_ns = timeouts.last->low_ns - timeouts.fetch_ns;
@@ -262,12 +272,12 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
             explain_resignation(logs, outage, own, &timeouts);
         if (own && own->kind == FACT_START && elected) {
             set_cause(logs, outage, BIT(EXIT), timeouts.last, own);
-            outage->sure = false; /* it may have hung before it was killed */
+            outage->is_proven = false; /* it may have hung before it was killed */
         }
     } else if (resigned && !timeouts.last) {
         explain_lone_resignation(incident, outage, own, timeouts.fetch_ns);
     }
     if (elected && !own && outage_cause(outage) != LOST_EXIT)
-        time_by_majority(incident, outage, timeouts.fetch_ns);
-    keep_after_win(incident, outage);
+        date_loss_by_majority(incident, outage, timeouts.fetch_ns);
+    clamp_loss_after_win(incident, outage);
 }

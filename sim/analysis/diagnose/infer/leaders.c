@@ -1,7 +1,7 @@
-/* Who led in which term.
+/* Determines who led in which term.
  *
- * Terms rise only while a majority keeps its data. Where they begin again, a new era begins:
- * eras are in the order of time, and the leaderships of one era in the order of their terms. */
+ * Terms keep rising only while a majority keeps its data. When the term numbers restart, a new era
+ * begins. Eras are ordered by time, and the leaderships of one era by term. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/infer/parts.h"
@@ -9,14 +9,14 @@
 /* ---- lost data ---- */
 
 /* What a member's own lines have shown so far. */
-struct memory {
+struct member_history {
     uint64_t term;
     bool has_entries;
-    const struct fact *start; /* its latest, unless that has proved to be a wipe */
-    size_t wipe;              /* 1 + the position of its latest wipe in this era; 0: none */
+    const struct fact *start; /* its latest start, unless that proved to be a wipe */
+    size_t wipe;              /* 1 + index of its latest wipe in this era, or 0 */
 };
 
-/* Of a FACT_LEADER or FACT_FOLLOWS. */
+/* Returns the leader that a FACT_LEADER or FACT_FOLLOWS names. */
 static uint64_t leader_named(const struct fact *fact)
 {
     return fact->kind == FACT_LEADER ? fact->node : fact->peer;
@@ -29,7 +29,8 @@ static bool starts_empty(const struct logs *logs, const struct fact *fact)
     return fact->kind == FACT_START && !fact->count && !lists_voters;
 }
 
-static void take_memory(struct incident *incident, struct memory *memory, const struct fact *fact)
+static void update_member_history(struct incident *incident, struct member_history *history,
+                                  const struct fact *fact)
 {
     const uint64_t roles = KIND(START) | KIND(FOLLOWER) | KIND(FOLLOWS) | KIND(PRECANDIDATE) |
                            KIND(CANDIDATE) | KIND(LEADER);
@@ -37,25 +38,27 @@ static void take_memory(struct incident *incident, struct memory *memory, const 
     if (!(roles >> fact->kind & 1))
         return;
     if (fact->kind == FACT_START)
-        memory->start = fact;
-    /* A term is logged before it is durable, so a crash may take one back. */
-    bool falls = fact->term && fact->term + 1 < memory->term && !is_before_start(logs, fact);
-    if (memory->start && (falls || (memory->has_entries && starts_empty(logs, fact)))) {
+        history->start = fact;
+    /* A term is logged before it is durable, so a crash may lower it by one. */
+    bool falls = fact->term && fact->term + 1 < history->term && !is_before_start(logs, fact);
+    if (history->start && (falls || (history->has_entries && starts_empty(logs, fact)))) {
         incident->wipes = make_room(incident->wipes, &incident->wipe_room, incident->wipe_count + 1,
                                     sizeof *incident->wipes);
-        incident->wipes[incident->wipe_count++] = (struct wipe){memory->start, memory->term, false};
-        *memory = (struct memory){.wipe = incident->wipe_count};
+        incident->wipes[incident->wipe_count++] =
+            (struct wipe){history->start, history->term, false};
+        *history = (struct member_history){.wipe = incident->wipe_count};
         return;
     }
-    if (!memory->wipe || !logs->format->terms_before || is_election(fact))
-        memory->term = max_u64(memory->term, fact->term);
-    memory->has_entries |= fact->kind == FACT_LEADER || fact->kind == FACT_FOLLOWS ||
-                           (fact->kind == FACT_START && fact->count);
+    if (!history->wipe || !logs->format->terms_before || is_election(fact))
+        history->term = max_u64(history->term, fact->term);
+    history->has_entries |= fact->kind == FACT_LEADER || fact->kind == FACT_FOLLOWS ||
+                            (fact->kind == FACT_START && fact->count);
 }
 
-/* Does this leader contradict the latest one, so that it cannot be of the same history? */
-static bool begins_again(const struct fact *latest, const struct memory *memory,
-                         const struct fact *fact)
+/* Returns true if the leader in `fact` contradicts the latest one, so the term numbers must have
+ * restarted. */
+static bool shows_term_reset(const struct fact *latest, const struct member_history *history,
+                             const struct fact *fact)
 {
     if (!latest || fact->term > latest->term)
         return false;
@@ -64,7 +67,7 @@ static bool begins_again(const struct fact *latest, const struct memory *memory,
     /* Two wins at one instant are one line in two copies of a log. */
     bool wins_again = fact->kind == FACT_LEADER && latest->kind == FACT_LEADER &&
                       fact->low_ns > latest->high_ns + NS_PER_S;
-    if (!memory->wipe)
+    if (!history->wipe)
         return wins_again && is_another && !is_lower;
     return !fact->term_at_least && (wins_again || is_lower || is_another);
 }
@@ -79,19 +82,19 @@ static void add_era(struct incident *incident, size_t at)
 static void find_eras(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
-    struct memory *memories = allocate(logs->member_count + 1, sizeof *memories);
-    const struct fact *latest = NULL; /* tells of the latest leadership so far */
+    struct member_history *histories = allocate(logs->member_count + 1, sizeof *histories);
+    const struct fact *latest = NULL; /* the line that shows the latest leadership so far */
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
         const struct member *member = logs_member(logs, fact->node);
         if (!member)
             continue;
-        struct memory *memory = &memories[member - logs->members];
-        take_memory(incident, memory, fact);
+        struct member_history *history = &histories[member - logs->members];
+        update_member_history(incident, history, fact);
         if (fact->kind != FACT_LEADER && fact->kind != FACT_FOLLOWS)
             continue;
-        if (begins_again(latest, memory, fact)) {
-            struct wipe *wipe = memory->wipe ? &incident->wipes[memory->wipe - 1] : NULL;
+        if (shows_term_reset(latest, history, fact)) {
+            struct wipe *wipe = history->wipe ? &incident->wipes[history->wipe - 1] : NULL;
             const struct fact *first = !wipe                  ? fact
                                        : wipe->start > latest ? wipe->start
                                                               : latest + 1;
@@ -100,13 +103,13 @@ static void find_eras(struct incident *incident)
                 wipe->begins_era = true;
             latest = NULL;
             for (size_t j = 0; j < logs->member_count; j++)
-                memories[j].wipe = 0;
+                histories[j].wipe = 0;
         }
         if (!latest || fact->term > latest->term ||
             (fact->term == latest->term && fact->kind == FACT_LEADER))
             latest = fact;
     }
-    free(memories);
+    free(histories);
 }
 
 static size_t era_of(const struct incident *incident, size_t at)
@@ -156,8 +159,8 @@ static void sort_leaderships(struct incident *incident)
                 by_term);
 }
 
-/* The term of the leader that a line calls lost. The member may have entered another since, by a
- * campaign of its own or because it heard of a later term. A step-down has its term in the next
+/* Returns the term of the leader that this line reports as lost. The member may already be in a
+ * later term, by its own campaign or from a message. For a step-down, the term is in the next
  * line. */
 static uint64_t lost_term(const struct logs *logs, const struct fact *lost)
 {
@@ -176,7 +179,8 @@ static uint64_t lost_term(const struct logs *logs, const struct fact *lost)
     return lost->term;
 }
 
-/* Logs that begin in the middle: the first leader that a line calls lost had led before. */
+/* Adds the leader from before the logs begin, which is the first leader that a line reports as
+ * lost. */
 static void add_earlier_leadership(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -212,8 +216,8 @@ static bool is_replication(const struct fact *fact)
            ((fact->kind == FACT_CONNECTED || fact->kind == FACT_DISCONNECTED) && fact->by_leader);
 }
 
-/* Only a leader replicates. A member that does so before any known election, and then takes another
- * role, has lost a leadership. */
+/* Adds a leadership for a member that replicates before any known election and then takes another
+ * role, because only a leader replicates. */
 static void add_replicating_leadership(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -243,7 +247,8 @@ static void add_replicating_leadership(struct incident *incident)
     add_leadership(incident, term, role->node, at);
 }
 
-/* Only a leader steps down, so it led even if the lines of its election are missing. */
+/* Adds a leadership for each step-down, which shows that the member led even if its election is not
+ * in the logs. */
 static void add_resigned_leaderships(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -255,8 +260,9 @@ static void add_resigned_leaderships(struct incident *incident)
                            (size_t)(fact - logs->facts));
 }
 
-/* A member that campaigned and then follows the same leader again shows no new term: its campaign
- * may have been a pre-vote, and its line has no term. */
+/* Merges consecutive leaderships of one member if the later term is only a guess. A follower that
+ * campaigns and then follows the same leader again proves no new term: its campaign may have been a
+ * pre-vote, and its line has no term. */
 static void merge_guessed_terms(struct incident *incident)
 {
     size_t kept = 0;

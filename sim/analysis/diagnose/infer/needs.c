@@ -1,7 +1,7 @@
 #include "sim/analysis/diagnose/infer/needs.h"
 
-/* A failure lasts if it is still there after so many election timeouts: by then a leader without a
- * quorum has stepped down, and members that hear each other have elected one. */
+/* A failure counts as persistent after this many election timeouts. By then a leader without a
+ * quorum has stepped down, and members that hear each other have elected a new one. */
 enum { LASTING_TIMEOUTS = 3 };
 
 /* After these lines a member neither leads nor knows a leader. */
@@ -12,9 +12,9 @@ static uint64_t lasting_ns(const struct incident *incident)
     return LASTING_TIMEOUTS * incident->election_ns;
 }
 
-static const struct standing *last_leader(const struct incident *incident)
+static const struct member_state *last_leader(const struct incident *incident)
 {
-    return standing_of(&incident->end, incident->logs, incident->end.leader);
+    return member_state_of(&incident->end, incident->logs, incident->end.leader);
 }
 
 static uint64_t logged_until_ns(const struct incident *incident, uint64_t id)
@@ -25,12 +25,12 @@ static uint64_t logged_until_ns(const struct incident *incident, uint64_t id)
 /* ---- majorities ---- */
 
 static uint32_t count_if(const struct incident *incident,
-                         bool (*holds)(const struct incident *, const struct standing *))
+                         bool (*holds)(const struct incident *, const struct member_state *))
 {
     uint32_t count = 0;
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        count +=
-            incident->end.standings[i].is_voter && holds(incident, &incident->end.standings[i]);
+        count += incident->end.member_states[i].is_voter &&
+                 holds(incident, &incident->end.member_states[i]);
     return count;
 }
 
@@ -40,34 +40,35 @@ static bool leave_no_quorum(const struct incident *incident, uint32_t missing)
     return incident->most_voters <= missing + incident->most_voters / 2;
 }
 
-static bool is_down(const struct incident *incident, const struct standing *standing)
+static bool is_down(const struct incident *incident, const struct member_state *state)
 {
     (void)incident;
-    return standing->presence == PRESENCE_DOWN;
+    return state->presence == PRESENCE_DOWN;
 }
 
-static bool stays_missing(const struct incident *incident, const struct standing *standing)
+static bool stays_missing(const struct incident *incident, const struct member_state *state)
 {
-    return standing->missing_ns >= lasting_ns(incident);
+    return state->missing_ns >= lasting_ns(incident);
 }
 
-static bool has_own_lines(const struct incident *incident, const struct standing *standing)
+static bool has_own_lines(const struct incident *incident, const struct member_state *state)
 {
-    return logged_until_ns(incident, standing->id) != 0;
+    return logged_until_ns(incident, state->id) != 0;
 }
 
-/* It neither leads nor follows, and has not for a while. */
-static bool stays_without_leader(const struct incident *incident, const struct standing *standing)
+/* Returns true if the member has neither led nor followed for several election timeouts. */
+static bool stays_without_leader(const struct incident *incident, const struct member_state *state)
 {
-    uint64_t until_ns = logged_until_ns(incident, standing->id);
-    if (standing->stance == STANCE_DOWN)
-        return stays_missing(incident, standing);
-    return (standing->stance == STANCE_SEEKS || standing->stance == STANCE_WAITS) &&
+    uint64_t until_ns = logged_until_ns(incident, state->id);
+    if (state->activity == ACTIVITY_DOWN)
+        return stays_missing(incident, state);
+    return (state->activity == ACTIVITY_LEADERLESS || state->activity == ACTIVITY_NOT_VOTER) &&
            until_ns + REPEAT_NS >= incident->end.at_ns &&
-           standing->since->low_ns + lasting_ns(incident) <= until_ns;
+           state->since->low_ns + lasting_ns(incident) <= until_ns;
 }
 
-/* Three logs that name no fourth member are taken for the whole cluster. */
+/* Returns true if there are lines from as many voters as the cluster is thought to have. Three logs
+ * that name no fourth member are assumed to be the whole cluster. */
 static bool has_all_logs(const struct incident *incident)
 {
     return count_if(incident, has_own_lines) >= incident->voters;
@@ -90,11 +91,11 @@ static bool majority_stays_missing(const struct incident *incident)
     return leave_no_quorum(incident, count_if(incident, stays_missing));
 }
 
-static bool lacks_a_leader(const struct incident *incident, const struct standing *standing)
+static bool lacks_a_leader(const struct incident *incident, const struct member_state *state)
 {
     (void)incident;
-    return standing->stance == STANCE_DOWN || standing->stance == STANCE_SEEKS ||
-           standing->stance == STANCE_WAITS;
+    return state->activity == ACTIVITY_DOWN || state->activity == ACTIVITY_LEADERLESS ||
+           state->activity == ACTIVITY_NOT_VOTER;
 }
 
 static bool a_voter_lacks_a_leader(const struct incident *incident)
@@ -102,12 +103,13 @@ static bool a_voter_lacks_a_leader(const struct incident *incident)
     return count_if(incident, lacks_a_leader) > 0;
 }
 
-/* A member that was elected would have logged it, unless that was before its log begins. */
-static bool shows_no_election(const struct incident *incident, const struct standing *standing)
+/* Returns true if the member's log shows that it was not elected. It would have logged a win,
+ * unless that was before its log begins. */
+static bool shows_no_election(const struct incident *incident, const struct member_state *state)
 {
-    return has_own_lines(incident, standing) &&
-           (incident->end.leader || standing->stance != STANCE_QUIET ||
-            RESTING >> standing->since->kind & 1);
+    return has_own_lines(incident, state) &&
+           (incident->end.leader || state->activity != ACTIVITY_QUIET ||
+            RESTING >> state->since->kind & 1);
 }
 
 static bool no_other_can_lead(const struct incident *incident)
@@ -120,7 +122,7 @@ static bool no_other_can_lead(const struct incident *incident)
 
 /* ---- the last leader ---- */
 
-static bool is_cut(const struct end *end, uint64_t node, uint64_t peer)
+static bool is_link_broken(const struct end *end, uint64_t node, uint64_t peer)
 {
     for (size_t i = 0; i < end->link_count; i++)
         if (end->links[i].node == node && end->links[i].peer == peer)
@@ -133,73 +135,75 @@ static bool was_elected(const struct incident *incident)
     return last_leader(incident) != NULL;
 }
 
-static bool has_deserted(const struct incident *incident, const struct standing *standing)
+static bool has_left_leader(const struct incident *incident, const struct member_state *state)
 {
-    return standing != last_leader(incident) &&
-           (standing->stance == STANCE_DOWN || standing->doubt);
+    return state != last_leader(incident) && (state->activity == ACTIVITY_DOWN || state->doubt);
 }
 
-/* It ended or stepped down, or a majority no longer follows it. */
-static bool has_lost_office(const struct incident *incident)
+/* Returns true if the last leader ended or stepped down, or a majority no longer follows it. */
+static bool has_lost_leadership(const struct incident *incident)
 {
-    const struct standing *leader = last_leader(incident);
-    bool has_left = leader->since && leader->stance != STANCE_LEADS &&
-                    (leader->stance != STANCE_QUIET || RESTING >> leader->since->kind & 1);
-    uint32_t against = count_if(incident, has_deserted);
+    const struct member_state *leader = last_leader(incident);
+    bool has_left = leader->since && leader->activity != ACTIVITY_LEADING &&
+                    (leader->activity != ACTIVITY_QUIET || RESTING >> leader->since->kind & 1);
+    uint32_t against = count_if(incident, has_left_leader);
     return has_left || leave_no_quorum(incident, against) ||
            (has_all_logs(incident) && incident->voters <= against + incident->voters / 2);
 }
 
-static bool keeps_office(const struct incident *incident)
+static bool keeps_leadership(const struct incident *incident)
 {
-    return !has_lost_office(incident);
+    return !has_lost_leadership(incident);
 }
 
-static bool none_is_in_office(const struct incident *incident)
+static bool no_known_leader_remains(const struct incident *incident)
 {
-    return !was_elected(incident) || has_lost_office(incident);
+    return !was_elected(incident) || has_lost_leadership(incident);
 }
 
-/* Does the leader's log end before it could notice what a stall or a silent follower did to it? */
-static bool ends_in_trouble(const struct incident *incident, const struct standing *leader)
+/* Returns true if the leader's log ends too soon after a stall or an unanswered heartbeat to show
+ * whether it kept its leadership. */
+static bool log_ends_after_warning(const struct incident *incident,
+                                   const struct member_state *leader)
 {
-    return leader->strain &&
-           leader->strain->high_ns + incident->election_ns >= logged_until_ns(incident, leader->id);
+    return leader->last_warning && leader->last_warning->high_ns + incident->election_ns >=
+                                       logged_until_ns(incident, leader->id);
 }
 
-/* Its own lines show that it leads or follows, and it has run since. Where a follower logs nothing
- * when its leader changes, its word counts only for a short time. */
-static bool vouches(const struct incident *incident, const struct standing *standing)
+/* Returns true if the member's own lines show that it still leads or follows. If followers log
+ * nothing when their leader changes, such a line counts only for a short time. */
+static bool confirms_leader(const struct incident *incident, const struct member_state *state)
 {
-    const struct standing *leader = last_leader(incident);
-    if (standing == leader)
-        return standing->stance == STANCE_LEADS && !ends_in_trouble(incident, standing);
-    bool follows = standing->stance == STANCE_FOLLOWS;
-    bool keeps_quiet = standing->stance == STANCE_QUIET && !standing->doubt &&
-                       !(RESTING >> standing->since->kind & 1);
-    if (leader->stance != STANCE_UNKNOWN || !(follows || keeps_quiet))
+    const struct member_state *leader = last_leader(incident);
+    if (state == leader)
+        return state->activity == ACTIVITY_LEADING && !log_ends_after_warning(incident, state);
+    bool follows = state->activity == ACTIVITY_FOLLOWING;
+    bool keeps_quiet =
+        state->activity == ACTIVITY_QUIET && !state->doubt && !(RESTING >> state->since->kind & 1);
+    if (leader->activity != ACTIVITY_UNKNOWN || !(follows || keeps_quiet))
         return follows || keeps_quiet;
-    const struct fact *word = standing->naming ? standing->naming : standing->since;
+    const struct fact *word = state->naming ? state->naming : state->since;
     if (word->kind == FACT_IGNORED ? word->old && word->old != leader->id : !follows)
         return false;
-    return (follows && (!incident->logs->format->hides_following || standing->since->by_leader)) ||
+    return (follows && (!incident->logs->format->hides_following || state->since->by_leader)) ||
            word->high_ns + lasting_ns(incident) >= incident->end.at_ns;
 }
 
-static bool a_member_vouches(const struct incident *incident)
+static bool a_member_confirms_leader(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->logs->member_count; i++)
-        if (vouches(incident, &incident->end.standings[i]))
+        if (confirms_leader(incident, &incident->end.member_states[i]))
             return true;
     return false;
 }
 
-static bool is_out_of_reach(const struct incident *incident, const struct standing *standing)
+static bool is_out_of_reach(const struct incident *incident, const struct member_state *state)
 {
-    const struct standing *leader = last_leader(incident);
-    return standing != leader &&
-           (has_deserted(incident, standing) || is_cut(&incident->end, leader->id, standing->id) ||
-            (leader->stance == STANCE_UNKNOWN && standing->presence == PRESENCE_UNREACHABLE));
+    const struct member_state *leader = last_leader(incident);
+    return state != leader &&
+           (has_left_leader(incident, state) ||
+            is_link_broken(&incident->end, leader->id, state->id) ||
+            (leader->activity == ACTIVITY_UNKNOWN && state->presence == PRESENCE_UNREACHABLE));
 }
 
 static bool reaches_a_quorum(const struct incident *incident)
@@ -208,7 +212,7 @@ static bool reaches_a_quorum(const struct incident *incident)
 }
 
 /* Does a line show that the leader still led after that member had lost it? */
-static bool led_after(const struct incident *incident, const struct standing *lost)
+static bool led_after(const struct incident *incident, const struct member_state *lost)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
@@ -226,34 +230,38 @@ static bool led_after(const struct incident *incident, const struct standing *lo
         .to = campaigns.to};
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
-        const struct standing *by = standing_of(end, logs, fact->node);
+        const struct member_state *by = member_state_of(end, logs, fact->node);
         if (fact->kind == FACT_UNANSWERED
                 ? fact->node == end->leader
                 : by && !by->doubt && fact->peer == lost->id &&
                       fact->high_ns + 2 * incident->election_ns > latest->low_ns)
             return true;
     }
-    /* A follower that runs on without a campaign hears from a leader. */
+    /* A follower that keeps running without campaigning must be hearing from a leader. */
     for (size_t i = 0; i < logs->member_count; i++)
-        if (end->standings[i].stance == STANCE_FOLLOWS && end->standings[i].is_voter &&
-            logged_until_ns(incident, end->standings[i].id) > doubt->high_ns + lasting_ns(incident))
+        if (end->member_states[i].activity == ACTIVITY_FOLLOWING &&
+            end->member_states[i].is_voter &&
+            logged_until_ns(incident, end->member_states[i].id) >
+                doubt->high_ns + lasting_ns(incident))
             return true;
     return false;
 }
 
-static bool doubts_unrefuted(const struct incident *incident, const struct standing *standing)
+static bool has_unexplained_leader_loss(const struct incident *incident,
+                                        const struct member_state *state)
 {
-    const struct standing *leader = last_leader(incident);
-    if (standing == leader || standing->stance == STANCE_DOWN)
+    const struct member_state *leader = last_leader(incident);
+    if (state == leader || state->activity == ACTIVITY_DOWN)
         return false;
-    if (standing->doubt)
-        return !led_after(incident, standing);
-    return leader->stance == STANCE_UNKNOWN && is_cut(&incident->end, standing->id, leader->id);
+    if (state->doubt)
+        return !led_after(incident, state);
+    return leader->activity == ACTIVITY_UNKNOWN &&
+           is_link_broken(&incident->end, state->id, leader->id);
 }
 
-static bool outlasts_all_doubts(const struct incident *incident)
+static bool all_leader_losses_refuted(const struct incident *incident)
 {
-    return count_if(incident, doubts_unrefuted) == 0;
+    return count_if(incident, has_unexplained_leader_loss) == 0;
 }
 
 static bool is_still_member(const struct incident *incident)
@@ -282,7 +290,8 @@ struct fact final_reboot(const struct incident *incident, uint64_t node)
     return (struct fact){.source = last->source, .line = source->reboot_line};
 }
 
-/* A panic, a kill or a reboot ends a process whether or not a rule reads that line. */
+/* Returns false if the leader's log ends with a panic, a kill or a reboot. These end a process even
+ * if raftsim has no rule for the line. */
 static bool outlives_fatal_lines(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -316,9 +325,10 @@ static bool has_no_outage(const struct incident *incident)
     return incident->leadership_count > 0;
 }
 
-/* The first such fact from `from` on, within the time that the page covers; or NULL. */
-static const struct fact *first_covered(const struct incident *incident, uint64_t kinds,
-                                        size_t from)
+/* Returns the first fact of these kinds from position `from` on that lies in the reported time
+ * range, or NULL. */
+static const struct fact *first_fact_in_range(const struct incident *incident, uint64_t kinds,
+                                              size_t from)
 {
     const struct logs *logs = incident->logs;
     const struct search search = {.kinds = kinds, .from = from, .to = logs->count};
@@ -328,19 +338,21 @@ static const struct fact *first_covered(const struct incident *incident, uint64_
     return fact && fact->point_ns <= incident->to_ns ? fact : NULL;
 }
 
-/* The campaigns that elect a new cluster's first leader follow no loss. */
+/* Returns true if no line reports a lost leader or a campaign. The campaigns that elect a new
+ * cluster's first leader do not count. */
 static bool no_line_reports_a_loss(const struct incident *incident)
 {
     const uint64_t losses =
         KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(TRANSFER) | KIND(TIMEOUT_NOW);
     const uint64_t campaigns = KIND(TIMEOUT) | KIND(PRECANDIDATE) | KIND(CANDIDATE) | KIND(IGNORED);
     size_t from = incident->begins_cold ? incident->leaderships[0].at : 0;
-    return !first_covered(incident, losses, 0) && !first_covered(incident, campaigns, from);
+    return !first_fact_in_range(incident, losses, 0) &&
+           !first_fact_in_range(incident, campaigns, from);
 }
 
-/* The line that names a leader ends a time without one. Unless the cluster was new, another leader
- * may have been lost in it. */
-static bool begins_with_its_leader(const struct incident *incident)
+/* Returns true if the first leader was elected before the reported time range, or the cluster was
+ * new. Otherwise another leader may have been lost just before that election. */
+static bool no_loss_before_first_leader(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct fact *first = &logs->facts[incident->leaderships[0].at];
@@ -349,40 +361,44 @@ static bool begins_with_its_leader(const struct incident *incident)
     return first->point_ns < incident->from_ns || (start && !start->count);
 }
 
-/* Where lines have no term, the same member may have been elected again unnoticed. */
+/* Returns true if the logs would show a re-election of the same member, which lines without terms
+ * can hide. */
 static bool term_is_certain(const struct incident *incident)
 {
     return !incident->logs->format->hides_votes || has_own_lines(incident, last_leader(incident)) ||
-           first_covered(incident, KIND(IGNORED), 0);
+           first_fact_in_range(incident, KIND(IGNORED), 0);
 }
 
-/* A process that starts again has missed what happened meanwhile. */
-static bool has_no_gap(const struct incident *incident)
+/* Returns true if no wipe or restart can hide a lost leader. A process logs nothing about the time
+ * when it was down. */
+static bool no_restart_hides_a_loss(const struct incident *incident)
 {
-    return !incident->wipe_count &&
-           (has_own_lines(incident, last_leader(incident)) ||
-            !first_covered(incident, KIND(START) | KIND(BOOT), incident->leaderships[0].at + 1));
+    return !incident->wipe_count && (has_own_lines(incident, last_leader(incident)) ||
+                                     !first_fact_in_range(incident, KIND(START) | KIND(BOOT),
+                                                          incident->leaderships[0].at + 1));
 }
 
 /* ---- the table ---- */
 
-bool may_say(const struct incident *incident, enum statement statement)
+bool logs_prove(const struct incident *incident, enum statement statement)
 {
     enum { NEEDS_MAX = 7 };
-    /* A need may rely on those before it in its row. */
-    static bool (*const needs[SAY_COUNT][NEEDS_MAX])(const struct incident *) = {
-        [SAY_LEADS] = {was_elected, keeps_office, a_member_vouches, reaches_a_quorum,
-                       outlasts_all_doubts, is_still_member, outlives_fatal_lines},
-        [SAY_LEADER_LOST] = {was_elected, has_lost_office},
-        [SAY_NO_LEADER] = {none_is_in_office, a_voter_lacks_a_leader, voters_are_known,
-                           no_other_can_lead},
-        [SAY_MAJORITY_LOST] = {voters_are_known, majority_stays_missing},
-        [SAY_QUORUM_DOWN] = {voters_are_known, majority_is_down},
-        [SAY_NONE_LOST] = {leads_at_the_end, has_no_outage, no_line_reports_a_loss,
-                           begins_with_its_leader, has_no_gap},
-        [SAY_CAMPAIGNS_VAIN] = {leads_at_the_end, has_no_outage, term_is_certain},
+    /* Each row lists the conditions of one statement. A condition may assume that those before it
+     * hold. */
+    static bool (*const needs[STATEMENT_COUNT][NEEDS_MAX])(const struct incident *) = {
+        [STATEMENT_LEADS] = {was_elected, keeps_leadership, a_member_confirms_leader,
+                             reaches_a_quorum, all_leader_losses_refuted, is_still_member,
+                             outlives_fatal_lines},
+        [STATEMENT_LEADER_LOST] = {was_elected, has_lost_leadership},
+        [STATEMENT_NO_LEADER] = {no_known_leader_remains, a_voter_lacks_a_leader, voters_are_known,
+                                 no_other_can_lead},
+        [STATEMENT_MAJORITY_LOST] = {voters_are_known, majority_stays_missing},
+        [STATEMENT_QUORUM_DOWN] = {voters_are_known, majority_is_down},
+        [STATEMENT_NONE_LOST] = {leads_at_the_end, has_no_outage, no_line_reports_a_loss,
+                                 no_loss_before_first_leader, no_restart_hides_a_loss},
+        [STATEMENT_CAMPAIGNS_HARMLESS] = {leads_at_the_end, has_no_outage, term_is_certain},
     };
-    must(statement < SAY_COUNT);
+    must(statement < STATEMENT_COUNT);
     for (size_t i = 0; i < NEEDS_MAX && needs[statement][i]; i++)
         if (!needs[statement][i](incident))
             return false;

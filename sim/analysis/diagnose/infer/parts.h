@@ -1,4 +1,4 @@
-/* The steps that infer.c takes, in this order; private to this folder. */
+/* Declares the steps that infer.c runs, in this order. This header is private to the folder. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_INFER_PARTS_H
 #define SIM_ANALYSIS_DIAGNOSE_INFER_PARTS_H
 
@@ -6,18 +6,19 @@
 
 /* Removes the claims to follow a member whose own log shows that it did not win that term. */
 void drop_refuted_leaders(struct logs *logs);
-/* Sets the numbers of voters, and marks those that only a campaign names. */
+/* Sets the incident's voter counts, and marks as voters the members that a candidate asked. */
 void find_voters(struct incident *incident, struct logs *logs);
 /* Sets the leaderships, and the wipes and eras by which they are ordered. */
 void find_leaderships(struct incident *incident);
-/* Who led in that term, in the era of the fact at that position; 0: no line says. */
+/* Returns the leader of `term` in the era of the fact at position `at`, or 0 if it is unknown. */
 uint64_t leader_in(const struct incident *incident, uint64_t term, size_t at);
 
-/* Finds out why the leader was lost: sets `possible`, `sure` and the evidence. */
+/* Finds out why the leader was lost: sets `possible`, `is_proven` and the evidence. */
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage);
-/* Where followers fetch: narrows the time and the cause by KRaft's fixed timeouts. */
+/* Refines the outage's time and cause using KRaft's fixed timeouts. It does nothing for other
+ * systems. */
 void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage);
-/* Sets what the logs allow of its times, once the cause is known. */
+/* Sets the bounds on the outage's start and duration. Call it once the cause is known. */
 void bound_outage(const struct incident *incident, struct logged_outage *outage);
 
 #endif

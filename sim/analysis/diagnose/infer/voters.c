@@ -1,11 +1,11 @@
-/* How many voters there are, and whether the logs prove it. */
+/* Determines how many voters the cluster has, and whether the logs prove that number. */
 #include "sim/analysis/diagnose/infer/parts.h"
 
-/* Unless a line says otherwise, a cluster is taken to have this many voters, or more if more are
- * named. */
+/* If no line gives the number of voters, it is assumed to lie in this range, or to be higher if the
+ * logs name more members. */
 enum { LEAST_VOTERS = 3, MOST_VOTERS = 5 };
 
-static const struct fact *last_of(const struct logs *logs, uint64_t kinds)
+static const struct fact *last_fact_of_kinds(const struct logs *logs, uint64_t kinds)
 {
     for (size_t i = logs->count; i-- > 0;)
         if (kinds >> logs->facts[i].kind & 1)
@@ -21,8 +21,9 @@ static void add_voter(struct logs *logs, uint64_t id)
         member->is_voter = true;
 }
 
-/* A candidate asks every voter. True: the log goes on after its requests, so they are all there. */
-static bool add_asked(struct logs *logs, const struct fact *campaign)
+/* Marks a candidate and the members that it asked for votes as voters. Returns false and marks none
+ * unless the log continues after the requests, which shows that the list is complete. */
+static bool mark_asked_as_voters(struct logs *logs, const struct fact *campaign)
 {
     const struct search own = {
         .kinds = ~(KIND(GRANT) | KIND(QUORUM)), .node = campaign->node, .to = logs->count};
@@ -40,7 +41,8 @@ static bool add_asked(struct logs *logs, const struct fact *campaign)
     return true;
 }
 
-/* etcd logs a list for each voter that it reads at its start, and a log may be cut between them. */
+/* Returns true if this voter list may be incomplete. While it starts, etcd logs a longer list for
+ * each voter that it reads, and the log may be cut between two of these lines. */
 static bool may_be_partial(const struct logs *logs, const struct fact *list, uint32_t voters)
 {
     const struct search earlier = {.kinds = KIND(VOTERS), .node = list->node, .to = logs->count};
@@ -63,14 +65,15 @@ static uint32_t count_listed(const struct logs *logs)
 
 void find_voters(struct incident *incident, struct logs *logs)
 {
-    enum { ROUNDS = 2 }; /* the log may be cut within the last */
+    enum { ROUNDS = 2 }; /* try two campaigns, as the log may be cut within the last */
     const uint64_t campaigns = KIND(CANDIDATE) | KIND(PRECANDIDATE);
-    const struct fact *list = last_of(logs, KIND(VOTERS)), *quorum = last_of(logs, KIND(QUORUM));
+    const struct fact *list = last_fact_of_kinds(logs, KIND(VOTERS)),
+                      *quorum = last_fact_of_kinds(logs, KIND(QUORUM));
     const bool is_listed = count_listed(logs) > 0;
     bool were_asked = false;
     for (size_t i = logs->count, rounds = 0; i-- > 0 && rounds < ROUNDS && !were_asked;)
         if (campaigns >> logs->facts[i].kind & 1) {
-            were_asked = add_asked(logs, &logs->facts[i]);
+            were_asked = mark_asked_as_voters(logs, &logs->facts[i]);
             rounds++;
         }
     incident->voters = count_listed(logs);
