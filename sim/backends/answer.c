@@ -43,7 +43,7 @@ const char *call_name(uint32_t input)
     return input < countof(calls) ? calls[input] : NULL;
 }
 
-/* What a program need not support: inputs, then settings. */
+/* Returns the name of an optional feature, or NULL. Inputs are numbered first, then settings. */
 static const char *ability_name(uint32_t number)
 {
     enum { INPUTS = RAFTSIM_JOINT_CHANGE + 1 - RAFTSIM_CAMPAIGN };
@@ -93,7 +93,7 @@ static const char *role_name(uint32_t role)
 
 /* ---- JSON ---- */
 
-static bool wrong(const struct cursor *cursor, const char *why)
+static bool syntax_error(const struct cursor *cursor, const char *why)
 {
     return refuse(cursor->error, "its answer:1:%zu: not JSON: %s",
                   (size_t)(cursor->at - cursor->line) + 1, why);
@@ -106,14 +106,14 @@ static void skip_space(struct cursor *cursor)
         cursor->at++;
 }
 
-/* The next character that is no space; 0 at the end. */
+/* Skips white space and returns the next character without consuming it, or 0 at the end. */
 static char peek(struct cursor *cursor)
 {
     skip_space(cursor);
     return cursor->at < cursor->end ? *cursor->at : '\0';
 }
 
-static bool skip(struct cursor *cursor, char character)
+static bool skip_char(struct cursor *cursor, char character)
 {
     if (peek(cursor) != character)
         return false;
@@ -121,7 +121,7 @@ static bool skip(struct cursor *cursor, char character)
     return true;
 }
 
-static size_t digits(struct cursor *cursor)
+static size_t skip_digits(struct cursor *cursor)
 {
     const char *begin = cursor->at;
     while (cursor->at < cursor->end && *cursor->at >= '0' && *cursor->at <= '9')
@@ -137,18 +137,18 @@ static bool skip_string(struct cursor *cursor)
             return true;
         }
         if ((unsigned char)*cursor->at < ' ')
-            return wrong(cursor, "a control character in a string");
+            return syntax_error(cursor, "a control character in a string");
         if (*cursor->at != '\\')
             continue;
         cursor->at++;
         if (cursor->at == cursor->end || !strchr("\"\\/bfnrtu", *cursor->at))
-            return wrong(cursor, "an unknown escape in a string");
+            return syntax_error(cursor, "an unknown escape in a string");
         for (int i = 0; *cursor->at == 'u' && i < 4; i++)
             if (cursor->end - cursor->at < 5 ||
                 !strchr("0123456789abcdefABCDEF", cursor->at[i + 1]))
-                return wrong(cursor, "expected 4 hexadecimal digits");
+                return syntax_error(cursor, "expected 4 hexadecimal digits");
     }
-    return wrong(cursor, "a string does not end");
+    return syntax_error(cursor, "a string does not end");
 }
 
 static bool skip_number(struct cursor *cursor)
@@ -156,25 +156,25 @@ static bool skip_number(struct cursor *cursor)
     if (*cursor->at == '-')
         cursor->at++;
     bool zero = cursor->at < cursor->end && *cursor->at == '0';
-    size_t whole = digits(cursor);
+    size_t whole = skip_digits(cursor);
     if (whole == 0 || (zero && whole > 1))
-        return wrong(cursor, "expected a value");
+        return syntax_error(cursor, "expected a value");
     if (cursor->at < cursor->end && *cursor->at == '.') {
         cursor->at++;
-        if (digits(cursor) == 0)
-            return wrong(cursor, "expected a digit");
+        if (skip_digits(cursor) == 0)
+            return syntax_error(cursor, "expected a digit");
     }
     if (cursor->at < cursor->end && (*cursor->at == 'e' || *cursor->at == 'E')) {
         cursor->at++;
         if (cursor->at < cursor->end && (*cursor->at == '-' || *cursor->at == '+'))
             cursor->at++;
-        if (digits(cursor) == 0)
-            return wrong(cursor, "expected a digit");
+        if (skip_digits(cursor) == 0)
+            return syntax_error(cursor, "expected a digit");
     }
     return true;
 }
 
-static bool skip_word(struct cursor *cursor)
+static bool skip_literal(struct cursor *cursor)
 {
     static const char *const words[] = {"true", "false", "null"};
     for (size_t i = 0; i < countof(words); i++) {
@@ -184,41 +184,42 @@ static bool skip_word(struct cursor *cursor)
             return true;
         }
     }
-    return wrong(cursor, "expected a value");
+    return syntax_error(cursor, "expected a value");
 }
 
 static bool skip_value(struct cursor *cursor, int depth);
 
-/* Lists and objects. */
-static bool skip_all(struct cursor *cursor, int depth)
+/* Skips a list or an object, with everything in it. */
+static bool skip_container(struct cursor *cursor, int depth)
 {
     bool object = *cursor->at == '{';
     char end = object ? '}' : ']';
     cursor->at++;
-    if (skip(cursor, end))
+    if (skip_char(cursor, end))
         return true;
     do {
-        if (object && (peek(cursor) != '"' || !skip_string(cursor) || !skip(cursor, ':')))
-            return wrong(cursor, "expected a key and a colon");
+        if (object && (peek(cursor) != '"' || !skip_string(cursor) || !skip_char(cursor, ':')))
+            return syntax_error(cursor, "expected a key and a colon");
         if (!skip_value(cursor, depth + 1))
             return false;
-    } while (skip(cursor, ','));
-    return skip(cursor, end) || wrong(cursor, "expected a comma or the end of a list or object");
+    } while (skip_char(cursor, ','));
+    return skip_char(cursor, end) ||
+           syntax_error(cursor, "expected a comma or the end of a list or object");
 }
 
 static bool skip_value(struct cursor *cursor, int depth)
 {
     char next = peek(cursor);
     if (depth > DEPTH_MAX)
-        return wrong(cursor, "nested too deeply");
+        return syntax_error(cursor, "nested too deeply");
     if (next == '{' || next == '[')
-        return skip_all(cursor, depth);
+        return skip_container(cursor, depth);
     if (next == '"')
         return skip_string(cursor);
-    return next == '-' || (next >= '0' && next <= '9') ? skip_number(cursor) : skip_word(cursor);
+    return next == '-' || (next >= '0' && next <= '9') ? skip_number(cursor) : skip_literal(cursor);
 }
 
-static bool take_value(struct cursor *cursor, struct piece *piece)
+static bool read_value(struct cursor *cursor, struct piece *piece)
 {
     peek(cursor);
     piece->at = cursor->at;
@@ -228,18 +229,18 @@ static bool take_value(struct cursor *cursor, struct piece *piece)
     return true;
 }
 
-/* ---- values of a kind ---- */
+/* ---- typed values ---- */
 
-/* "answered with "wake": expected a whole number, got "soon"" */
-static bool unexpected(struct cursor *cursor, const char *key, const char *expected)
+/* Reports that the next value has the wrong type for `key`, and quotes it. Always returns false. */
+static bool type_error(struct cursor *cursor, const char *key, const char *expected)
 {
     struct piece got;
-    return take_value(cursor, &got) &&
+    return read_value(cursor, &got) &&
            refuse(cursor->error, "answered with \"%s\": expected %s, got %.*s%s", key, expected,
                   got.size > 60 ? 60 : (int)got.size, got.at, got.size > 60 ? "..." : "");
 }
 
-static bool is_whole(struct piece piece, uint64_t *whole)
+static bool parse_u64(struct piece piece, uint64_t *whole)
 {
     uint64_t value = 0;
     for (size_t i = 0; i < piece.size; i++) {
@@ -252,52 +253,52 @@ static bool is_whole(struct piece piece, uint64_t *whole)
     return true;
 }
 
-/* A whole number, or true or false for 1 or 0. */
-static bool take_whole(struct cursor *cursor, const char *key, uint64_t *whole)
+/* Reads a whole number. Also accepts true as 1 and false as 0. */
+static bool read_u64(struct cursor *cursor, const char *key, uint64_t *whole)
 {
     struct piece piece;
     peek(cursor);
     struct cursor before = *cursor;
-    if (!take_value(cursor, &piece))
+    if (!read_value(cursor, &piece))
         return false;
     if (*piece.at == 't' || *piece.at == 'f')
         *whole = *piece.at == 't';
-    else if (!is_whole(piece, whole))
-        return unexpected(&before, key, "a whole number");
+    else if (!parse_u64(piece, whole))
+        return type_error(&before, key, "a whole number");
     return true;
 }
 
-static bool take_small(struct cursor *cursor, const char *key, uint32_t *small)
+static bool read_u32(struct cursor *cursor, const char *key, uint32_t *small)
 {
     uint64_t whole = 0;
-    if (!take_whole(cursor, key, &whole))
+    if (!read_u64(cursor, key, &whole))
         return false;
     *small = (uint32_t)whole;
     return whole <= UINT32_MAX ||
            refuse(cursor->error, "answered with \"%s\": %" PRIu64 " is too large", key, whole);
 }
 
-static bool is_name(struct piece piece, const char *name)
+static bool piece_equals(struct piece piece, const char *name)
 {
     return strlen(name) == piece.size && memcmp(name, piece.at, piece.size) == 0;
 }
 
-/* Of a string, without its quotes. */
-static struct piece inside(struct piece string)
+/* Returns the string without its quotes. */
+static struct piece strip_quotes(struct piece string)
 {
     return (struct piece){string.at + 1, string.size - 2};
 }
 
-static bool take_name(struct cursor *cursor, const char *key, name_of *name, uint32_t *number)
+static bool read_name(struct cursor *cursor, const char *key, name_of *name, uint32_t *number)
 {
     struct piece piece;
     if (peek(cursor) != '"')
-        return unexpected(cursor, key, "a name");
-    if (!take_value(cursor, &piece))
+        return type_error(cursor, key, "a name");
+    if (!read_value(cursor, &piece))
         return false;
-    piece = inside(piece);
+    piece = strip_quotes(piece);
     for (uint32_t i = 0; name(i); i++)
-        if (is_name(piece, name(i))) {
+        if (piece_equals(piece, name(i))) {
             *number = i;
             return true;
         }
@@ -312,10 +313,10 @@ static bool take_name(struct cursor *cursor, const char *key, name_of *name, uin
 
 /* ---- objects whose keys are known ---- */
 
-/* Takes the value of the key of that number. */
-typedef bool take_key(struct cursor *cursor, uint32_t key, void *context);
+/* Reads the value of one key. `key` is its position in the list of known keys. */
+typedef bool key_reader(struct cursor *cursor, uint32_t key, void *context);
 
-static bool unknown(struct cursor *cursor, struct piece key, const char *const *keys)
+static bool unknown_key_error(struct cursor *cursor, struct piece key, const char *const *keys)
 {
     char word[40];
     snprintf(word, sizeof word, "%.*s", key.size < 39 ? (int)key.size : 39, key.at);
@@ -326,102 +327,105 @@ static bool unknown(struct cursor *cursor, struct piece key, const char *const *
                   suggest_hint(&nearest).text);
 }
 
-/* `keys` ends with NULL. An unknown key is refused, for a misspelt one would have no effect. */
-static bool take_object(struct cursor *cursor, const char *const *keys, take_key *take,
+/* Reads an object whose keys are in the NULL-terminated list `keys`. Rejects any other key, because
+ * a misspelt key would otherwise be ignored silently. */
+static bool read_object(struct cursor *cursor, const char *const *keys, key_reader *read_key,
                         void *context)
 {
     uint64_t seen = 0;
-    if (!skip(cursor, '{'))
-        return unexpected(cursor, "this", "an object");
-    if (skip(cursor, '}'))
+    if (!skip_char(cursor, '{'))
+        return type_error(cursor, "this", "an object");
+    if (skip_char(cursor, '}'))
         return true;
     do {
         struct piece key;
         uint32_t number = 0;
         if (peek(cursor) != '"')
-            return wrong(cursor, "expected a key");
-        if (!take_value(cursor, &key))
+            return syntax_error(cursor, "expected a key");
+        if (!read_value(cursor, &key))
             return false;
-        key = inside(key);
-        while (keys[number] && !is_name(key, keys[number]))
+        key = strip_quotes(key);
+        while (keys[number] && !piece_equals(key, keys[number]))
             number++;
         if (!keys[number])
-            return unknown(cursor, key, keys);
+            return unknown_key_error(cursor, key, keys);
         if (seen >> number & 1)
             return refuse(cursor->error, "answered with \"%s\" twice", keys[number]);
         seen |= UINT64_C(1) << number;
-        if (!skip(cursor, ':'))
-            return wrong(cursor, "expected a colon");
-        if (!take(cursor, number, context))
+        if (!skip_char(cursor, ':'))
+            return syntax_error(cursor, "expected a colon");
+        if (!read_key(cursor, number, context))
             return false;
-    } while (skip(cursor, ','));
-    return skip(cursor, '}') || wrong(cursor, "expected a comma or }");
+    } while (skip_char(cursor, ','));
+    return skip_char(cursor, '}') || syntax_error(cursor, "expected a comma or }");
 }
 
 /* Calls `item` for each value of a list. */
-static bool take_list(struct cursor *cursor, const char *key,
+static bool read_list(struct cursor *cursor, const char *key,
                       bool (*item)(struct cursor *cursor, void *context), void *context)
 {
-    if (!skip(cursor, '['))
-        return unexpected(cursor, key, "a list");
-    if (skip(cursor, ']'))
+    if (!skip_char(cursor, '['))
+        return type_error(cursor, key, "a list");
+    if (skip_char(cursor, ']'))
         return true;
     do
         if (!item(cursor, context))
             return false;
-    while (skip(cursor, ','));
-    return skip(cursor, ']') || wrong(cursor, "expected a comma or ]");
+    while (skip_char(cursor, ','));
+    return skip_char(cursor, ']') || syntax_error(cursor, "expected a comma or ]");
 }
 
-/* The whole line is one object. */
-static bool take_line(struct cursor *cursor, const char *const *keys, take_key *take, void *context)
+/* Reads a line that must consist of exactly one object. */
+static bool read_line(struct cursor *cursor, const char *const *keys, key_reader *read_key,
+                      void *context)
 {
-    return take_object(cursor, keys, take, context) &&
-           (peek(cursor) == '\0' || wrong(cursor, "expected the end of the line"));
+    return read_object(cursor, keys, read_key, context) &&
+           (peek(cursor) == '\0' || syntax_error(cursor, "expected the end of the line"));
 }
 
 /* ---- the greeting ---- */
 
-static bool take_optional(struct cursor *cursor, void *context)
+static bool read_ability(struct cursor *cursor, void *context)
 {
     struct program_greeting *greeting = context;
     uint32_t number = 0;
-    if (!take_name(cursor, "takes", ability_name, &number))
+    if (!read_name(cursor, "takes", ability_name, &number))
         return false;
     greeting->takes |= ability_bit(number);
     return true;
 }
 
-static bool take_need(struct cursor *cursor, void *context)
+static bool read_need(struct cursor *cursor, void *context)
 {
     struct program_greeting *greeting = context;
     uint32_t need = 0;
-    if (!take_name(cursor, "needs", need_name, &need))
+    if (!read_name(cursor, "needs", need_name, &need))
         return false;
     greeting->needs |= 1u << need;
     return true;
 }
 
-static bool take_greeting(struct cursor *cursor, uint32_t key, void *context)
+static bool read_greeting_field(struct cursor *cursor, uint32_t key, void *context)
 {
     struct program_greeting *greeting = context;
     struct piece name;
     if (key == 0)
-        return take_whole(cursor, "version", &greeting->version);
+        return read_u64(cursor, "version", &greeting->version);
     if (key == 2)
-        return take_list(cursor, "takes", take_optional, greeting);
+        return read_list(cursor, "takes", read_ability, greeting);
     if (key == 3)
-        return take_small(cursor, "one_node", &greeting->one_node);
+        return read_u32(cursor, "one_node", &greeting->one_node);
     if (key == 4)
-        return take_list(cursor, "needs", take_need, greeting);
+        return read_list(cursor, "needs", read_need, greeting);
     if (peek(cursor) != '"')
-        return unexpected(cursor, "name", "a name");
-    if (!take_value(cursor, &name))
+        return type_error(cursor, "name", "a name");
+    if (!read_value(cursor, &name))
         return false;
-    name = inside(name);
+    name = strip_quotes(name);
     snprintf(greeting->name, sizeof greeting->name, "%.*s", name.size < 63 ? (int)name.size : 63,
              name.at);
-    return scan_is_utf8(greeting->name) || wrong(cursor, "the name is not UTF-8, or too long");
+    return scan_is_utf8(greeting->name) ||
+           syntax_error(cursor, "the name is not UTF-8, or too long");
 }
 
 bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
@@ -430,7 +434,7 @@ bool greeting_read(struct program_greeting *greeting, const char *line, size_t s
     static const char *const keys[] = {"version", "name", "takes", "one_node", "needs", NULL};
     struct cursor cursor = {line, line, line + size, error};
     *greeting = (struct program_greeting){0};
-    return take_line(&cursor, keys, take_greeting, greeting);
+    return read_line(&cursor, keys, read_greeting_field, greeting);
 }
 
 /* ---- an answer ---- */
@@ -440,45 +444,46 @@ struct reading {
     struct raftsim_state *state;
 };
 
-static bool take_save(struct cursor *cursor, struct program_answer *answer)
+static bool read_save(struct cursor *cursor, struct program_answer *answer)
 {
     struct piece save;
     uint64_t vote = 0;
     peek(cursor);
     struct cursor before = *cursor, inner = *cursor;
-    if (!take_value(cursor, &save))
+    if (!read_value(cursor, &save))
         return false;
     struct piece numbers[2];
-    bool two = skip(&inner, '[') && take_value(&inner, &numbers[0]) && skip(&inner, ',') &&
-               take_value(&inner, &numbers[1]) && skip(&inner, ']');
+    bool two = skip_char(&inner, '[') && read_value(&inner, &numbers[0]) &&
+               skip_char(&inner, ',') && read_value(&inner, &numbers[1]) && skip_char(&inner, ']');
     answer->saves = true;
-    if (!two || !is_whole(numbers[0], &answer->term) || !is_whole(numbers[1], &vote) ||
+    if (!two || !parse_u64(numbers[0], &answer->term) || !parse_u64(numbers[1], &vote) ||
         vote > UINT32_MAX)
-        return unexpected(&before, "save", "[term, vote]");
+        return type_error(&before, "save", "[term, vote]");
     answer->vote = (uint32_t)vote;
     return true;
 }
 
-/* ["add_voter", 4] */
-static bool take_change(struct cursor *cursor, void *context)
+/* Reads one membership change, such as ["add_voter", 4]. */
+static bool read_change(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     uint32_t number = answer->change_count++;
     answer->changes =
         make_room(answer->changes, &answer->change_room, number + 1, sizeof *answer->changes);
     struct raftsim_change *change = &answer->changes[number];
-    return (skip(cursor, '[') || unexpected(cursor, "members", "[\"add_voter\", 4]")) &&
-           take_name(cursor, "members", change_name, &change->kind) &&
-           (skip(cursor, ',') || wrong(cursor, "expected a node")) &&
-           take_small(cursor, "members", &change->node) &&
-           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+    return (skip_char(cursor, '[') || type_error(cursor, "members", "[\"add_voter\", 4]")) &&
+           read_name(cursor, "members", change_name, &change->kind) &&
+           (skip_char(cursor, ',') || syntax_error(cursor, "expected a node")) &&
+           read_u32(cursor, "members", &change->node) &&
+           (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-/* Its data will stand in `changes`, from commands[number] on. */
-static bool take_members(struct cursor *cursor, struct program_answer *answer, uint32_t number)
+/* Reads the membership changes of entry `number` into `changes`, and stores the position of the
+ * first in commands[number]. */
+static bool read_members(struct cursor *cursor, struct program_answer *answer, uint32_t number)
 {
     uint32_t before = answer->change_count;
-    if (!take_list(cursor, "members", take_change, answer))
+    if (!read_list(cursor, "members", read_change, answer))
         return false;
     answer->entries[number].kind = RAFTSIM_MEMBERS;
     answer->entries[number].size =
@@ -487,8 +492,9 @@ static bool take_members(struct cursor *cursor, struct program_answer *answer, u
     return true;
 }
 
-/* [term, 17], [term, null], [term, anything else] or [term, "members", changes] */
-static bool take_entry(struct cursor *cursor, void *context)
+/* Reads one log entry: [term, command number], [term, null] for an empty entry, [term, "members",
+ * changes], or [term, any other value] for the program's own data. */
+static bool read_entry(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     struct piece term, value;
@@ -501,127 +507,129 @@ static bool take_entry(struct cursor *cursor, void *context)
     *entry = (struct raftsim_entry){.kind = RAFTSIM_OWN};
     peek(cursor);
     struct cursor before = *cursor;
-    if (!skip(cursor, '[') || !take_value(cursor, &term) || !is_whole(term, &entry->term) ||
-        !skip(cursor, ',') || !take_value(cursor, &value))
-        return unexpected(&before, "append", "[term, value]");
-    if (is_name(value, "\"members\"") && skip(cursor, ',')) {
-        if (!take_members(cursor, answer, number))
+    if (!skip_char(cursor, '[') || !read_value(cursor, &term) || !parse_u64(term, &entry->term) ||
+        !skip_char(cursor, ',') || !read_value(cursor, &value))
+        return type_error(&before, "append", "[term, value]");
+    if (piece_equals(value, "\"members\"") && skip_char(cursor, ',')) {
+        if (!read_members(cursor, answer, number))
             return false;
     } else if (*value.at == 'n') {
         entry->kind = RAFTSIM_EMPTY;
-    } else if (is_whole(value, &answer->commands[number])) {
+    } else if (parse_u64(value, &answer->commands[number])) {
         entry->kind = RAFTSIM_COMMAND;
     } else if (*value.at == '-' || (*value.at >= '0' && *value.at <= '9')) {
-        return unexpected(&before, "append", "whole numbers as commands");
+        return type_error(&before, "append", "whole numbers as commands");
     } else {
         entry->data = value.at;
         entry->size = (uint32_t)value.size;
     }
-    return skip(cursor, ']') || unexpected(&before, "append", "[term, value]");
+    return skip_char(cursor, ']') || type_error(&before, "append", "[term, value]");
 }
 
-/* [read, index] */
-static bool take_read(struct cursor *cursor, void *context)
+/* Reads the answer to one read request: [read, index]. */
+static bool read_read_index(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     uint32_t number = answer->read_count++;
     answer->reads = make_room(answer->reads, &answer->read_room, number + 1, sizeof *answer->reads);
-    return (skip(cursor, '[') || unexpected(cursor, "reads", "[read, index]")) &&
-           take_whole(cursor, "reads", &answer->reads[number].read) &&
-           (skip(cursor, ',') || wrong(cursor, "expected an index")) &&
-           take_whole(cursor, "reads", &answer->reads[number].index) &&
-           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+    return (skip_char(cursor, '[') || type_error(cursor, "reads", "[read, index]")) &&
+           read_u64(cursor, "reads", &answer->reads[number].read) &&
+           (skip_char(cursor, ',') || syntax_error(cursor, "expected an index")) &&
+           read_u64(cursor, "reads", &answer->reads[number].index) &&
+           (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-/* [node, next, match] */
-static bool take_progress(struct cursor *cursor, void *context)
+/* Reads one follower's progress: [node, next, match]. */
+static bool read_progress(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     uint32_t number = answer->progress_count++;
     answer->progress =
         make_room(answer->progress, &answer->progress_room, number + 1, sizeof *answer->progress);
     struct raftsim_progress *progress = &answer->progress[number];
-    return (skip(cursor, '[') || unexpected(cursor, "progress", "[node, next, match]")) &&
-           take_small(cursor, "progress", &progress->node) &&
-           (skip(cursor, ',') || wrong(cursor, "expected a next index")) &&
-           take_whole(cursor, "progress", &progress->next) &&
-           (skip(cursor, ',') || wrong(cursor, "expected a match index")) &&
-           take_whole(cursor, "progress", &progress->match) &&
-           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+    return (skip_char(cursor, '[') || type_error(cursor, "progress", "[node, next, match]")) &&
+           read_u32(cursor, "progress", &progress->node) &&
+           (skip_char(cursor, ',') || syntax_error(cursor, "expected a next index")) &&
+           read_u64(cursor, "progress", &progress->next) &&
+           (skip_char(cursor, ',') || syntax_error(cursor, "expected a match index")) &&
+           read_u64(cursor, "progress", &progress->match) &&
+           (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-/* [index, value] */
-static bool take_apply(struct cursor *cursor, void *context)
+/* Reads one applied entry: [index, value]. */
+static bool read_applied_entry(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     answer->applies = make_room(answer->applies, &answer->apply_room, answer->apply_count + 1,
                                 sizeof *answer->applies);
     struct applied_entry *entry = &answer->applies[answer->apply_count++];
     entry->value = 0;
-    return (skip(cursor, '[') || unexpected(cursor, "apply", "[index, value]")) &&
-           take_whole(cursor, "apply", &entry->index) &&
-           (skip(cursor, ',') || wrong(cursor, "expected a command or null")) &&
-           (peek(cursor) == 'n' ? skip_word(cursor) : take_whole(cursor, "apply", &entry->value)) &&
-           (skip(cursor, ']') || wrong(cursor, "expected ]"));
+    return (skip_char(cursor, '[') || type_error(cursor, "apply", "[index, value]")) &&
+           read_u64(cursor, "apply", &entry->index) &&
+           (skip_char(cursor, ',') || syntax_error(cursor, "expected a command or null")) &&
+           (peek(cursor) == 'n' ? skip_literal(cursor)
+                                : read_u64(cursor, "apply", &entry->value)) &&
+           (skip_char(cursor, ']') || syntax_error(cursor, "expected ]"));
 }
 
-static bool take_voter(struct cursor *cursor, void *context)
+static bool read_voter(struct cursor *cursor, void *context)
 {
     struct program_answer *answer = context;
     answer->voters = make_room(answer->voters, &answer->voter_room, answer->voter_count + 1,
                                sizeof *answer->voters);
-    return take_small(cursor, "voters", &answer->voters[answer->voter_count++]);
+    return read_u32(cursor, "voters", &answer->voters[answer->voter_count++]);
 }
 
-/* A string that cannot be decoded, such as half of a surrogate pair, is logged as it stands. */
-static bool take_log_line(struct cursor *cursor, void *context)
+/* Reads one line to log. A string that cannot be decoded, such as half of a surrogate pair, is
+ * logged unchanged. */
+static bool read_log_line(struct cursor *cursor, void *context)
 {
     struct text *lines = context;
     struct piece string;
     if (peek(cursor) != '"')
-        return unexpected(cursor, "log", "a string");
-    if (!take_value(cursor, &string))
+        return type_error(cursor, "log", "a string");
+    if (!read_value(cursor, &string))
         return false;
     cJSON *decoded = cJSON_ParseWithLength(string.at, string.size);
     if (decoded)
         text_add(lines, "%s", decoded->valuestring);
     else
-        text_bytes(lines, inside(string).at, inside(string).size);
+        text_bytes(lines, strip_quotes(string).at, strip_quotes(string).size);
     text_bytes(lines, "", 1);
     cJSON_Delete(decoded);
     return true;
 }
 
-static bool take_append(struct cursor *cursor, uint32_t key, void *context)
+static bool read_append_field(struct cursor *cursor, uint32_t key, void *context)
 {
     struct program_answer *answer = context;
-    return key == 0 ? take_whole(cursor, "from", &answer->from)
-                    : take_list(cursor, "entries", take_entry, answer);
+    return key == 0 ? read_u64(cursor, "from", &answer->from)
+                    : read_list(cursor, "entries", read_entry, answer);
 }
 
 enum { TO, KIND, TERM, INDEX, REJECT, AFTER_APPEND, ENTRIES, BODY };
 
-static bool take_field(struct cursor *cursor, uint32_t key, void *context)
+static bool read_message_field(struct cursor *cursor, uint32_t key, void *context)
 {
     struct raftsim_message *message = context;
     struct piece body;
     switch (key) {
     case TO:
-        return take_small(cursor, "to", &message->peer);
+        return read_u32(cursor, "to", &message->peer);
     case KIND:
-        return take_name(cursor, "kind", message_name, &message->kind);
+        return read_name(cursor, "kind", message_name, &message->kind);
     case TERM:
-        return take_whole(cursor, "term", &message->term);
+        return read_u64(cursor, "term", &message->term);
     case INDEX:
-        return take_whole(cursor, "index", &message->index);
+        return read_u64(cursor, "index", &message->index);
     case REJECT:
-        return take_small(cursor, "reject", &message->reject);
+        return read_u32(cursor, "reject", &message->reject);
     case AFTER_APPEND:
-        return take_small(cursor, "after_append", &message->after_append);
+        return read_u32(cursor, "after_append", &message->after_append);
     case ENTRIES:
-        return take_small(cursor, "entries", &message->entry_count);
+        return read_u32(cursor, "entries", &message->entry_count);
     default:
-        if (!take_value(cursor, &body))
+        if (!read_value(cursor, &body))
             return false;
         message->body = body.at;
         message->size = (uint32_t)body.size;
@@ -629,7 +637,7 @@ static bool take_field(struct cursor *cursor, uint32_t key, void *context)
     }
 }
 
-static bool take_message(struct cursor *cursor, void *context)
+static bool read_message(struct cursor *cursor, void *context)
 {
     static const char *const keys[] = {
         [TO] = "to",           [KIND] = "kind",     [TERM] = "term",
@@ -640,7 +648,7 @@ static bool take_message(struct cursor *cursor, void *context)
                                  sizeof *answer->messages);
     struct raftsim_message *message = &answer->messages[answer->message_count++];
     *message = (struct raftsim_message){.kind = RAFTSIM_OTHER_MESSAGE + 1};
-    return take_object(cursor, keys, take_field, message) &&
+    return read_object(cursor, keys, read_message_field, message) &&
            (message->kind <= RAFTSIM_OTHER_MESSAGE ||
             refuse(cursor->error, "answered with a message that has no \"kind\""));
 }
@@ -670,7 +678,7 @@ enum {
     RESTORE
 };
 
-static bool take_member(struct cursor *cursor, uint32_t key, void *context)
+static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context)
 {
     static const char *const append_keys[] = {"from", "entries", NULL};
     struct reading *reading = context;
@@ -678,54 +686,54 @@ static bool take_member(struct cursor *cursor, uint32_t key, void *context)
     struct raftsim_state *state = reading->state;
     switch (key) {
     case SAVE:
-        return take_save(cursor, answer);
+        return read_save(cursor, answer);
     case APPEND:
         answer->appends = true;
-        return take_object(cursor, append_keys, take_append, answer);
+        return read_object(cursor, append_keys, read_append_field, answer);
     case SEND:
-        return take_list(cursor, "send", take_message, answer);
+        return read_list(cursor, "send", read_message, answer);
     case WAKE:
-        return take_whole(cursor, "wake", &answer->wake);
+        return read_u64(cursor, "wake", &answer->wake);
     case ROLE:
-        return take_name(cursor, "role", role_name, &state->role);
+        return read_name(cursor, "role", role_name, &state->role);
     case STATE_TERM:
-        return take_whole(cursor, "term", &state->term);
+        return read_u64(cursor, "term", &state->term);
     case VOTE:
-        return take_small(cursor, "vote", &state->vote);
+        return read_u32(cursor, "vote", &state->vote);
     case LEADER:
-        return take_small(cursor, "leader", &state->leader);
+        return read_u32(cursor, "leader", &state->leader);
     case COMMIT:
-        return take_whole(cursor, "commit", &state->commit);
+        return read_u64(cursor, "commit", &state->commit);
     case APPLIED:
         answer->shows_applied = true;
-        return take_whole(cursor, "applied", &state->applied);
+        return read_u64(cursor, "applied", &state->applied);
     case REFUSED:
-        return take_small(cursor, "refused", &state->refused);
+        return read_u32(cursor, "refused", &state->refused);
     case TIMEOUT:
-        return take_whole(cursor, "timeout", &state->timeout_ns);
+        return read_u64(cursor, "timeout", &state->timeout_ns);
     case MEMBERS:
-        return take_whole(cursor, "members", &state->members_index);
+        return read_u64(cursor, "members", &state->members_index);
     case TRANSFEREE:
-        return take_small(cursor, "transferee", &state->transferee);
+        return read_u32(cursor, "transferee", &state->transferee);
     case READS:
-        return take_list(cursor, "reads", take_read, answer);
+        return read_list(cursor, "reads", read_read_index, answer);
     case COMPACT:
-        return take_whole(cursor, "compact", &answer->compact);
+        return read_u64(cursor, "compact", &answer->compact);
     case SAVE_COMMIT:
         answer->saves_commit = true;
-        return take_whole(cursor, "save_commit", &answer->commit);
+        return read_u64(cursor, "save_commit", &answer->commit);
     case PROGRESS:
         answer->shows_progress = true;
-        return take_list(cursor, "progress", take_progress, answer);
+        return read_list(cursor, "progress", read_progress, answer);
     case APPLY:
-        return take_list(cursor, "apply", take_apply, answer);
+        return read_list(cursor, "apply", read_applied_entry, answer);
     case VOTERS:
         answer->shows_voters = true;
-        return take_list(cursor, "voters", take_voter, answer);
+        return read_list(cursor, "voters", read_voter, answer);
     case LOG:
-        return take_list(cursor, "log", take_log_line, &answer->lines);
+        return read_list(cursor, "log", read_log_line, &answer->lines);
     default:
-        return take_small(cursor, "restore", &answer->restores);
+        return read_u32(cursor, "restore", &answer->restores);
     }
 }
 
@@ -764,7 +772,7 @@ bool answer_read(struct program_answer *answer, const char *line, size_t size,
     answer->shows_applied = answer->shows_voters = false;
     text_clear(&answer->lines);
     state->refused = 0;
-    if (!take_line(&cursor, keys, take_member, &reading))
+    if (!read_line(&cursor, keys, read_answer_field, &reading))
         return false;
     for (uint32_t i = 0; i < answer->entry_count; i++) {
         struct raftsim_entry *entry = &answer->entries[i];

@@ -1,18 +1,20 @@
-/* What a program answers: one line of JSON, read in one pass. docs/own-raft.md has the keys. */
+/* Parses the answers of a user's Raft program. Each answer is one line of JSON, read in one pass.
+ * docs/own-raft.md describes the keys. */
 #ifndef SIM_BACKENDS_ANSWER_H
 #define SIM_BACKENDS_ANSWER_H
 
 #include "sim/backends/raftsim_node.h"
 #include "sim/base/text.h"
 
-/* Its arrays are kept from answer to answer. What they point to is in the line. */
+/* One parsed answer. The arrays are reused for the next answer, and their items point into the
+ * parsed line. */
 struct program_answer {
     bool saves, saves_commit, appends;
     uint32_t restores;
-    uint64_t term; /* saves */
+    uint64_t term; /* valid if `saves` is set, as is `vote` */
     uint32_t vote;
-    uint64_t commit; /* saves_commit */
-    uint64_t from;   /* appends */
+    uint64_t commit; /* valid if `saves_commit` is set */
+    uint64_t from;   /* the first index to write, if `appends` is set */
     uint32_t entry_count, message_count;
     struct raftsim_entry *entries;
     uint64_t *commands;             /* [i] is the data of entry i, if that is a command */
@@ -34,11 +36,12 @@ struct program_answer {
     uint32_t *voters;
     uint32_t apply_count, voter_count;
     size_t apply_room, voter_room;
-    struct text lines;      /* to log, each with its NUL */
+    struct text lines;      /* lines to log, each terminated by NUL */
     uint64_t wake, compact; /* 0: no request */
 };
 
-/* `state`: as before, changed by what the line says. False: `error` says what is wrong with it. */
+/* Parses the line into `answer`, and updates the fields of `state` that the line contains. Returns
+ * false and sets `error` if the line is invalid. */
 bool answer_read(struct program_answer *answer, const char *line, size_t size,
                  struct raftsim_state *state, struct error *error);
 void answer_close(struct program_answer *answer);
@@ -52,8 +55,8 @@ struct program_greeting {
 bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
                    struct error *error);
 
-/* How the lines call the inputs, the kinds of message and the changes of members; NULL: there is no
- * such number. */
+/* Each of these returns the JSON name of an input, a membership change or a message kind, or NULL
+ * if the number is out of range. */
 const char *call_name(uint32_t input);
 const char *change_name(uint32_t kind);
 const char *message_name(uint32_t kind);

@@ -18,7 +18,7 @@
 
 enum { GRACE_MS = 1000, LOOK_MS = 2, TAIL_SIZE = 8192, PIPE_SIZE = 65536 };
 
-/* The bytes that the keeper accepts on `life`. It answers the last two with its `tail`. */
+/* One-byte requests to the keeper on the `life` socket. It answers the last two with its `tail`. */
 enum request { KILL, SEND_TAIL, SEND_TAIL_AFTER_EXIT };
 
 /* The keeper forwards the program's standard error to raftsim's, and stores its end. */
@@ -26,10 +26,10 @@ struct keeper {
     pid_t program; /* 0: it has exited */
     int errors;    /* -1: closed */
     size_t size;
-    char tail[TAIL_SIZE]; /* a string */
+    char tail[TAIL_SIZE]; /* the end of standard error, terminated by NUL */
 };
 
-static void keep_tail(struct keeper *keeper, const char *bytes, size_t size)
+static void append_to_tail(struct keeper *keeper, const char *bytes, size_t size)
 {
     size_t added = min_u64(size, TAIL_SIZE - 1);
     size_t kept = min_u64(keeper->size, TAIL_SIZE - 1 - added);
@@ -41,8 +41,9 @@ static void keep_tail(struct keeper *keeper, const char *bytes, size_t size)
     keeper->tail[keeper->size] = '\0';
 }
 
-/* Does not wait. One read empties the pipe. */
-static void forward_errors(struct keeper *keeper)
+/* Forwards any pending standard error of the program without blocking. One read empties the
+ * pipe. */
+static void forward_stderr(struct keeper *keeper)
 {
     char bytes[PIPE_SIZE];
     if (poll(&(struct pollfd){keeper->errors, POLLIN, 0}, 1, 0) <= 0)
@@ -52,7 +53,7 @@ static void forward_errors(struct keeper *keeper)
         keeper->errors = -1;
         return;
     }
-    keep_tail(keeper, bytes, (size_t)size);
+    append_to_tail(keeper, bytes, (size_t)size);
     for (ssize_t done = 0, sent = 1; done < size && sent > 0; done += sent)
         sent = write(STDERR_FILENO, bytes + done, (size_t)(size - done));
 }
@@ -60,7 +61,7 @@ static void forward_errors(struct keeper *keeper)
 static void await_exit(struct keeper *keeper)
 {
     for (int waited = 0; keeper->program && waited < GRACE_MS; waited += LOOK_MS) {
-        forward_errors(keeper);
+        forward_stderr(keeper);
         if (waitpid(keeper->program, NULL, WNOHANG) != 0)
             keeper->program = 0;
         else
@@ -68,27 +69,27 @@ static void await_exit(struct keeper *keeper)
     }
 }
 
-/* The keeper's main loop. `life` ends when the owner closes it or is gone. */
-_Noreturn static void keep(int life, struct keeper *keeper)
+/* The keeper's main loop. Reading `life` returns end-of-file when the owner closes it or exits. */
+_Noreturn static void run_keeper(int life, struct keeper *keeper)
 {
     for (;;) {
         struct pollfd ready[] = {{life, POLLIN, 0}, {keeper->errors, POLLIN, 0}};
         char request;
         poll(ready, countof(ready), -1);
         if (!ready[0].revents) {
-            forward_errors(keeper);
+            forward_stderr(keeper);
             continue;
         }
         bool closed = read(life, &request, 1) != 1;
         if (closed || request == SEND_TAIL_AFTER_EXIT)
             await_exit(keeper);
-        forward_errors(keeper);
+        forward_stderr(keeper);
         if (closed || request == KILL || write(life, keeper->tail, TAIL_SIZE) != TAIL_SIZE)
             system_end_session();
     }
 }
 
-_Noreturn static void run(const char *file, const int ends[3])
+_Noreturn static void exec_program(const char *file, const int ends[3])
 {
     char *const arguments[] = {(char *)(uintptr_t)file, NULL};
     dup2(ends[0], STDIN_FILENO);
@@ -96,13 +97,14 @@ _Noreturn static void run(const char *file, const int ends[3])
     dup2(ends[2], STDERR_FILENO);
     system_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_DFL);
-    setenv("PYTHONHASHSEED", "0", 1); /* or the order of Python's sets differs from run to run */
+    setenv("PYTHONHASHSEED", "0", 1); /* keeps the order of Python's sets the same in every run */
     execv(file, arguments);
     perror(file);
     _exit(127);
 }
 
-/* Out of the owner's session, so that Ctrl-C reaches the owner alone. */
+/* Starts the program and becomes its keeper. Both run in a new session, so that Ctrl-C reaches only
+ * the owner. */
 _Noreturn static void start_keeper(const char *file, int life, const int ends[2])
 {
     int errors[2];
@@ -111,12 +113,12 @@ _Noreturn static void start_keeper(const char *file, int life, const int ends[2]
         _exit(1);
     pid_t program = fork();
     if (program == 0)
-        run(file, (const int[]){ends[0], ends[1], errors[1]});
+        exec_program(file, (const int[]){ends[0], ends[1], errors[1]});
     dup2(life, STDIN_FILENO);
     dup2(errors[0], STDOUT_FILENO);
     system_close_from(STDERR_FILENO + 1);
     signal(SIGPIPE, SIG_IGN);
-    keep(STDIN_FILENO, &(struct keeper){.program = program, .errors = STDOUT_FILENO});
+    run_keeper(STDIN_FILENO, &(struct keeper){.program = program, .errors = STDOUT_FILENO});
 }
 
 bool child_start(struct child *child, const char *file)
@@ -160,7 +162,7 @@ void child_last_output(const struct child *child, bool exits, struct last_output
 void child_kill(struct child *child)
 {
     ssize_t sent = child->owner == getpid() ? write(child->life, &(char){KILL}, 1) : 0;
-    (void)sent; /* a keeper that is gone has ended the program */
+    (void)sent; /* if the keeper is gone, it has already ended the program */
     child_end(child);
 }
 

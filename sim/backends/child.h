@@ -1,4 +1,5 @@
-/* A program that is asked and answers through pipes, and that leaves no process behind. */
+/* Runs a user's program as a child process, with pipes to its standard input and output. A keeper
+ * process makes sure that no process is left behind. */
 #ifndef SIM_BACKENDS_CHILD_H
 #define SIM_BACKENDS_CHILD_H
 
@@ -7,22 +8,24 @@
 
 #include "sim/base/last_output.h"
 
-/* {0} is one that does not run. */
+/* A child process. {0} means that no process is running. */
 struct child {
     pid_t owner;  /* the process that started it */
     pid_t keeper; /* outlives the owner, and ends the child with all that it started */
-    int life;     /* a socket to the keeper, which ends the child once nobody has it open */
+    int life;     /* a socket to the keeper; closing its last copy ends the child */
     int to, from;
 };
 
-/* Runs the file; the keeper ends it when this process ends, however that happens. False: errno. */
+/* Starts the program. The keeper ends it when this process exits or is killed. Returns false and
+ * sets errno on failure. */
 bool child_start(struct child *child, const char *file);
-/* Ends it: it has a second to do so itself when its input ends. After a fork, the parent's child is
- * only let go. */
+/* Closes the child's input, and kills the child unless it exits within a second. In a forked
+ * process, this only closes the descriptors of the parent's child. */
 void child_end(struct child *child);
-/* The end of its standard error. If it `exits`, it first has a second to finish printing. */
+/* Copies the end of the child's standard error into `output`. If `exits` is set, first waits up to
+ * a second for the child to finish printing and exit. */
 void child_last_output(const struct child *child, bool exits, struct last_output *output);
-/* Kills it at once, as a crash would. */
+/* Kills the child immediately, to simulate a crash. */
 void child_kill(struct child *child);
 
 #endif

@@ -12,7 +12,8 @@
 
 /* ---- values ---- */
 
-/* The position of a string among the names. `what` is for the message: "key". */
+/* Sets `at` to the position of `name` in `names`, or reports it as unknown. `what` is the noun for
+ * that error message, such as "key". */
 static bool find_name(const char *name, const char *const *names, const char *what, uint32_t *at,
                       struct error *error)
 {
@@ -37,14 +38,15 @@ static bool has_only_keys(const cJSON *object, const char *const *keys, struct e
     return true;
 }
 
-/* A missing key and null are the same. */
-static const cJSON *given(const cJSON *object, const char *key)
+/* Returns the key's value, or NULL if the key is missing or its value is null. */
+static const cJSON *optional_member(const cJSON *object, const char *key)
 {
     const cJSON *value = json_member(object, key);
     return cJSON_IsNull(value) ? NULL : value;
 }
 
-static bool wrong(const char *key, const cJSON *value, const char *expected, struct error *error)
+static bool value_error(const char *key, const cJSON *value, const char *expected,
+                        struct error *error)
 {
     if (!value)
         return refuse(error, "answered without \"%s\"", key);
@@ -61,32 +63,33 @@ static bool read_whole(const char *key, const cJSON *value, uint64_t most, uint6
         (*number = strtoull(digits, NULL, 10)) <= most)
         return true;
     snprintf(expected, sizeof expected, "a whole number from 0 to %" PRIu64, most);
-    return wrong(key, value, expected, error);
+    return value_error(key, value, expected, error);
 }
 
-static bool read_key(const cJSON *object, const char *key, uint64_t most, uint64_t *number,
-                     struct error *error)
+static bool read_whole_member(const cJSON *object, const char *key, uint64_t most, uint64_t *number,
+                              struct error *error)
 {
-    return read_whole(key, given(object, key), most, number, error);
+    return read_whole(key, optional_member(object, key), most, number, error);
 }
 
-static bool read_truth(const cJSON *object, const char *key, bool *truth, struct error *error)
+static bool read_bool(const cJSON *object, const char *key, bool *truth, struct error *error)
 {
-    const cJSON *value = given(object, key);
+    const cJSON *value = optional_member(object, key);
     *truth = cJSON_IsTrue(value);
-    return !value || cJSON_IsBool(value) || wrong(key, value, "true or false", error);
+    return !value || cJSON_IsBool(value) || value_error(key, value, "true or false", error);
 }
 
-/* The first item of a list that may be missing. */
+/* Sets `first` to the first item of an optional list, or to NULL if the list is missing or
+ * empty. */
 static bool read_list(const cJSON *object, const char *key, const cJSON **first,
                       struct error *error)
 {
-    const cJSON *value = given(object, key);
+    const cJSON *value = optional_member(object, key);
     *first = value ? value->child : NULL;
-    return !value || cJSON_IsArray(value) || wrong(key, value, "a list", error);
+    return !value || cJSON_IsArray(value) || value_error(key, value, "a list", error);
 }
 
-static bool open_line(struct json *json, const struct answer_line *line, struct error *error)
+static bool parse_line(struct json *json, const struct answer_line *line, struct error *error)
 {
     struct error why;
     return json_open(json, "answer", line->bytes, line->size, &why) ||
@@ -107,13 +110,14 @@ static bool read_times(struct elector_options *options, const cJSON *root, struc
                  {"heartbeat", &options->heartbeat_ns},
                  {"check", &options->check_ns}};
     for (size_t i = 0; i < countof(times); i++) {
-        const cJSON *value = given(root, times[i].key);
+        const cJSON *value = optional_member(root, times[i].key);
         if (value && !read_whole(times[i].key, value, 3600 * NS_PER_S, times[i].ns, error))
             return false;
         if (value && *times[i].ns < NS_PER_MS)
-            return wrong(times[i].key, value, "nanoseconds, at least 1000000", error);
+            return value_error(times[i].key, value, "nanoseconds, at least 1000000", error);
     }
-    if (given(root, "timeout") && !given(root, "heartbeat") && options->heartbeat_ns)
+    if (optional_member(root, "timeout") && !optional_member(root, "heartbeat") &&
+        options->heartbeat_ns)
         options->heartbeat_ns = options->timeout_ns / 3;
     return true;
 }
@@ -132,10 +136,11 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
         [ELECTOR_BY_PRODUCE] = &elector_chronik_2_2_3,
         [ELECTOR_BY_STREAM] = &elector_chronik_2_2_7,
         [ELECTOR_BY_HEARTBEAT] = &elector_fixed};
-    const cJSON *name = given(root, "name"), *liveness = given(root, "liveness"), *takes;
+    const cJSON *name = optional_member(root, "name"),
+                *liveness = optional_member(root, "liveness"), *takes;
     uint32_t style = ELECTOR_BY_HEARTBEAT, taken, all_taken = 0;
     uint64_t version;
-    if (!read_key(root, "elector", UINT32_MAX, &version, error))
+    if (!read_whole_member(root, "elector", UINT32_MAX, &version, error))
         return false;
     if (version != ELECTOR_PROTOCOL)
         return refuse(error, "needs protocol %" PRIu64 " for electors; this raftsim has %d",
@@ -156,7 +161,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
         all_taken |= 1U << taken;
     }
     if (!is_plain_name(cJSON_GetStringValue(name), sizeof greeting->name))
-        return wrong("name", name, "up to 39 printable ASCII characters", error);
+        return value_error("name", name, "up to 39 printable ASCII characters", error);
     snprintf(greeting->name, sizeof greeting->name, "%s", name->valuestring);
     greeting->takes_log_ends = all_taken & 2;
     greeting->rules = (struct elector_rules){.name = greeting->name,
@@ -166,7 +171,7 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
                                              .controller = alike[style]->controller,
                                              .proposes = true,
                                              .ignores_operators = !(all_taken & 1)};
-    if (!read_truth(root, "local_fallback", &greeting->rules.local_fallback, error))
+    if (!read_bool(root, "local_fallback", &greeting->rules.local_fallback, error))
         return false;
     if (greeting->rules.local_fallback && greeting->rules.epochs)
         return refuse(
@@ -179,7 +184,7 @@ bool elector_greeting_read(struct elector_greeting *greeting, const struct answe
                            struct error *error)
 {
     struct json json;
-    bool ok = open_line(&json, line, error) && read_greeting(greeting, json.root, error);
+    bool ok = parse_line(&json, line, error) && read_greeting(greeting, json.root, error);
     json_close(&json);
     return ok;
 }
@@ -195,13 +200,14 @@ struct reading {
 static bool read_partition(const struct reading *reading, const cJSON *object, uint32_t *partition)
 {
     uint64_t number = 0;
-    bool ok = read_key(object, "partition", reading->metadata->layout->partition_count - 1, &number,
-                       reading->error);
+    bool ok = read_whole_member(object, "partition", reading->metadata->layout->partition_count - 1,
+                                &number, reading->error);
     *partition = (uint32_t)number;
     return ok;
 }
 
-/* 0 is taken where it means "none". */
+/* Reads the id of a broker that must be a replica of the partition. The key "leader" also accepts
+ * 0, which means no leader. */
 static bool read_replica(const struct reading *reading, const char *key, const cJSON *value,
                          uint32_t partition, uint16_t *broker)
 {
@@ -219,9 +225,9 @@ static bool read_replica(const struct reading *reading, const char *key, const c
 static bool read_isr(const struct reading *reading, const cJSON *object, uint32_t partition,
                      uint16_t *isr)
 {
-    const cJSON *list = given(object, "isr");
+    const cJSON *list = optional_member(object, "isr");
     if (!cJSON_IsArray(list))
-        return wrong("isr", list, "a list of brokers", reading->error);
+        return value_error("isr", list, "a list of brokers", reading->error);
     for (const cJSON *item = list->child; item; item = item->next) {
         uint16_t broker;
         if (!read_replica(reading, "isr", item, partition, &broker))
@@ -241,11 +247,11 @@ static bool read_change(const struct reading *reading, const cJSON *object,
                       NAMES("partition", "partition_epoch", "leader", "isr", "new_leader_epoch"),
                       reading->error) &&
         read_partition(reading, object, &change->partition) &&
-        read_key(object, "partition_epoch", UINT32_MAX, &epoch, reading->error) &&
+        read_whole_member(object, "partition_epoch", UINT32_MAX, &epoch, reading->error) &&
         read_replica(reading, "leader", json_member(object, "leader"), change->partition,
                      &change->leader) &&
         read_isr(reading, object, change->partition, &change->isr) &&
-        read_truth(object, "new_leader_epoch", &sets_leader, reading->error);
+        read_bool(object, "new_leader_epoch", &sets_leader, reading->error);
     change->expected_epoch = (uint32_t)epoch;
     change->sets_leader = sets_leader || !reading->metadata->partitions[change->partition].assigned;
     return ok;
@@ -258,7 +264,7 @@ static bool read_changes(const struct reading *reading, const cJSON *object,
     if (!read_list(object, "changes", &item, reading->error))
         return false;
     if (item)
-        command->changes = allocate((size_t)cJSON_GetArraySize(given(object, "changes")),
+        command->changes = allocate((size_t)cJSON_GetArraySize(optional_member(object, "changes")),
                                     sizeof *command->changes);
     for (; item; item = item->next)
         if (!read_change(reading, item, &command->changes[command->change_count++]))
@@ -269,11 +275,11 @@ static bool read_changes(const struct reading *reading, const cJSON *object,
 static bool read_broker(const struct reading *reading, const cJSON *object, uint32_t *broker)
 {
     uint64_t id = 0;
-    bool ok =
-        read_key(object, "broker", reading->metadata->layout->broker_count, &id, reading->error);
+    bool ok = read_whole_member(object, "broker", reading->metadata->layout->broker_count, &id,
+                                reading->error);
     *broker = (uint32_t)id;
-    return ok && (id || wrong("broker", given(object, "broker"), "a broker's id, from 1",
-                              reading->error));
+    return ok && (id || value_error("broker", optional_member(object, "broker"),
+                                    "a broker's id, from 1", reading->error));
 }
 
 static bool read_fields(const struct reading *reading, const cJSON *object,
@@ -287,7 +293,7 @@ static bool read_fields(const struct reading *reading, const cJSON *object,
     case METADATA_REGISTER:
         return has_only_keys(object, NAMES("do", "broker", "incarnation"), error) &&
                read_broker(reading, object, &command->broker) &&
-               read_key(object, "incarnation", UINT32_MAX, &command->incarnation, error);
+               read_whole_member(object, "incarnation", UINT32_MAX, &command->incarnation, error);
     case METADATA_FENCE:
     case METADATA_UNFENCE:
         return has_only_keys(object, NAMES("do", "broker", "changes"), error) &&
@@ -309,9 +315,10 @@ static bool read_fields(const struct reading *reading, const cJSON *object,
     must(false);
 }
 
-/* The commands of an elector with broker sessions get their reasons from their host. */
-static enum metadata_reason reason_of(const struct reading *reading,
-                                      const struct metadata_command *command)
+/* Infers why the elector proposed the command. Not used for an elector with broker sessions, whose
+ * host supplies the reasons. */
+static enum metadata_reason infer_reason(const struct reading *reading,
+                                         const struct metadata_command *command)
 {
     const struct elector_input *input = reading->answer->input;
     if (input->kind == ELECTOR_ELECT)
@@ -328,10 +335,10 @@ static bool read_command(const struct reading *reading, const cJSON *object)
 {
     const char *const *names =
         NAMES("change", "register", "fence", "unfence", "assign", "set_leader", "set_isr");
-    const cJSON *name = cJSON_IsObject(object) ? given(object, "do") : NULL;
+    const cJSON *name = cJSON_IsObject(object) ? optional_member(object, "do") : NULL;
     uint32_t kind;
     if (!cJSON_IsString(name))
-        return wrong("do", name, "the name of a command", reading->error);
+        return value_error("do", name, "the name of a command", reading->error);
     if (!find_name(cJSON_GetStringValue(name), names, "command", &kind, reading->error))
         return false;
     bool epochs = reading->answer->config->rules->epochs;
@@ -343,7 +350,7 @@ static bool read_command(const struct reading *reading, const cJSON *object)
     if (!read_fields(reading, object, command))
         return false;
     if (!epochs)
-        command->reason = reason_of(reading, command);
+        command->reason = infer_reason(reading, command);
     return true;
 }
 
@@ -356,10 +363,11 @@ static bool read_answer(const struct reading *reading, const cJSON *root)
         return false;
     for (; item; item = item->next) {
         if (!cJSON_IsString(item))
-            return wrong("log", item, "a list of texts", reading->error);
+            return value_error("log", item, "a list of texts", reading->error);
         text_bytes(answer->log, item->valuestring, strlen(item->valuestring) + 1);
     }
-    if ((given(root, "wake") && !read_key(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
+    if ((optional_member(root, "wake") &&
+         !read_whole_member(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
         !read_list(root, "propose", &item, reading->error))
         return false;
     for (; item; item = item->next)
@@ -374,7 +382,7 @@ bool elector_answer_read(const struct elector_answer *answer, const struct answe
     struct json json;
     if (line->size == 2 && memcmp(line->bytes, "{}", 2) == 0)
         return true;
-    bool ok = open_line(&json, line, error) &&
+    bool ok = parse_line(&json, line, error) &&
               read_answer(&(struct reading){answer, answer->config->metadata, error}, json.root);
     json_close(&json);
     while (!ok && answer->output->command_count)

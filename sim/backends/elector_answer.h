@@ -1,4 +1,5 @@
-/* Reads what a user's elector answers, strictly: nothing in it may break the simulation. */
+/* Parses and validates the answers of a user's elector. The checks are strict, so that no answer
+ * can break the simulation. */
 #ifndef SIM_BACKENDS_ELECTOR_ANSWER_H
 #define SIM_BACKENDS_ELECTOR_ANSWER_H
 
@@ -8,7 +9,7 @@
 enum { ELECTOR_PROTOCOL = 1 };
 
 struct elector_greeting {
-    struct elector_rules rules; /* all but its functions */
+    struct elector_rules rules; /* filled in except for the function pointers */
     char name[40];
     bool takes_log_ends;
 };
@@ -19,9 +20,9 @@ bool elector_greeting_read(struct elector_greeting *greeting, const struct answe
 struct elector_answer {
     const struct elector_config *config;
     const struct elector_input *input;
-    struct elector_output *output; /* gets the commands; none after a refusal */
+    struct elector_output *output; /* receives the commands; empty if the answer is invalid */
     uint64_t *wake_ns;             /* changes only if the answer has "wake" */
-    struct text *log;              /* gets its lines */
+    struct text *log;              /* receives the answer's log lines */
 };
 
 bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,

@@ -8,35 +8,37 @@
 #include "sim/backends/guard.h"
 #include "sim/base/quantity.h"
 
-/* An elector that causes so many calls itself within so short a time would stop the run's clock. */
+/* Limits the calls that an elector may trigger itself within OWN_CALLS_NS. More indicate an endless
+ * loop, which would stop the simulated clock. */
 enum { OWN_CALLS_MAX = 1000 };
 #define OWN_CALLS_NS (10 * NS_PER_MS)
 enum { RESTARTS_MAX = 30 };
-/* For guard_call: no call of an elector is rehearsed, so all may have one id. */
+/* The id for guard_call. Elector calls are never rehearsed, so they can all share one. */
 #define CALL_ID UINT64_C(0xe1ec)
 
 struct program {
-    struct elector_greeting greeting; /* first, and its rules are first in it */
+    /* must be first: a pointer to its rules is cast to the program */
+    struct elector_greeting greeting;
     char *file;
     struct program_link link;
     struct node_numbers numbers;
     struct text question, log;
     struct answer_line line;
     struct error error, failure;
-    struct last_output last_output; /* of a failure that no run has taken yet */
+    struct last_output last_output; /* stderr of a failure, until a run collects it */
     bool answered;
     bool hung, skips_after_hang;
-    uint32_t restarts; /* each failed run costs one */
+    uint32_t restarts; /* process restarts, one per failed run */
     pid_t suite;       /* the process that runs the suite, and shrinks its failure */
 };
 
 struct node {
     struct program *program;
     struct elector_config config;
-    size_t number;        /* its id is not enough: two clusters may run side by side */
-    struct metadata told; /* what the program knows */
+    size_t number;                 /* unique even if two clusters run side by side */
+    struct metadata sent_metadata; /* the metadata last sent to the program */
     uint64_t wake_ns;
-    uint64_t own_calls, own_calls_ns; /* since then */
+    uint64_t own_calls, own_calls_ns; /* self-triggered calls, and when counting began */
     bool failed;
 };
 
@@ -71,12 +73,14 @@ static void add_start(struct text *text, const struct elector_config *config)
     question_add(text, "]");
 }
 
-/* Every write but the first counts a partition's epoch. */
-static void add_changed_partitions(struct text *text, const struct metadata *told,
+/* Adds the partitions that changed since the last call. Every write except the first assignment
+ * increments the partition epoch, so comparing these two fields is enough. */
+static void add_changed_partitions(struct text *text, const struct metadata *sent_metadata,
                                    const struct metadata *now)
 {
     for (uint32_t i = 0, count = 0; i < now->layout->partition_count; i++) {
-        const struct metadata_partition *was = &told->partitions[i], *is = &now->partitions[i];
+        const struct metadata_partition *was = &sent_metadata->partitions[i],
+                                        *is = &now->partitions[i];
         if (was->assigned == is->assigned && was->partition_epoch == is->partition_epoch)
             continue;
         question_add_number(text, count++ ? ",{\"partition\":" : "{\"partition\":", i);
@@ -88,11 +92,11 @@ static void add_changed_partitions(struct text *text, const struct metadata *tol
     }
 }
 
-static void add_changed_brokers(struct text *text, const struct metadata *told,
+static void add_changed_brokers(struct text *text, const struct metadata *sent_metadata,
                                 const struct metadata *now)
 {
     for (uint32_t id = 1, count = 0; id <= now->layout->broker_count; id++) {
-        const struct metadata_broker *was = &told->brokers[id], *is = &now->brokers[id];
+        const struct metadata_broker *was = &sent_metadata->brokers[id], *is = &now->brokers[id];
         if (was->epoch == is->epoch && was->fenced == is->fenced)
             continue;
         question_add_number(text, count++ ? ",{\"broker\":" : "{\"broker\":", id);
@@ -106,15 +110,15 @@ static void add_changed_brokers(struct text *text, const struct metadata *told,
 static void add_applied(struct text *text, struct node *node)
 {
     const struct metadata *now = node->config.metadata;
-    bool changed = now->digest != node->told.digest;
+    bool changed = now->digest != node->sent_metadata.digest;
     question_add_number(text, ",\"index\":", now->applied);
     question_add(text, ",\"partitions\":[");
     if (changed)
-        add_changed_partitions(text, &node->told, now);
+        add_changed_partitions(text, &node->sent_metadata, now);
     question_add(text, "],\"brokers\":[");
     if (changed) {
-        add_changed_brokers(text, &node->told, now);
-        metadata_copy(&node->told, now);
+        add_changed_brokers(text, &node->sent_metadata, now);
+        metadata_copy(&node->sent_metadata, now);
     }
     question_add(text, "]");
 }
@@ -158,14 +162,14 @@ static void add_fields(struct text *text, struct node *node, const struct electo
     } else if (input->kind == ELECTOR_ALTER_ISR) {
         question_add_number(text, ",\"leader_epoch\":", input->leader_epoch);
         question_add_number(text, ",\"partition_epoch\":", input->partition_epoch);
-        add_brokers(text, ",\"isr\":[", node->told.layout, input->partition, input->isr);
+        add_brokers(text, ",\"isr\":[", node->sent_metadata.layout, input->partition, input->isr);
     } else if (input->kind == ELECTOR_ELECT) {
         question_add_bool(text, ",\"preferred\":", input->prefers);
         question_add_bool(text, ",\"unclean\":", input->unclean);
     }
 }
 
-static const char *call_of(const struct elector_input *input)
+static const char *input_call_name(const struct elector_input *input)
 {
     static const char *const calls[] = {
         [ELECTOR_START] = "start",         [ELECTOR_TIMEOUT] = "time",
@@ -179,25 +183,25 @@ static const char *call_of(const struct elector_input *input)
 
 /* ---- the process ---- */
 
-static void exchange(void *context)
+static void send_and_receive(void *context)
 {
     struct program *program = context;
     program->answered =
         link_ask(&program->link, &program->question, &program->line, &program->error);
 }
 
-static bool ask(struct program *program)
+static bool ask_guarded(struct program *program)
 {
-    const char *ended = guard_call(guard_of_process(), CALL_ID, exchange, program);
+    const char *ended = guard_call(guard_of_process(), CALL_ID, send_and_receive, program);
     program->hung |= ended != NULL;
     return ended ? refuse(&program->error, "%s", ended) : program->answered;
 }
 
-/* Passes on whether the answer could be read. */
+/* Returns `read`. If the answer was unreadable, first checks it for a stray print to report. */
 static bool check_answer(struct program *program, bool read)
 {
     if (!read)
-        link_name_stray_line(&program->line, &program->error);
+        link_report_stray_line(&program->line, &program->error);
     return read;
 }
 
@@ -206,13 +210,13 @@ static bool start_process(struct program *program, struct elector_greeting *gree
     text_clear(&program->question);
     question_add_number(&program->question, "{\"call\":\"hello\",\"elector\":", ELECTOR_PROTOCOL);
     question_add(&program->question, "}");
-    return link_start(&program->link, program->file, &program->error) && ask(program) &&
+    return link_start(&program->link, program->file, &program->error) && ask_guarded(program) &&
            check_answer(program, elector_greeting_read(greeting, &program->line, &program->error));
 }
 
 /* ---- a node's elector ---- */
 
-static bool keeps_time_moving(struct node *node, const struct elector_input *input)
+static bool check_call_limit(struct node *node, const struct elector_input *input)
 {
     if (input->now_ns >= node->own_calls_ns + OWN_CALLS_NS) {
         node->own_calls_ns = input->now_ns;
@@ -220,15 +224,16 @@ static bool keeps_time_moving(struct node *node, const struct elector_input *inp
     }
     node->own_calls += input->kind == ELECTOR_TIMEOUT || input->kind == ELECTOR_DROPPED ||
                        input->kind == ELECTOR_APPLIED;
-    return node->own_calls <= OWN_CALLS_MAX + node->told.layout->partition_count * UINT64_C(4) ||
+    return node->own_calls <=
+               OWN_CALLS_MAX + node->sent_metadata.layout->partition_count * UINT64_C(4) ||
            refuse(&node->program->error, "%s",
                   input->kind == ELECTOR_TIMEOUT
                       ? "keeps setting \"wake\" to a time that has passed; use now + delay"
                       : "proposes in an endless loop");
 }
 
-static bool call(struct node *node, const struct elector_input *input,
-                 struct elector_output *output)
+static bool call_elector(struct node *node, const struct elector_input *input,
+                         struct elector_output *output)
 {
     struct program *program = node->program;
     struct text *question = &program->question;
@@ -243,14 +248,14 @@ static bool call(struct node *node, const struct elector_input *input,
     }
     text_clear(question);
     question_add(question, "{\"call\":\"");
-    question_add(question, call_of(input));
+    question_add(question, input_call_name(input));
     question_add_number(question, "\",\"node\":", node->number);
     question_add_number(question, ",\"now\":", input->now_ns);
     add_fields(question, node, input);
     question_add(question, "}");
     const struct elector_answer answer = {&node->config, input, output, &node->wake_ns,
                                           &program->log};
-    return keeps_time_moving(node, input) && ask(program) &&
+    return check_call_limit(node, input) && ask_guarded(program) &&
            check_answer(program, elector_answer_read(&answer, &program->line, &program->error));
 }
 
@@ -263,7 +268,7 @@ static void step(void *self, const struct elector_input *input, struct elector_o
     if (input->kind == ELECTOR_TIMEOUT)
         node->wake_ns = UINT64_MAX;
     text_clear(&program->log);
-    node->failed = !call(node, input, output);
+    node->failed = !call_elector(node, input, output);
     output->log = text_of(&program->log);
     output->log_size = program->log.count;
     if (!node->failed) {
@@ -273,9 +278,10 @@ static void step(void *self, const struct elector_input *input, struct elector_o
         output->answer_size = program->line.size;
         return;
     }
-    link_spoil(&program->link);
-    link_keep_output(&program->link, &program->last_output);
-    refuse(&program->failure, "%.300s (in the call \"%s\")", program->error.text, call_of(input));
+    link_mark_failed(&program->link);
+    link_capture_stderr(&program->link, &program->last_output);
+    refuse(&program->failure, "%.300s (in the call \"%s\")", program->error.text,
+           input_call_name(input));
     output->failure = program->failure.text;
 }
 
@@ -283,10 +289,10 @@ static void *open_node(void *memory, const struct elector_config *config)
 {
     struct program *program = (struct program *)(uintptr_t)config->rules;
     struct node *node = memory ? memory : allocate(1, sizeof *node);
-    *node =
-        (struct node){program, *config, memory ? node->number : node_number_take(&program->numbers),
-                      node->told, .wake_ns = UINT64_MAX};
-    metadata_open(&node->told, config->metadata->layout);
+    *node = (struct node){program, *config,
+                          memory ? node->number : node_number_allocate(&program->numbers),
+                          node->sent_metadata, .wake_ns = UINT64_MAX};
+    metadata_open(&node->sent_metadata, config->metadata->layout);
     return node;
 }
 
@@ -294,11 +300,11 @@ static void close_node(void *self)
 {
     struct node *node = self;
     node->program->numbers.taken[node->number] = false;
-    metadata_close(&node->told);
+    metadata_close(&node->sent_metadata);
     free(node);
 }
 
-/* ---- the life of a program ---- */
+/* ---- opening and closing a program ---- */
 
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error)

@@ -20,53 +20,54 @@
 #include "sim/base/system.h"
 #include "sim/base/workers.h"
 
-/* A call lasts microseconds. Looks are a second apart, so this leaves a busy machine time. */
-enum { STACK_SIZE = 65536, LOOKS_MAX = 30 };
+/* The watchdog checks once per second. A call normally takes microseconds, so the limit leaves
+ * plenty of time on a busy machine. */
+enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 
-/* A worker's first job must not end it. It may have two runs side by side, one that goes on after
- * their end, and one for the evidence. */
+/* A worker must survive its first job, so it rehearses as many runs as one job can have: two side
+ * by side, one that continues past their end, and one that collects the evidence. */
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
 
-static const int faults[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
+static const int fatal_signals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 
-/* What a copy of the process says before it ends; both have it in their memory. */
+/* The outcome of a rehearsal. The forked copy writes it into memory shared with its parent. */
 struct report {
-    uint64_t call; /* the last that began */
-    bool inside;   /* and that did not return */
-    bool finished; /* the copy came to its end */
-    bool changed;  /* something around it is not as it was */
+    uint64_t call; /* id of the last call that began */
+    bool inside;   /* that call has not returned */
+    bool finished; /* the copy ran to completion */
+    bool changed;  /* a call changed the process's surroundings */
     int why;       /* as in struct guard; 0: nothing was caught */
     char words[80];
 };
 
-/* It lies above the stack of the signal handlers, where they find it: there is no global variable.
- */
+/* The guard is stored just above the alternate signal stack, so that signal handlers can find it
+ * without a global variable. */
 struct guard {
-    sigjmp_buf home;
+    sigjmp_buf return_point;
     volatile sig_atomic_t calling;
     int why; /* the signal, EXITED or FORKED */
     volatile uint32_t calls;
-    uint32_t seen, looks;       /* the call that the clock last saw, and how often */
-    pid_t process;              /* whose clock runs */
-    pid_t root;                 /* it rehearses all its runs, a worker the first ones */
-    uint32_t rehearsals;        /* of a worker; 0 in the root */
-    atomic_bool *any_ended;     /* a call has ended some process: all workers rehearse all runs */
-    bool unrehearsed;           /* the latest run */
-    bool copy, careful;         /* this is a copy; it looks around after each call */
-    struct report *shared;      /* with a copy, while there is one */
-    struct report report;       /* the last copy's */
-    struct surroundings around; /* a copy's, when it began */
-    uint64_t deadly;            /* the call that ended the copy; 0: none did */
+    uint32_t seen, ticks;        /* the last call the watchdog saw, and how many times */
+    pid_t process;               /* the process whose watchdog timer is running */
+    pid_t root;                  /* the main process, which rehearses all its runs */
+    uint32_t rehearsals;         /* how many runs this worker has rehearsed; 0 in the root */
+    atomic_bool *any_ended;      /* a call has ended some process: all workers rehearse all runs */
+    bool unrehearsed;            /* the latest run was not rehearsed */
+    bool copy, checks_each_call; /* this is a forked copy; it checks `around` after each call */
+    struct report *shared;       /* shared with the copy while one is running */
+    struct report report;        /* the report of the last copy */
+    struct surroundings around;  /* the process's surroundings before the run */
+    uint64_t fatal_call;         /* id of the call that ended the copy, or 0 */
     struct process_resource *kept;
-    struct sigaction before[countof(faults)];
+    struct sigaction before[countof(fatal_signals)];
     char words[80];
     char last_output[400]; /* the last line that the copy wrote to stderr; or "" */
-    bool repeated;         /* such a line was written to the real stderr */
+    bool repeated;         /* such a line was already printed to the real stderr */
 };
 
-static struct guard *guard_now(void)
+static struct guard *current_guard(void)
 {
     stack_t stack;
     if (sigaltstack(NULL, &stack) != 0 || stack.ss_flags & SS_DISABLE ||
@@ -75,7 +76,7 @@ static struct guard *guard_now(void)
     return (struct guard *)(void *)((char *)stack.ss_sp + STACK_SIZE);
 }
 
-static void leave(struct guard *guard, int why)
+static void abort_call(struct guard *guard, int why)
 {
     guard->why = why;
     guard->calling = 0;
@@ -83,46 +84,48 @@ static void leave(struct guard *guard, int why)
         guard->shared->why = why;
         _exit(1);
     }
-    siglongjmp(guard->home, 1);
+    siglongjmp(guard->return_point, 1);
 }
 
-/* A fault of raftsim's own is for whoever handled it before. A thread of a library has no guard. */
-static void on_fault(int number)
+/* Aborts the guarded call on a fatal signal. A crash in raftsim's own code goes to the previous
+ * handler. A thread started by a library has no guard, and gets the default action. */
+static void on_fatal_signal(int number)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (guard && guard->calling)
-        leave(guard, number);
+        abort_call(guard, number);
     if (!guard)
         signal(number, SIG_DFL);
-    for (size_t i = 0; guard && i < countof(faults); i++)
-        sigaction(faults[i], &guard->before[i], NULL);
+    for (size_t i = 0; guard && i < countof(fatal_signals); i++)
+        sigaction(fatal_signals[i], &guard->before[i], NULL);
     raise(number);
 }
 
-static void on_clock(int number)
+static void on_watchdog_tick(int number)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard)
         return;
     if (!guard->calling || guard->calls != guard->seen) {
         guard->seen = guard->calls;
-        guard->looks = 0;
-    } else if (++guard->looks == LOOKS_MAX) {
-        leave(guard, number);
+        guard->ticks = 0;
+    } else if (++guard->ticks == WATCHDOG_TICKS_MAX) {
+        abort_call(guard, number);
     }
 }
 
-/* The new process would go on with the run as well. raftsim's own calls are not guarded. */
+/* Aborts a guarded call that forks, because the new process would continue the run too. raftsim's
+ * own forks are not affected. */
 static void on_fork(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (guard && guard->calling)
-        leave(guard, FORKED);
+        abort_call(guard, FORKED);
 }
 
 pid_t guard_fork(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard || !guard->calling)
         return fork();
     guard->calling = 0;
@@ -133,11 +136,11 @@ pid_t guard_fork(void)
 
 static void on_exit_of_process(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard)
         return;
     if (guard->calling)
-        leave(guard, EXITED);
+        abort_call(guard, EXITED);
     while (guard->kept) {
         struct process_resource *kept = guard->kept;
         guard->kept = kept->next;
@@ -149,16 +152,16 @@ static void on_exit_of_process(void)
     free(stack);
 }
 
-static struct guard *make(void)
+static struct guard *create_guard(void)
 {
     char *stack = allocate(1, STACK_SIZE + sizeof(struct guard));
     struct guard *guard = (struct guard *)(void *)(stack + STACK_SIZE);
-    struct sigaction action = {.sa_flags = SA_ONSTACK | SA_RESTART, .sa_handler = on_fault};
+    struct sigaction action = {.sa_flags = SA_ONSTACK | SA_RESTART, .sa_handler = on_fatal_signal};
     sigemptyset(&action.sa_mask);
     must(sigaltstack(&(stack_t){.ss_sp = stack, .ss_size = STACK_SIZE}, NULL) == 0);
-    for (size_t i = 0; i < countof(faults); i++)
-        sigaction(faults[i], &action, &guard->before[i]);
-    action.sa_handler = on_clock;
+    for (size_t i = 0; i < countof(fatal_signals); i++)
+        sigaction(fatal_signals[i], &action, &guard->before[i]);
+    action.sa_handler = on_watchdog_tick;
     sigaction(SIGALRM, &action, NULL);
     must(atexit(on_exit_of_process) == 0 && pthread_atfork(on_fork, NULL, NULL) == 0);
     guard->root = getpid();
@@ -168,26 +171,26 @@ static struct guard *make(void)
     return guard;
 }
 
-void guard_keep(struct process_resource *kept)
+void guard_add_resource(struct process_resource *kept)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard)
-        guard = make();
+        guard = create_guard();
     kept->next = guard->kept;
     guard->kept = kept;
 }
 
-struct process_resource *guard_kept(void)
+struct process_resource *guard_resources(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     return guard ? guard->kept : NULL;
 }
 
 struct guard *guard_of_process(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard)
-        guard = make();
+        guard = create_guard();
     if (guard->process != getpid()) {
         guard->process = getpid();
         setitimer(ITIMER_REAL, &(struct itimerval){{1, 0}, {1, 0}}, NULL);
@@ -195,7 +198,7 @@ struct guard *guard_of_process(void)
     return guard;
 }
 
-static const char *tell(struct guard *guard)
+static const char *describe_failure(struct guard *guard)
 {
     char *words = guard->words;
     const char *ended = guard->why == EXITED    ? "called exit()"
@@ -211,19 +214,19 @@ static const char *tell(struct guard *guard)
 
 /* ---- in a copy of the process ---- */
 
-/* What raftsim and the libraries print is printed by the run that counts, but for the last words of
- * a call that is not made again. */
-static void be_silent(FILE *last_words)
+/* Discards the copy's output, because the real run prints it again. Standard error goes to
+ * `stderr_file`, because a call that ends the copy is not made again. */
+static void redirect_output(FILE *stderr_file)
 {
     int silent = open("/dev/null", O_WRONLY);
     if (silent < 0)
         return;
     dup2(silent, STDOUT_FILENO);
-    dup2(last_words ? fileno(last_words) : silent, STDERR_FILENO);
+    dup2(stderr_file ? fileno(stderr_file) : silent, STDERR_FILENO);
     close(silent);
 }
 
-static void look_around(struct guard *guard)
+static void check_surroundings(struct guard *guard)
 {
     struct report *report = guard->shared;
     if (surroundings_changed(&guard->around, report->words, sizeof report->words)) {
@@ -232,29 +235,30 @@ static void look_around(struct guard *guard)
     }
 }
 
-_Noreturn static void be_copy(struct guard *guard, void (*act)(void *context), void *context,
-                              FILE *last_words)
+_Noreturn static void run_as_copy(struct guard *guard, void (*act)(void *context), void *context,
+                                  FILE *stderr_file)
 {
     system_die_with_parent();
-    be_silent(last_words);
+    redirect_output(stderr_file);
     guard->copy = true;
-    surroundings_take(&guard->around);
+    surroundings_capture(&guard->around);
     act(context);
-    look_around(guard);
+    check_surroundings(guard);
     guard->shared->finished = true;
     _exit(0);
 }
 
-/* ---- what became of the copy ---- */
+/* ---- the outcome of the copy ---- */
 
-/* NULL: raftsim ended it, and will say why when it comes to that again. */
-static const char *tell_end(struct guard *guard, int status)
+/* Describes how the copy ended. Returns NULL if raftsim's own code exited; the real run will then
+ * reach the same error and report it. */
+static const char *describe_copy_exit(struct guard *guard, int status)
 {
     const struct report *report = &guard->report;
     char *words = guard->words;
     guard->why = report->why;
     if (report->why)
-        return tell(guard);
+        return describe_failure(guard);
     if (report->changed)
         snprintf(words, sizeof guard->words, "%s", report->words);
     else if (WIFEXITED(status) && !report->inside)
@@ -270,13 +274,14 @@ static const char *tell_end(struct guard *guard, int status)
     return words;
 }
 
-/* The last line is why: "mine.c:12: Assertion `x' failed." */
-static void keep_last_line(struct guard *guard, FILE *last_words)
+/* Stores the last line of the copy's standard error. It usually gives the reason for the failure,
+ * such as "mine.c:12: Assertion `x' failed." */
+static void store_last_line(struct guard *guard, FILE *stderr_file)
 {
     char line[sizeof guard->last_output];
     bool begins = true;
-    rewind(last_words);
-    while (fgets(line, sizeof line, last_words)) {
+    rewind(stderr_file);
+    while (fgets(line, sizeof line, stderr_file)) {
         size_t size = strcspn(line, "\n");
         if (begins && size > 0)
             snprintf(guard->last_output, sizeof line, "%.*s", (int)size, line);
@@ -288,27 +293,27 @@ static void keep_last_line(struct guard *guard, FILE *last_words)
     guard->repeated = true;
 }
 
-static const char *try_copy(struct guard *guard, void (*act)(void *context), void *context)
+static const char *run_in_copy(struct guard *guard, void (*act)(void *context), void *context)
 {
     int status = 0;
-    FILE *last_words = tmpfile();
+    FILE *stderr_file = tmpfile();
     guard->shared = mmap(NULL, sizeof *guard->shared, PROT_READ | PROT_WRITE,
                          MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(guard->shared != MAP_FAILED);
     fflush(NULL);
     pid_t copy = fork();
     if (copy == 0)
-        be_copy(guard, act, context, last_words);
+        run_as_copy(guard, act, context, stderr_file);
     while (copy > 0 && waitpid(copy, &status, 0) < 0 && errno == EINTR)
         ;
     guard->report = *guard->shared;
     munmap(guard->shared, sizeof *guard->shared);
     guard->last_output[0] = '\0';
-    if (last_words && guard->report.inside)
-        keep_last_line(guard, last_words);
-    if (last_words)
-        fclose(last_words);
-    return copy < 0 || guard->report.finished ? NULL : tell_end(guard, status);
+    if (stderr_file && guard->report.inside)
+        store_last_line(guard, stderr_file);
+    if (stderr_file)
+        fclose(stderr_file);
+    return copy < 0 || guard->report.finished ? NULL : describe_copy_exit(guard, status);
 }
 
 struct attempt {
@@ -325,34 +330,34 @@ static void call_once(void *context)
 
 const char *guard_try(struct guard *guard, void (*act)(void *context), void *context)
 {
-    return try_copy(guard, call_once, &(struct attempt){guard, act, context});
+    return run_in_copy(guard, call_once, &(struct attempt){guard, act, context});
 }
 
 void guard_rehearse(void (*run)(void *context), void *context)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard || guard->copy)
         return;
-    guard->deadly = 0;
+    guard->fatal_call = 0;
     guard->unrehearsed = guard->rehearsals >= FIRST_RUNS && !*guard->any_ended;
     if (guard->unrehearsed)
         return;
     guard->rehearsals += guard->root != getpid() && guard->rehearsals < FIRST_RUNS;
-    const char *ended = try_copy(guard, run, context);
-    surroundings_take(&guard->around);
-    if (ended && guard->report.changed) { /* at some call: which? */
-        guard->careful = true;
-        ended = try_copy(guard, run, context);
-        guard->careful = false;
+    const char *ended = run_in_copy(guard, run, context);
+    surroundings_capture(&guard->around);
+    if (ended && guard->report.changed) { /* rehearse again to find the call that did it */
+        guard->checks_each_call = true;
+        ended = run_in_copy(guard, run, context);
+        guard->checks_each_call = false;
     }
     if (!ended)
         return;
-    guard->deadly = guard->report.call;
+    guard->fatal_call = guard->report.call;
     *guard->any_ended = true;
 }
 
-/* Ends a worker, so that a new one does its job with a rehearsal. */
-_Noreturn static void start_over(struct guard *guard)
+/* Exits the worker, so that a new one repeats its job with a rehearsal. */
+_Noreturn static void restart_worker(struct guard *guard)
 {
     *guard->any_ended = true;
     _exit(WORKER_AGAIN);
@@ -360,19 +365,20 @@ _Noreturn static void start_over(struct guard *guard)
 
 void guard_review(void)
 {
-    struct guard *guard = guard_now();
+    struct guard *guard = current_guard();
     if (!guard || guard->copy || guard->root == getpid() ||
         !surroundings_changed(&guard->around, guard->words, sizeof guard->words))
         return;
     if (guard->unrehearsed)
-        start_over(guard);
+        restart_worker(guard);
     _exit(1);
 }
 
 const char *guard_last_output(const struct guard *guard, uint64_t id)
 {
-    const char *line = id == guard->deadly ? guard->last_output : "";
-    /* The C library begins an assertion with the name of the program and the path of the file. */
+    const char *line = id == guard->fatal_call ? guard->last_output : "";
+    /* The C library prefixes a failed assertion with the program's name and the file's directory.
+     * Strip both. */
     const char *assertion = strstr(line, ": Assertion "), *begin = line;
     for (const char *at = line; assertion && at < assertion; at++) {
         if (*at == ':' && at[1] >= '0' && at[1] <= '9')
@@ -387,32 +393,32 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
 
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context), void *context)
 {
-    if (id == guard->deadly)
+    if (id == guard->fatal_call)
         return guard->words;
     if (guard->copy) {
         guard->shared->call = id;
         guard->shared->inside = true;
     }
-    if (sigsetjmp(guard->home, 0) != 0) {
+    if (sigsetjmp(guard->return_point, 0) != 0) {
         sigset_t all;
         sigemptyset(&all);
-        for (size_t i = 0; i < countof(faults); i++)
-            sigaddset(&all, faults[i]);
+        for (size_t i = 0; i < countof(fatal_signals); i++)
+            sigaddset(&all, fatal_signals[i]);
         sigaddset(&all, SIGALRM);
         sigprocmask(SIG_UNBLOCK, &all, NULL);
         if (guard->unrehearsed) /* only a rehearsal keeps what the call printed */
-            start_over(guard);
-        if (guard->why == EXITED) /* the handler that caught it is used up */
+            restart_worker(guard);
+        if (guard->why == EXITED) /* an atexit handler runs only once */
             must(atexit(on_exit_of_process) == 0);
-        return tell(guard);
+        return describe_failure(guard);
     }
     guard->calls++;
     guard->calling = 1;
     call(context);
     guard->calling = 0;
     if (guard->copy) {
-        if (guard->careful)
-            look_around(guard);
+        if (guard->checks_each_call)
+            check_surroundings(guard);
         guard->shared->inside = false;
     }
     return NULL;

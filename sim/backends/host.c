@@ -16,16 +16,16 @@
 #include "sim/record.h"
 
 enum {
-    STEP_BYTES_MAX = 64 << 20,  /* what one step may send */
-    STEP_ENTRIES_MAX = 1 << 20, /* what one call may append */
+    STEP_BYTES_MAX = 64 << 20,  /* bytes that one step may send */
+    STEP_ENTRIES_MAX = 1 << 20, /* entries that one call may append */
     STEP_LINES_MAX = 1 << 20,   /* bytes that one step may log; further lines are dropped */
-    LINE_BYTES_MAX = 256,       /* more than a page shows of one */
-    SAME_TIME_MAX = 100000      /* steps of one kind at one instant: time would stand still */
+    LINE_BYTES_MAX = 256,       /* bytes per log line; pages show fewer */
+    SAME_TIME_MAX = 100000      /* steps of one kind at one instant; more means a loop */
 };
 
 _Static_assert((int)RAFT_COMPACT < (int)ABILITY_JOINT_CHANGES, "abilities follow the inputs");
 
-/* Kinds of messages and roles have the same numbers on both sides. */
+/* Message kinds and roles must have the same numbers in raftsim_node.h and raft/raft.h. */
 _Static_assert(RAFTSIM_TIMEOUT_NOW == (int)RAFT_MSG_TIMEOUT_NOW &&
                    RAFTSIM_OTHER_MESSAGE == (int)RAFT_MSG_PROPOSE &&
                    RAFTSIM_LEADER == (int)RAFT_LEADER,
@@ -36,54 +36,55 @@ struct unstored {
     uint64_t ticket, from;
 };
 
-/* The steps of a node at one time of its clock. */
+/* Counts a node's steps at one instant of its clock, to detect endless loops. */
 struct instant {
     uint64_t at_ns;
     uint32_t steps, timeouts, writes, messages;
-    /* The message that most of them are, if there is one (Boyer and Moore's majority vote). */
+    /* The kind and sender of the majority of these messages, if there is a majority. `lead` is the
+     * counter of the Boyer-Moore majority vote algorithm. */
     uint32_t kind, from, lead;
 };
 
-/* The last request to campaign that the node has not followed yet. */
-struct prompt {
+/* The latest request to campaign that the node has not acted on yet. */
+struct campaign_request {
     enum raft_note_kind reason;
-    uint64_t term, until_ns; /* it explains a campaign from this term, before this time */
+    uint64_t term, until_ns; /* applies to a campaign from this term, before this time */
 };
 
-/* One node. The simulator owns the disk and the library owns the protocol, so the log is known from
- * what the library writes, and only its state has to be asked for. */
+/* One node that runs a library. The simulator owns the disk and the library owns the protocol. So
+ * the host tracks the log from the library's writes, and only queries the library for its state. */
 struct hosted {
     const struct raftsim_library *library;
     struct guard *guard;
-    uint64_t call; /* the guard knows this step by it */
-    void *node;    /* the library's; NULL: not running */
+    uint64_t call; /* this step's id for guard_call */
+    void *node;    /* the library's node; NULL if it is not running */
     struct raft_config config;
-    struct raft_members first_members, members; /* before the log; those that the node counts by */
+    struct raft_members first_members, members; /* the initial membership, and the current one */
     struct raft_view view;
     struct raftsim_state state; /* after the last step */
     struct hosted_log log;
     struct hosted_progress progress;
-    uint64_t changed_from;       /* the log, by this step; 0: not */
-    uint64_t snapshot_index;     /* the library has forgotten the log up to there; 0: nothing */
-    uint64_t restored_index;     /* of the last snapshot that it took from a leader */
-    uint64_t offered_index;      /* of the last snapshot that it received */
-    struct raft_set voters;      /* those in `state`, if it shows any */
-    struct raft_report *reports; /* of this step */
+    uint64_t changed_from;       /* first log index that this step changed, or 0 */
+    uint64_t snapshot_index;     /* the log is compacted up to this index; 0 if not at all */
+    uint64_t restored_index;     /* index of the last snapshot restored from a leader */
+    uint64_t offered_index;      /* index of the last snapshot received */
+    struct raft_set voters;      /* the voters in `state`, if it reports any */
+    struct raft_report *reports; /* the reports of this step */
     size_t report_room;
-    struct text lines;         /* that this step logged, each with its NUL */
+    struct text lines;         /* lines that this step logged, each terminated by NUL */
     struct unstored *unstored; /* oldest first */
     size_t unstored_count, unstored_room;
-    uint64_t ticket;      /* of the last write */
-    uint64_t save_ticket; /* of the last that had term or vote */
-    bool writes;          /* this step does */
+    uint64_t ticket;      /* ticket of the last write */
+    uint64_t save_ticket; /* ticket of the last write that saved term or vote */
+    bool writes;          /* this step writes to the disk */
     uint64_t saved_term, saved_commit;
     uint32_t saved_vote;
     uint64_t deadline_ns, draws;
-    uint64_t wait_ns;    /* to that deadline, when it was set */
-    uint64_t timeout_ns; /* of the view */
-    uint64_t stream;     /* of the draws in this term */
+    uint64_t wait_ns;    /* time left until the deadline when it was set */
+    uint64_t timeout_ns; /* the election timeout last stored in `view` */
+    uint64_t stream;     /* key of the random draws in this term */
     struct instant instant;
-    struct prompt prompt;
+    struct campaign_request campaign_request;
     bool failed;
     void (*on_failure)(void *node); /* or NULL */
     void *failure_node;
@@ -91,7 +92,7 @@ struct hosted {
     struct raft_output *output;
 };
 
-/* Keeps the first failure: later ones only follow from it. */
+/* Marks the node as failed. Keeps only the first message, because later failures follow from it. */
 __attribute__((format(printf, 2, 3))) static void fail(struct hosted *hosted, const char *format,
                                                        ...)
 {
@@ -105,7 +106,7 @@ __attribute__((format(printf, 2, 3))) static void fail(struct hosted *hosted, co
     va_end(arguments);
 }
 
-static void report(struct hosted *hosted, struct raft_report report)
+static void add_report(struct hosted *hosted, struct raft_report report)
 {
     hosted->view.reports = hosted->reports =
         make_room(hosted->reports, &hosted->report_room, hosted->view.report_count + 1,
@@ -118,11 +119,11 @@ static bool reports_applies(const struct hosted *hosted)
     return hosted->library->version >= 5 && hosted->library->takes >> RAFTSIM_APPLY & 1;
 }
 
-/* The state machine is replaced by a snapshot up to this index. */
+/* Reports that the state machine was replaced by a snapshot up to this index. */
 static void report_snapshot(struct hosted *hosted, enum record_kind kind, uint64_t index)
 {
     if (reports_applies(hosted))
-        report(hosted, (struct raft_report){.kind = (uint8_t)kind, .index = index});
+        add_report(hosted, (struct raft_report){.kind = (uint8_t)kind, .index = index});
 }
 
 /* ---- calls by the library ---- */
@@ -151,7 +152,7 @@ static void host_save_commit(void *sim, uint64_t index)
     hosted->saved_commit = index;
 }
 
-static void note_change(struct hosted *hosted, uint64_t from)
+static void mark_log_changed(struct hosted *hosted, uint64_t from)
 {
     if (!hosted->changed_from || from < hosted->changed_from)
         hosted->changed_from = from;
@@ -170,15 +171,15 @@ static void host_append(void *sim, uint64_t from, const struct raftsim_entry *en
         fail(hosted, "appended %u entries at once", count);
     if (hosted->failed)
         return;
-    hosted_log_cut(log, from);
+    hosted_log_truncate(log, from);
     for (uint32_t i = 0; i < count && !hosted->failed; i++)
         if (!hosted_log_append(log, &entries[i]))
             fail(hosted, "appended an entry at index %" PRIu64 " whose kind or data is wrong",
                  from + i);
-    note_change(hosted, from);
+    mark_log_changed(hosted, from);
 }
 
-/* Where the log begins in the body of a snapshot, after the library's own bytes. */
+/* Returns the offset of the packed log in a snapshot's body, after the library's `size` bytes. */
 static size_t log_offset(uint32_t size)
 {
     return ((size_t)size + 7) / 8 * 8;
@@ -234,7 +235,8 @@ static void host_wake(void *sim, uint64_t at_ns)
     hosted->deadline_ns = at_ns;
 }
 
-/* By term and number, so that a fault at another node moves no draw. */
+/* Returns a random number from `low` to `high`. Draws are keyed by term and sequence number, so
+ * that a fault at another node does not change them. */
 static uint64_t host_random(void *sim, uint64_t low, uint64_t high)
 {
     struct hosted *hosted = sim;
@@ -246,8 +248,8 @@ static uint64_t host_random(void *sim, uint64_t low, uint64_t high)
     return low;
 }
 
-/* From that position on, the failure is in the library's own words. */
-static void mark_own_words(struct raft_output *output, size_t from)
+/* Marks the failure message from position `from` on as quoted from the library. */
+static void mark_quoted_text(struct raft_output *output, size_t from)
 {
     output->own_to = (uint8_t)strlen(output->failure);
     output->own_from = (uint8_t)min_u64(from, output->own_to);
@@ -260,7 +262,7 @@ static void host_fail(void *sim, const char *why)
     if (hosted->failed)
         return;
     fail(hosted, "%s%s", gave_up, why);
-    mark_own_words(hosted->output, strlen(gave_up));
+    mark_quoted_text(hosted->output, strlen(gave_up));
 }
 
 void host_failed(void *sim, const char *what)
@@ -286,8 +288,8 @@ static void host_answer_read(void *sim, uint64_t read, uint64_t index)
     raft_output_read(hosted->output, (struct raft_read){.id = read, .index = index});
 }
 
-/* How far the log, as it is now, is durable: up to the first entry of a write under way. */
-static uint64_t stored_to(const struct hosted *hosted)
+/* Returns the last durable index of the current log: the one before the first pending write. */
+static uint64_t last_durable_index(const struct hosted *hosted)
 {
     uint64_t stored = hosted->changed_from ? hosted->changed_from - 1 : hosted->log.last;
     for (size_t i = 0; i < hosted->unstored_count; i++)
@@ -299,9 +301,9 @@ static uint64_t stored_to(const struct hosted *hosted)
 static void host_compact(void *sim, uint64_t index)
 {
     struct hosted *hosted = sim;
-    if (index > stored_to(hosted))
+    if (index > last_durable_index(hosted))
         fail(hosted, "compacted its log up to index %" PRIu64 ", of which %" PRIu64 " are durable",
-             index, stored_to(hosted));
+             index, last_durable_index(hosted));
     else if (index > hosted->snapshot_index)
         hosted->snapshot_index = index;
     if (index == hosted->offered_index)
@@ -318,8 +320,8 @@ static void host_restore(void *sim)
         return;
     }
     const unsigned char *body = input->body;
-    note_change(hosted,
-                hosted_log_unpack(&hosted->log, message->index, body + log_offset(message->bytes)));
+    mark_log_changed(
+        hosted, hosted_log_unpack(&hosted->log, message->index, body + log_offset(message->bytes)));
     hosted->snapshot_index = hosted->restored_index = message->index;
     report_snapshot(hosted, RECORD_MACHINE_RESTORED, message->index);
 }
@@ -332,7 +334,7 @@ static void host_apply(void *sim, uint64_t index, uint64_t value)
     else if (hosted->view.report_count > hosted->log.last + STEP_ENTRIES_MAX * UINT64_C(2))
         fail(hosted, "applied far more entries in one step than its log has");
     else
-        report(hosted, (struct raft_report){RECORD_MACHINE_APPLIED, 0, index, value});
+        add_report(hosted, (struct raft_report){RECORD_MACHINE_APPLIED, 0, index, value});
 }
 
 static void host_log(void *sim, const char *line)
@@ -344,7 +346,7 @@ static void host_log(void *sim, const char *line)
     text_bytes(&hosted->lines, line, size - (size > 0 && line[size - 1] == '\n'));
     text_bytes(&hosted->lines, "", 1);
     hosted->view.lines = hosted->lines.data;
-    report(hosted, (struct raft_report){.kind = RECORD_USER_LOG, .value = at});
+    add_report(hosted, (struct raft_report){.kind = RECORD_USER_LOG, .value = at});
 }
 
 /* ---- calls of the library ---- */
@@ -377,7 +379,7 @@ static void free_node(struct hosted *hosted)
     hosted->node = NULL;
 }
 
-/* The ids in the set; `ids` has room for RAFT_NODES_MAX. */
+/* Copies the set's ids into `ids`, which has room for RAFT_NODES_MAX, and returns their count. */
 static uint32_t list_ids(const struct raft_set *set, uint32_t *ids)
 {
     uint32_t count = 0;
@@ -455,8 +457,9 @@ static void call_receive(struct hosted *hosted, struct raftsim_input *input)
     hosted->library->step(hosted->node, input);
 }
 
-/* The write of this ticket is durable, and so are all before it. */
-static void forget_unstored(struct hosted *hosted, uint64_t ticket)
+/* Removes the write with this ticket and all earlier ones from the pending list: they are
+ * durable. */
+static void remove_durable_writes(struct hosted *hosted, uint64_t ticket)
 {
     size_t kept = 0;
     for (size_t i = 0; i < hosted->unstored_count; i++)
@@ -465,7 +468,7 @@ static void forget_unstored(struct hosted *hosted, uint64_t ticket)
     hosted->unstored_count = kept;
 }
 
-/* A command or a change of members. */
+/* Passes a proposed command or membership change to the library. */
 static void call_propose(struct hosted *hosted, struct raftsim_input *input)
 {
     struct raftsim_change changes[RAFT_STEPS_MAX];
@@ -482,12 +485,12 @@ static void call_propose(struct hosted *hosted, struct raftsim_input *input)
     hosted->library->step(hosted->node, input);
 }
 
-/* Inputs that the header does not have are not passed on. */
+/* Passes the current input to the library. Ignores inputs that raftsim_node.h does not define. */
 static void call_step(struct hosted *hosted)
 {
-    const struct raft_input *told = hosted->input;
-    struct raftsim_input input = {.now_ns = told->now_ns, .value = told->value};
-    switch (told->kind) {
+    const struct raft_input *received_input = hosted->input;
+    struct raftsim_input input = {.now_ns = received_input->now_ns, .value = received_input->value};
+    switch (received_input->kind) {
     case RAFT_RECEIVE:
         call_receive(hosted, &input);
         return;
@@ -497,8 +500,8 @@ static void call_step(struct hosted *hosted)
         break;
     case RAFT_PERSISTED:
         input.kind = RAFTSIM_STORED;
-        forget_unstored(hosted, told->write->ticket);
-        input.value = stored_to(hosted);
+        remove_durable_writes(hosted, received_input->write->ticket);
+        input.value = last_durable_index(hosted);
         break;
     case RAFT_PROPOSE:
         call_propose(hosted, &input);
@@ -511,7 +514,7 @@ static void call_step(struct hosted *hosted)
         break;
     case RAFT_TRANSFER:
         input.kind = RAFTSIM_TRANSFER;
-        input.value = told->node;
+        input.value = received_input->node;
         break;
     case RAFT_START:
     case RAFT_APPLIED:
@@ -527,7 +530,8 @@ static void call_step(struct hosted *hosted)
     hosted->library->step(hosted->node, &input);
 }
 
-/* Runs within the guarded call, so that a bad pointer is a crash of the library. */
+/* Validates the follower progress that a leader reports. This runs inside the guarded call, so that
+ * a bad pointer counts as a crash of the library. */
 static void check_progress(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
@@ -547,7 +551,8 @@ static void check_progress(struct hosted *hosted)
     }
 }
 
-/* Runs within the guarded call too. */
+/* Validates and copies the voters that the library reports. Like check_progress, this runs inside
+ * the guarded call. */
 static void read_voters(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
@@ -617,14 +622,14 @@ static void count_message(struct instant *instant, const struct raft_message *me
         instant->lead--;
 }
 
-static bool stands_still(const struct instant *instant)
+static bool is_looping(const struct instant *instant)
 {
     return max_u64(instant->timeouts, max_u64(instant->writes, instant->messages)) > SAME_TIME_MAX;
 }
 
-/* Timers, writes and messages that cause each other without end would stop time. Requests are not
- * counted: the scenario decides how many there are. */
-static void check_time(struct hosted *hosted)
+/* Fails the node if its timers, writes or messages trigger each other endlessly at one instant.
+ * Requests are not counted, because the scenario decides how many there are. */
+static void check_for_loop(struct hosted *hosted)
 {
     const struct raft_input *input = hosted->input;
     struct instant *instant = &hosted->instant;
@@ -649,42 +654,45 @@ static void check_time(struct hosted *hosted)
              instant->from);
 }
 
-/* RAFT_NOTE_KINDS: the input is no request to campaign. */
-static enum raft_note_kind prompt_of(const struct raft_input *input)
+/* Returns the reason to campaign that the input gives, or RAFT_NOTE_KINDS if the input is not a
+ * request to campaign. */
+static enum raft_note_kind campaign_request_of(const struct raft_input *input)
 {
     if (input->kind == RAFT_RECEIVE && input->message->kind == RAFT_MSG_TIMEOUT_NOW)
         return RAFT_NOTE_CAMPAIGN_TRANSFER;
     return input->kind == RAFT_CAMPAIGN ? RAFT_NOTE_CAMPAIGN_FORCED : RAFT_NOTE_KINDS;
 }
 
-/* A library may follow a request in a later step: at its next tick, or once it has the leader's
- * log. After the shortest election timeout, its timer is the likelier cause. */
-static void keep_prompt(struct hosted *hosted)
+/* Remembers a request to campaign, because a library may act on it later: at its next tick, or once
+ * it has the leader's log. The request expires after the shortest election timeout, when the timer
+ * is the more likely cause. */
+static void remember_campaign_request(struct hosted *hosted)
 {
     const struct raft_options *options = &hosted->config.options;
     const struct raft_input *input = hosted->input;
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
     bool stale = input->kind == RAFT_RECEIVE && input->message->term < hosted->state.term;
     if (!stale && !hosted->state.refused)
-        hosted->prompt =
-            (struct prompt){prompt_of(input), hosted->state.term, input->now_ns + timeout_ns};
+        hosted->campaign_request = (struct campaign_request){
+            campaign_request_of(input), hosted->state.term, input->now_ns + timeout_ns};
 }
 
 static enum raft_note_kind reason_to_campaign(const struct hosted *hosted)
 {
-    const struct prompt *prompt = &hosted->prompt;
-    if (prompt_of(hosted->input) != RAFT_NOTE_KINDS)
-        return prompt_of(hosted->input);
+    const struct campaign_request *campaign_request = &hosted->campaign_request;
+    if (campaign_request_of(hosted->input) != RAFT_NOTE_KINDS)
+        return campaign_request_of(hosted->input);
     if (hosted->view.role == RAFT_PRE_CANDIDATE && hosted->state.role == RAFTSIM_CANDIDATE)
         return RAFT_NOTE_CAMPAIGN_PREVOTE_WON;
-    if (prompt->term == hosted->view.term && hosted->input->now_ns < prompt->until_ns)
-        return prompt->reason;
+    if (campaign_request->term == hosted->view.term &&
+        hosted->input->now_ns < campaign_request->until_ns)
+        return campaign_request->reason;
     return RAFT_NOTE_CAMPAIGN_TIMEOUT;
 }
 
-/* The only voter campaigns and wins within one call: a leader that was no candidate has campaigned
- * too. */
-static void note_campaign(struct hosted *hosted)
+/* Emits a note if this step started a campaign. A sole voter campaigns and wins within one call, so
+ * a new leader that was not a candidate has campaigned too. */
+static void emit_campaign_note(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
     const struct raft_view *before = &hosted->view;
@@ -693,17 +701,17 @@ static void note_campaign(struct hosted *hosted)
     bool prevote = state->role == RAFTSIM_PRECANDIDATE;
     if (state->role == RAFTSIM_FOLLOWER || won ||
         (state->role == (uint32_t)before->role && same_term)) {
-        if (prompt_of(hosted->input) != RAFT_NOTE_KINDS)
-            keep_prompt(hosted);
+        if (campaign_request_of(hosted->input) != RAFT_NOTE_KINDS)
+            remember_campaign_request(hosted);
         return;
     }
     raft_output_note(hosted->output, (struct raft_note){.kind = (uint8_t)reason_to_campaign(hosted),
                                                         .prevote = prevote,
                                                         .term = state->term + prevote});
-    hosted->prompt.until_ns = 0;
+    hosted->campaign_request.until_ns = 0;
 }
 
-static void note_refused(struct hosted *hosted)
+static void emit_refused_input(struct hosted *hosted)
 {
     const struct raft_input *input = hosted->input;
     struct raft_note note = {.term = hosted->state.term, .value = input->value};
@@ -720,8 +728,9 @@ static void note_refused(struct hosted *hosted)
     }
 }
 
-/* A library does not say why it refuses a vote, but its state shows each of Raft's reasons except
- * the last, an older log. RAFT_NOTE_KINDS: it granted the vote, or has not decided yet. */
+/* Infers why the node refused a vote. A library does not report the reason, but its state shows
+ * each of Raft's reasons except an outdated log. Returns RAFT_NOTE_KINDS if the node granted the
+ * vote or has not decided yet. */
 static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
                                             const struct raft_message *request)
 {
@@ -741,7 +750,8 @@ static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
         return RAFT_NOTE_REFUSED_STALE;
     if (same_term && state->vote)
         return state->vote == request->from ? RAFT_NOTE_KINDS : RAFT_NOTE_REFUSED_VOTED;
-    /* A node may remember a leader whose lease is over; a shorter log then explains more. */
+    /* A node may still know a leader whose lease has expired. If the candidate's log is shorter,
+     * that is the more likely reason. */
     if (rejected && request->index < hosted->log.last)
         return RAFT_NOTE_REFUSED_LOG;
     if (state->leader)
@@ -749,7 +759,7 @@ static enum raft_note_kind reason_to_refuse(const struct hosted *hosted,
     return rejected ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_KINDS;
 }
 
-static void note_vote(struct hosted *hosted)
+static void emit_vote_refusal(struct hosted *hosted)
 {
     const struct raft_message *request = hosted->input->message;
     if (hosted->input->kind != RAFT_RECEIVE ||
@@ -764,8 +774,9 @@ static void note_vote(struct hosted *hosted)
                                             .term = request->term});
 }
 
-/* What only a leader does: it gives up a transfer, or, as its timer fires, its office. */
-static void note_leader(struct hosted *hosted)
+/* Emits a note if a leader aborted a transfer, or stepped down when its timer fired (lost
+ * quorum). */
+static void emit_leader_notes(struct hosted *hosted)
 {
     const struct raftsim_state *state = &hosted->state;
     const struct raft_view *before = &hosted->view;
@@ -780,7 +791,7 @@ static void note_leader(struct hosted *hosted)
                          (struct raft_note){.kind = RAFT_NOTE_QUORUM_LOST, .term = state->term});
 }
 
-/* The library says up to which entry it follows the log; who the members are follows from that. */
+/* Recomputes the membership from the log, up to the index that the library reports it is using. */
 static void update_members(struct hosted *hosted)
 {
     const struct hosted_log *log = &hosted->log;
@@ -794,13 +805,13 @@ static void update_members(struct hosted *hosted)
             hosted_log_members(log, &hosted->first_members, index, &hosted->view.configured);
 }
 
-static void compare_voters(struct hosted *hosted)
+static void report_wrong_voters(struct hosted *hosted)
 {
     for (uint32_t id = 1; id <= hosted->config.nodes; id++) {
         bool counted = raft_set_has(&hosted->voters, id);
         if (counted != raft_set_has(&hosted->members.voters, id))
-            report(hosted,
-                   (struct raft_report){RECORD_WRONG_VOTER, id, hosted->view.configured, counted});
+            add_report(hosted, (struct raft_report){RECORD_WRONG_VOTER, id, hosted->view.configured,
+                                                    counted});
     }
 }
 
@@ -819,14 +830,15 @@ static void update_view(struct hosted *hosted)
     view->changed_from = hosted->changed_from;
     update_members(hosted);
     if (state->voters)
-        compare_voters(hosted);
+        report_wrong_voters(hosted);
     hosted_progress_update(&hosted->progress, state, hosted->config.id, view);
     uint64_t timeout_ns = state->timeout_ns ? state->timeout_ns : hosted->wait_ns;
     if (timeout_ns != hosted->timeout_ns)
         view->timeout = timeout_ns / timer_unit_ns(options);
     hosted->timeout_ns = timeout_ns;
     if (state->applied < view->applied)
-        report(hosted, (struct raft_report){RECORD_APPLIED_BACK, 0, state->applied, view->applied});
+        add_report(hosted,
+                   (struct raft_report){RECORD_APPLIED_BACK, 0, state->applied, view->applied});
     if (state->applied > view->applied)
         hosted->output->apply_to = view->applied = state->applied;
 }
@@ -854,19 +866,20 @@ static void issue_write(struct hosted *hosted)
     hosted->unstored[hosted->unstored_count++] = (struct unstored){hosted->ticket, from};
 }
 
-/* ---- the boundary ---- */
+/* ---- the raft_backend interface ---- */
 
-/* "crashed (Segmentation fault)" -> "... when it received vote from node 1" */
-static void add_occasion(const struct raft_input *input, struct raft_output *output)
+/* Appends the current input to the failure message, as in "... when it received vote from node
+ * 1". */
+static void add_failure_context(const struct raft_input *input, struct raft_output *output)
 {
-    static const char *const occasions[] = {[RAFT_START] = "when it started",
-                                            [RAFT_TIMEOUT] = "when its timer fired",
-                                            [RAFT_PERSISTED] = "when its write was durable",
-                                            [RAFT_PROPOSE] = "when a client proposed a command",
-                                            [RAFT_CAMPAIGN] = "when it had to campaign",
-                                            [RAFT_TRANSFER] = "when it had to transfer leadership",
-                                            [RAFT_READ] = "when a client asked to read",
-                                            [RAFT_COMPACT] = NULL};
+    static const char *const contexts[] = {[RAFT_START] = "when it started",
+                                           [RAFT_TIMEOUT] = "when its timer fired",
+                                           [RAFT_PERSISTED] = "when its write was durable",
+                                           [RAFT_PROPOSE] = "when a client proposed a command",
+                                           [RAFT_CAMPAIGN] = "when it had to campaign",
+                                           [RAFT_TRANSFER] = "when it had to transfer leadership",
+                                           [RAFT_READ] = "when a client asked to read",
+                                           [RAFT_COMPACT] = NULL};
     size_t size = strlen(output->failure), room = sizeof output->failure - size;
     if (input->kind == RAFT_RECEIVE)
         snprintf(output->failure + size, room, " when it received %s from node %u",
@@ -874,8 +887,8 @@ static void add_occasion(const struct raft_input *input, struct raft_output *out
                  input->message->from);
     else if (input->kind == RAFT_PROPOSE && raft_is_change(input->value))
         snprintf(output->failure + size, room, " when it had to change the members");
-    else if (occasions[input->kind])
-        snprintf(output->failure + size, room, " %s", occasions[input->kind]);
+    else if (contexts[input->kind])
+        snprintf(output->failure + size, room, " %s", contexts[input->kind]);
 }
 
 /* Adds the text of a failed assertion, as far as there is room. */
@@ -890,16 +903,17 @@ static void add_last_output(const struct hosted *hosted, struct raft_output *out
     text_escape(&text, line);
     text_add(&text, "\"");
     size_t size = min_u64(text.count, sizeof output->failure - 1);
-    while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* within a character */
+    while (size > 0 && (text.data[size] & 0xc0) == 0x80) /* do not split a UTF-8 character */
         size--;
     snprintf(output->failure, sizeof output->failure, "%.*s", (int)size, text.data);
     if (quote < size)
-        mark_own_words(output, quote);
+        mark_quoted_text(output, quote);
     text_close(&text);
 }
 
-/* The view of a failed step is out of date, so no rule may judge that step's reports. */
-static void keep_only_lines(struct hosted *hosted)
+/* Drops all reports of a failed step except its log lines. The view is out of date, so no rule may
+ * check them. */
+static void keep_only_log_lines(struct hosted *hosted)
 {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < hosted->view.report_count; i++)
@@ -929,29 +943,30 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
             hosted->node = NULL;
         }
         check_state(hosted);
-        check_time(hosted);
+        check_for_loop(hosted);
         if (hosted->failed && hosted->on_failure)
             hosted->on_failure(hosted->failure_node);
     }
     output->deadline_ns = hosted->deadline_ns;
     if (hosted->failed) {
-        if (!stands_still(&hosted->instant))
-            add_occasion(input, output);
+        if (!is_looping(&hosted->instant))
+            add_failure_context(input, output);
         add_last_output(hosted, output);
-        keep_only_lines(hosted);
+        keep_only_log_lines(hosted);
         output->end = RAFT_FAILED;
         return;
     }
-    note_campaign(hosted);
-    note_refused(hosted);
-    note_vote(hosted);
-    note_leader(hosted);
+    emit_campaign_note(hosted);
+    emit_refused_input(hosted);
+    emit_vote_refusal(hosted);
+    emit_leader_notes(hosted);
     update_view(hosted);
     if (hosted->writes)
         issue_write(hosted);
 }
 
-/* A disk that lost entries has lost the snapshot that stands for them too. */
+/* Returns the snapshot index that survives a restart. If the disk lost entries that the snapshot
+ * covers, the snapshot is lost too, and the result is 0. */
 static uint64_t durable_snapshot(uint64_t index, const struct raft_durable *durable)
 {
     return index <= durable->unchanged && index <= durable->count ? index : 0;
@@ -995,7 +1010,8 @@ static const struct raft_view *view(const void *self)
     return &((const struct hosted *)self)->view;
 }
 
-/* An acknowledgement may name an index that is not in the log: no entry is there. */
+/* Returns the entry at `index`, or an empty one: an acknowledgement may name an index beyond the
+ * log. */
 static struct raft_entry entry(const void *self, uint64_t index)
 {
     const struct hosted *hosted = self;
@@ -1021,8 +1037,8 @@ static void close_host(void *self)
     free(hosted);
 }
 
-/* What raft/raft.h and raftsim_node.h call the same ability. Version 1 told nobody whether a
- * library follows the settings. */
+/* Maps each ability in raft/raft.h to its number in raftsim_node.h. `since` is the first version in
+ * which a library declares it; version 1 could not declare support for settings. */
 static const struct {
     uint32_t backend, library, since;
 } abilities[] = {

@@ -1,18 +1,17 @@
-/* Implements raft/raft.h for every library of raftsim_node.h. */
+/* Adapts a library that implements raftsim_node.h to the backend interface in raft/raft.h. */
 #ifndef SIM_BACKENDS_HOST_H
 #define SIM_BACKENDS_HOST_H
 
 #include "raft/raft.h"
 #include "sim/backends/raftsim_node.h"
 
-/* The library must outlive the backend. */
+/* Returns a backend that runs the library. The library must outlive the backend. */
 struct raft_backend host_backend(const struct raftsim_library *library);
 
-/* For libraries that are part of raftsim; `sim` is what a node was opened with. Which of them it
- * is:
- */
+/* Returns the library that a node runs. This and the following functions are for libraries built
+ * into raftsim; `sim` is the pointer that the node was opened with. */
 const struct raftsim_library *host_library(const void *sim);
-/* The node cannot go on, because of what it did: "answered with two lines". */
+/* Marks the node as failed. `what` describes its mistake, such as "answered with two lines". */
 void host_failed(void *sim, const char *what);
 /* Calls `failed(node)` when the node fails for any reason, including a hang. */
 void host_on_failure(void *sim, void (*failed)(void *node), void *node);

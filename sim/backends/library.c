@@ -17,14 +17,14 @@
 #include "sim/base/paths.h"
 
 struct loaded {
-    struct process_resource kept; /* first */
+    struct process_resource kept; /* must be first, for casts */
     char *name;
-    const struct raftsim_library *program; /* NULL: a shared object, which stays loaded */
+    const struct raftsim_library *program; /* NULL for a shared object, which stays loaded */
     struct raft_backend backend;
-    const struct elector_rules *elector; /* or NULL: it is a Raft */
+    const struct elector_rules *elector; /* NULL for a Raft backend */
 };
 
-static void forget(struct process_resource *kept)
+static void unload(struct process_resource *kept)
 {
     struct loaded *loaded = (struct loaded *)(void *)kept;
     if (loaded->program)
@@ -35,7 +35,7 @@ static void forget(struct process_resource *kept)
     free(loaded);
 }
 
-/* Names the build: 0 is that of no file. */
+/* Hashes the file to identify its build. The hash is never 0, which means "no file". */
 static bool hash_file(const char *file, uint64_t *hash, struct error *error)
 {
     char block[16384];
@@ -52,21 +52,22 @@ static bool hash_file(const char *file, uint64_t *hash, struct error *error)
     return ok;
 }
 
-/* "libmine.so", "libmine.so.1" or "libmine.dylib". Any other file is run as a program. */
+/* Returns true for names such as "libmine.so", "libmine.so.1" or "libmine.dylib". Any other file is
+ * run as a program. */
 static bool is_shared_object(const char *file)
 {
     const char *name = strrchr(file, '/');
     return ends_with(name, ".so") || strstr(name, ".so.") || ends_with(name, ".dylib");
 }
 
-static void load(void *file)
+static void try_dlopen(void *file)
 {
     dlopen(file, RTLD_NOW | RTLD_LOCAL);
 }
 
-static const struct raftsim_library *table_of(const char *file, struct error *error)
+static const struct raftsim_library *open_shared_object(const char *file, struct error *error)
 {
-    const char *ended = guard_try(guard_of_process(), load, (void *)(uintptr_t)file);
+    const char *ended = guard_try(guard_of_process(), try_dlopen, (void *)(uintptr_t)file);
     if (ended) {
         refuse(error, "%.300s %s while it was being loaded", file, ended);
         return NULL;
@@ -101,22 +102,22 @@ bool library_load(const char *name, const char *file, struct error *error)
                       file);
     bool program = !is_shared_object(file);
     const struct raftsim_library *library =
-        program ? program_open(file, error) : table_of(file, error);
+        program ? program_open(file, error) : open_shared_object(file, error);
     if (!library)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
-    *loaded = (struct loaded){{.close = forget},
+    *loaded = (struct loaded){{.close = unload},
                               copy_text(name),
                               program ? library : NULL,
                               .backend = host_backend(library)};
     loaded->backend.build = build;
-    guard_keep(&loaded->kept);
+    guard_add_resource(&loaded->kept);
     return true;
 }
 
 bool library_shares_process(const struct raft_backend *backend)
 {
-    for (struct process_resource *kept = backend->context ? guard_kept() : NULL; kept;
+    for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;
          kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (!loaded->program && !loaded->elector)
@@ -127,7 +128,7 @@ bool library_shares_process(const struct raft_backend *backend)
 
 static const struct loaded *find_loaded(const char *name)
 {
-    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
+    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (!loaded->elector && strcmp(loaded->name, name) == 0)
             return loaded;
@@ -160,14 +161,14 @@ bool library_load_elector(const char *file, struct error *error)
     if (!rules)
         return false;
     struct loaded *loaded = allocate(1, sizeof *loaded);
-    *loaded = (struct loaded){{.close = forget}, copy_text(file), .elector = rules};
-    guard_keep(&loaded->kept);
+    *loaded = (struct loaded){{.close = unload}, copy_text(file), .elector = rules};
+    guard_add_resource(&loaded->kept);
     return true;
 }
 
 const struct elector_rules *library_find_elector(const char *file)
 {
-    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
+    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         if (loaded->elector && strcmp(loaded->name, file) == 0)
             return loaded->elector;
@@ -177,7 +178,7 @@ const struct elector_rules *library_find_elector(const char *file)
 
 void library_take_last_output(struct last_output *output)
 {
-    for (struct process_resource *kept = guard_kept(); kept; kept = kept->next) {
+    for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
         struct last_output *own = loaded->elector   ? elector_program_last_output(loaded->elector)
                                   : loaded->program ? program_last_output(loaded->program)

@@ -1,5 +1,5 @@
-/* The Raft libraries and programs that the command line names (--backend). Scenarios can only refer
- * to them, so reading somebody's scenario never runs code. */
+/* Loads the Raft libraries and programs given on the command line (--backend). A scenario can only
+ * refer to them by name, so reading somebody's scenario never runs code. */
 #ifndef SIM_BACKENDS_LIBRARY_H
 #define SIM_BACKENDS_LIBRARY_H
 
@@ -8,17 +8,19 @@
 #include "sim/base/base.h"
 #include "sim/base/last_output.h"
 
-/* Loads the file, which runs code of it: only for files that the command line names. It stays
- * loaded, and scenarios call it by that name. False: `error` says what is wrong with it. */
+/* Loads the file for the rest of the process, under the name that scenarios use for it. Loading
+ * runs its code, so pass only files from the command line. Returns false and sets `error` on
+ * failure. */
 bool library_load(const char *name, const char *file, struct error *error);
-/* The backend that was loaded under that name, or NULL. */
+/* Returns the backend that was loaded under that name, or NULL. */
 const struct raft_backend *library_find(const char *name);
-/* A copy of that name which lasts until the process exits, or NULL. */
+/* Returns a copy of the name that lasts until exit, or NULL if no such backend is loaded. */
 const char *library_name(const char *name);
-/* Does the file share raftsim's process? Programs do not. Then runs are rehearsed (guard.h). */
+/* Returns true if the backend is a user's and any shared library is loaded into raftsim's process.
+ * Runs must then be rehearsed (guard.h). Programs run in their own processes. */
 bool library_shares_process(const struct raft_backend *backend);
 
-/* The same for the program of a partition elector (--elector). */
+/* Loads the program of a partition elector (--elector), as library_load does for a backend. */
 bool library_load_elector(const char *file, struct error *error);
 const struct elector_rules *library_find_elector(const char *file);
 

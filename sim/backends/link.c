@@ -12,16 +12,16 @@
 
 enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
 
-/* Who talks to a process of the program. A worker takes over the one of the process that forked it,
- * if no other has: a program may take long to start. */
+/* Records which raftsim process is using the program's process. A program may be slow to start, so
+ * a worker takes over its parent's unless another worker already has. */
 struct lease {
     atomic_int user;
-    atomic_bool asked; /* and it has not answered as it must: it cannot be asked again */
-    atomic_bool ended; /* it has closed its output */
+    atomic_bool asked; /* a question got no valid answer, so no more may be sent */
+    atomic_bool ended; /* the program has closed its output */
 };
 
-/* False: the program has closed its input. */
-static bool say(const struct program_link *link, const struct text *question)
+/* Writes the whole question. Returns false if the program has closed its input. */
+static bool write_question(const struct program_link *link, const struct text *question)
 {
     const char *at = text_of(question);
     size_t left = question->count;
@@ -37,8 +37,9 @@ static bool say(const struct program_link *link, const struct text *question)
     return true;
 }
 
-/* Not an answer: plain text, a Python or JavaScript object, or a copy of a call. */
-static bool is_stray(const char *line)
+/* Returns true if the line is not an answer but plain text, a printed Python or JavaScript object,
+ * or an echo of a call. */
+static bool is_stray_line(const char *line)
 {
     line += strspn(line, " \t");
     if (*line++ != '{')
@@ -47,14 +48,14 @@ static bool is_stray(const char *line)
     return (*line != '"' && *line != '}') || starts_with(line, "\"call\"");
 }
 
-void link_name_stray_line(const struct answer_line *answer, struct error *error)
+void link_report_stray_line(const struct answer_line *answer, struct error *error)
 {
     for (size_t at = 0; at <= answer->size;) {
         char line[QUOTE_SIZE];
         const char *begin = answer->bytes + at, *end = memchr(begin, '\n', answer->size - at);
         size_t size = end ? (size_t)(end - begin) : answer->size - at;
         snprintf(line, sizeof line, "%.*s", (int)min_u64(size, sizeof line), begin);
-        if (is_stray(line)) {
+        if (is_stray_line(line)) {
             refuse(error,
                    "printed the stray line \"%s%s\" on standard output (print other text to "
                    "standard error)",
@@ -65,7 +66,8 @@ void link_name_stray_line(const struct answer_line *answer, struct error *error)
     }
 }
 
-static bool hear(const struct program_link *link, struct answer_line *line, struct error *error)
+static bool read_answer_line(const struct program_link *link, struct answer_line *line,
+                             struct error *error)
 {
     line->size = 0;
     for (;;) {
@@ -83,7 +85,7 @@ static bool hear(const struct program_link *link, struct answer_line *line, stru
         if (end && end + 1 < at + size) {
             line->size -= at[size - 1] == '\n';
             refuse(error, "answered with more than one line");
-            link_name_stray_line(line, error);
+            link_report_stray_line(line, error);
             return false;
         }
         if (end) {
@@ -104,8 +106,8 @@ bool link_ask(const struct program_link *link, struct text *question, struct ans
     text_bytes(question, "\n", 1);
     /* Read even if the write fails: an exiting program may close its input before or after it,
      * and the message must not depend on that. */
-    bool sent = say(link, question);
-    if (!hear(link, answer, error))
+    bool sent = write_question(link, question);
+    if (!read_answer_line(link, answer, error))
         return false;
     if (!sent)
         return refuse(error, "closed its standard input");
@@ -113,20 +115,21 @@ bool link_ask(const struct program_link *link, struct text *question, struct ans
     return true;
 }
 
-void link_spoil(const struct program_link *link)
+void link_mark_failed(const struct program_link *link)
 {
     if (link->lease)
         link->lease->asked = true;
 }
 
-void link_keep_output(const struct program_link *link, struct last_output *output)
+void link_capture_stderr(const struct program_link *link, struct last_output *output)
 {
     if (!output->text[0] && link->lease && link->lease->user == getpid())
         child_last_output(&link->child, link->lease->ended, output);
 }
 
-/* While workers run, the process that forked them only waits for them. */
-static bool take_lease(const struct program_link *link)
+/* Claims the program's process if its user is the parent or has exited. The parent does not need
+ * it, because it only waits while workers run. */
+static bool acquire_lease(const struct program_link *link)
 {
     int user = link->lease->user;
     bool free = user == link->child.owner || (kill(user, 0) < 0 && errno == ESRCH);
@@ -144,7 +147,7 @@ void link_end(struct program_link *link)
 
 bool link_is_ready(const struct program_link *link)
 {
-    return link->lease && !link->lease->asked && take_lease(link);
+    return link->lease && !link->lease->asked && acquire_lease(link);
 }
 
 bool link_start(struct program_link *link, const char *file, struct error *error)
@@ -159,7 +162,7 @@ bool link_start(struct program_link *link, const char *file, struct error *error
     return true;
 }
 
-size_t node_number_take(struct node_numbers *numbers)
+size_t node_number_allocate(struct node_numbers *numbers)
 {
     size_t number = 0;
     while (number < numbers->count && numbers->taken[number])

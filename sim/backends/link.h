@@ -1,4 +1,4 @@
-/* A process of a user's program, which answers each line with one line. */
+/* Exchanges lines with a process of a user's program: each question gets one line as its answer. */
 #ifndef SIM_BACKENDS_LINK_H
 #define SIM_BACKENDS_LINK_H
 
@@ -7,7 +7,7 @@
 #include "sim/backends/child.h"
 #include "sim/base/text.h"
 
-/* {0} has no process. */
+/* A connection to a program's process. {0} means that there is no process. */
 struct program_link {
     struct child child;
     struct lease *lease; /* in memory that forked processes share */
@@ -19,31 +19,35 @@ struct answer_line {
     size_t size, room;
 };
 
-/* A process runs, nobody else talks to it, and it has answered all that it was asked. */
+/* Returns true if the process is running, has answered every question, and is not in use by another
+ * worker. Claims it for the calling process. */
 bool link_is_ready(const struct program_link *link);
-/* Ends the process that it has, and starts another. */
+/* Ends the link's current process, if any, and starts a new one. */
 bool link_start(struct program_link *link, const char *file, struct error *error);
-/* Ends the question's line, and sends it. False: `error` says what the program did instead. */
+/* Appends a newline to the question, sends it and reads the answer. Returns false and sets `error`
+ * if the program does not answer with exactly one line. */
 bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
               struct error *error);
-/* For an answer that was rejected: if it is a stray print, replaces `error` with a quote of it. */
-void link_name_stray_line(const struct answer_line *answer, struct error *error);
-/* After a failure: fills `output` from its standard error, unless an earlier failure has. */
-void link_keep_output(const struct program_link *link, struct last_output *output);
-/* Its answer was wrong, so the next run gets a new process. */
-void link_spoil(const struct program_link *link);
+/* Call this for a rejected answer. If it contains stray output, such as a debug print, replaces
+ * `error` with a message that quotes that line. */
+void link_report_stray_line(const struct answer_line *answer, struct error *error);
+/* Copies the program's standard error into `output`, unless an earlier failure has filled it. */
+void link_capture_stderr(const struct program_link *link, struct last_output *output);
+/* Marks the process as unusable after an invalid answer, so that the next run starts a new one. */
+void link_mark_failed(const struct program_link *link);
 void link_end(struct program_link *link);
 
-/* The numbers by which a program knows its nodes. {0} has none. */
+/* Tracks the numbers that identify nodes in calls to a program. {0} means that none is in use. */
 struct node_numbers {
     bool *taken;
     size_t count, room;
 };
 
-/* Takes the lowest free number. Reusing numbers lets the program drop the state of old nodes. */
-size_t node_number_take(struct node_numbers *numbers);
+/* Allocates the lowest free number. Reusing numbers lets the program drop the state of old
+ * nodes. */
+size_t node_number_allocate(struct node_numbers *numbers);
 
-/* ---- questions: printf would take most of the time ---- */
+/* ---- building questions without printf, which would dominate the run time ---- */
 
 static inline void question_add(struct text *text, const char *words)
 {

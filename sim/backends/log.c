@@ -11,9 +11,9 @@ _Static_assert(RAFTSIM_ADD_VOTER == (int)RAFT_ADD_VOTER &&
                    RAFTSIM_REMOVE == (int)RAFT_REMOVE,
                "raftsim_node.h follows raft/membership.h");
 
-/* ---- the bytes behind an id ---- */
+/* ---- payloads, by entry id ---- */
 
-static void keep_payload(struct hosted_log *log, uint64_t id, const void *data, uint32_t size)
+static void store_payload(struct hosted_log *log, uint64_t id, const void *data, uint32_t size)
 {
     if (map_find(&log->payload_at, id, 0))
         return;
@@ -33,7 +33,7 @@ static const struct payload *payload_of(const struct hosted_log *log, uint64_t i
     return &log->payloads[*at];
 }
 
-static void forget_payloads(struct hosted_log *log)
+static void clear_payloads(struct hosted_log *log)
 {
     for (size_t i = 0; i < log->payload_count; i++)
         free(log->payloads[i].data);
@@ -50,7 +50,8 @@ static uint64_t hash_of_bytes(const void *data, uint32_t size)
     return id % RAFT_OWN | RAFT_OWN;
 }
 
-/* False: the data is no list of changes that raftsim can carry. */
+/* Encodes the entry's membership changes as an id. Returns false if the data is not a list of
+ * changes that raftsim supports. */
 static bool id_of_changes(const struct raftsim_entry *entry, uint64_t *id)
 {
     const struct raftsim_change *changes = entry->data;
@@ -70,7 +71,7 @@ static bool id_of_changes(const struct raftsim_entry *entry, uint64_t *id)
 
 /* ---- entries ---- */
 
-static void put(struct hosted_log *log, struct raft_entry entry)
+static void push_entry(struct hosted_log *log, struct raft_entry entry)
 {
     log->entries = make_room(log->entries, &log->room, (size_t)log->last + 2, sizeof *log->entries);
     log->entries[++log->last] = entry;
@@ -88,21 +89,21 @@ void hosted_log_load(struct hosted_log *log, const struct raft_durable *durable)
     log->entries[0] = (struct raft_entry){0};
     log->last = log->change_count = 0;
     for (uint64_t i = 0; i < durable->count; i++)
-        put(log, durable->entries[i]);
+        push_entry(log, durable->entries[i]);
     if (durable->count == 0)
-        forget_payloads(log);
+        clear_payloads(log);
 }
 
 void hosted_log_close(struct hosted_log *log)
 {
-    forget_payloads(log);
+    clear_payloads(log);
     map_close(&log->payload_at);
     free(log->payloads);
     free(log->changes);
     free(log->entries);
 }
 
-void hosted_log_cut(struct hosted_log *log, uint64_t from)
+void hosted_log_truncate(struct hosted_log *log, uint64_t from)
 {
     must(from >= 1 && from <= log->last + 1);
     log->last = from - 1;
@@ -127,17 +128,17 @@ bool hosted_log_append(struct hosted_log *log, const struct raftsim_entry *from)
         break;
     case RAFTSIM_OWN:
         entry.id = hash_of_bytes(from->data, from->size);
-        keep_payload(log, entry.id, from->data, from->size);
+        store_payload(log, entry.id, from->data, from->size);
         break;
     case RAFTSIM_MEMBERS:
         if (!id_of_changes(from, &entry.id))
             return false;
-        keep_payload(log, entry.id, from->data, from->size);
+        store_payload(log, entry.id, from->data, from->size);
         break;
     default:
         return false;
     }
-    put(log, entry);
+    push_entry(log, entry);
     return true;
 }
 
@@ -203,17 +204,17 @@ uint64_t hosted_log_unpack(struct hosted_log *log, uint64_t index, const unsigne
         memcpy(&entry, from, sizeof entry);
         if (entry.id >= RAFT_OWN) {
             memcpy(&size, payload, sizeof size);
-            keep_payload(log, entry.id, payload + sizeof size, size);
+            store_payload(log, entry.id, payload + sizeof size, size);
             payload += sizeof size + size;
         }
         if (!differs && i <= log->last && log->entries[i].term == entry.term &&
             log->entries[i].id == entry.id)
             continue;
         if (!differs)
-            hosted_log_cut(log, differs = i);
-        put(log, entry);
+            hosted_log_truncate(log, differs = i);
+        push_entry(log, entry);
     }
     if (!differs)
-        hosted_log_cut(log, differs = index + 1);
+        hosted_log_truncate(log, differs = index + 1);
     return differs;
 }

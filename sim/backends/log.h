@@ -1,5 +1,5 @@
-/* The log of a node that runs a library: entries as the simulator carries them, by their ids, and
- * the bytes behind those ids that only the library understands. */
+/* Stores the log of a node that runs a library. The simulator knows an entry only by its id, so
+ * this module also keeps the payload bytes for each id, which only the library understands. */
 #ifndef SIM_BACKENDS_LOG_H
 #define SIM_BACKENDS_LOG_H
 
@@ -12,41 +12,41 @@ struct payload {
     void *data;
 };
 
-/* {0} is an empty log once hosted_log_load has been called. */
+/* Initialise this with {0}, then call hosted_log_load. */
 struct hosted_log {
-    struct raft_entry *entries; /* [1 .. last]; [0] stands for the beginning */
+    struct raft_entry *entries; /* indexed from 1 to `last`; [0] is a sentinel with term 0 */
     size_t room;
     uint64_t last;
     uint64_t *changes; /* indexes of the entries that change members, ascending */
     size_t change_count, change_room;
     struct payload *payloads;
     size_t payload_count, payload_room;
-    struct map payload_at; /* (id, 0) -> position */
+    struct map payload_at; /* maps (entry id, 0) to a position in `payloads` */
 };
 
-/* Takes over what the disk holds. */
+/* Replaces the log with the entries on the node's disk. */
 void hosted_log_load(struct hosted_log *log, const struct raft_durable *durable);
 void hosted_log_close(struct hosted_log *log);
 
 /* Removes the entries from index `from` on. */
-void hosted_log_cut(struct hosted_log *log, uint64_t from);
-/* False: the entry breaks the rules of raftsim_node.h. */
+void hosted_log_truncate(struct hosted_log *log, uint64_t from);
+/* Appends the entry. Returns false if it breaks the rules of raftsim_node.h. */
 bool hosted_log_append(struct hosted_log *log, const struct raftsim_entry *entry);
-/* The entry at the index as the library wrote it; a loan until the log changes. */
+/* Returns the entry at `index` as the library wrote it. Its data is valid until the log changes. */
 struct raftsim_entry hosted_log_entry(const struct hosted_log *log, uint64_t index);
 
-/* The members as of the entry at `index`, if `first` were those before the log. `from` becomes the
- * index of the entry that they come from; 0: there is none. */
+/* Returns the membership as of entry `index`, starting from the initial membership `first`. Sets
+ * `from` to the index of the last membership change applied, or to 0 if there is none. */
 struct raft_members hosted_log_members(const struct hosted_log *log,
                                        const struct raft_members *first, uint64_t index,
                                        uint64_t *from);
 
-/* A snapshot carries the log that it stands for, unseen by the library, so that the safety rules
- * can compare it. The size of the entries up to `index`, and what writes them. */
+/* A snapshot carries the log entries that it replaces, hidden from the library, so that the safety
+ * rules can compare them. These two functions measure and serialise the entries up to `index`. */
 size_t hosted_log_packed_size(const struct hosted_log *log, uint64_t index);
 void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char *to);
-/* The log becomes what was packed. Returns the index of the first entry that differs from before:
- * last + 1 if none does. */
+/* Replaces the log with the packed entries. Returns the index of the first entry that changed, or
+ * last + 1 if none did. */
 uint64_t hosted_log_unpack(struct hosted_log *log, uint64_t index, const unsigned char *from);
 
 #endif

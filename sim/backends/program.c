@@ -11,10 +11,11 @@
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
 
-enum { PROTOCOL = 1 }; /* new calls and keys come only to programs that say what they take */
+/* The version can stay 1: a program gets new calls and keys only if it lists them in "takes". */
+enum { PROTOCOL = 1 };
 
 struct program {
-    struct raftsim_library library; /* first */
+    struct raftsim_library library; /* must be first, for casts */
     char *file;
     struct program_greeting greeting;
     struct program_link
@@ -24,19 +25,21 @@ struct program {
     struct answer_line line;
     struct program_answer answer;
     struct error error;
-    struct last_output last_output; /* of a failure that no run has taken yet */
+    struct last_output last_output; /* stderr of a failure, until a run collects it */
 };
 
 struct node {
     struct program *program;
     const struct raftsim_host *host;
     void *sim;
-    size_t number; /* its id is not enough: `run --verify` runs two clusters side by side */
+    size_t number; /* unique even when `run --verify` runs two clusters side by side */
     struct program_link own;
     struct raftsim_state state;
-    struct raftsim_progress *progress; /* of `state` */
+    struct raftsim_progress *progress; /* the array that state.progress points to */
     size_t progress_room;
-    uint64_t shown_applied, highest_applied; /* by its answers; with those taken from `commit` */
+    /* The last applied index that the program reported, and the highest so far, which includes the
+     * defaults taken from `commit`. */
+    uint64_t shown_applied, highest_applied;
 };
 
 static struct program_link *link_of(struct node *node)
@@ -44,7 +47,7 @@ static struct program_link *link_of(struct node *node)
     return node->program->greeting.one_node ? &node->own : &node->program->shared;
 }
 
-/* Asks what stands in `question`; the answer is in `line` until the next call. */
+/* Sends `question`. The answer stays in `line` until the next call. */
 static bool ask(struct program *program, const struct program_link *link)
 {
     return link_ask(link, &program->question, &program->line, &program->error);
@@ -60,7 +63,7 @@ static void begin_question(struct program *program, const char *call)
     question_add(&program->question, "\"");
 }
 
-static bool greet(struct program *program, const struct program_link *link)
+static bool exchange_hello(struct program *program, const struct program_link *link)
 {
     struct program_greeting *greeting = &program->greeting;
     begin_question(program, "hello");
@@ -69,7 +72,7 @@ static bool greet(struct program *program, const struct program_link *link)
     if (!ask(program, link))
         return false;
     if (!greeting_read(greeting, program->line.bytes, program->line.size, &program->error)) {
-        link_name_stray_line(&program->line, &program->error);
+        link_report_stray_line(&program->line, &program->error);
         return false;
     }
     if (greeting->version != PROTOCOL)
@@ -81,14 +84,15 @@ static bool greet(struct program *program, const struct program_link *link)
     return *greeting->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
-static bool make_ready(struct program *program, struct program_link *link)
+static bool ensure_started(struct program *program, struct program_link *link)
 {
     return link_is_ready(link) ||
-           (link_start(link, program->file, &program->error) && greet(program, link));
+           (link_start(link, program->file, &program->error) && exchange_hello(program, link));
 }
 
-/* All nodes share one answer, so a node keeps a copy. It lasts while the node leads. */
-static void keep_progress(struct node *node, const struct program_answer *answer)
+/* Copies the follower progress out of the answer, which all nodes share. The copy is kept while the
+ * node is the leader. */
+static void copy_progress(struct node *node, const struct program_answer *answer)
 {
     if (node->state.role != RAFTSIM_LEADER) {
         node->state.progress_count = 0;
@@ -102,9 +106,10 @@ static void keep_progress(struct node *node, const struct program_answer *answer
     }
 }
 
-/* An answer without "applied" has applied all that is committed. That is only a default, so a later
- * answer goes back only if it is below what the program itself has shown. */
-static void keep_applied(struct node *node, const struct program_answer *answer)
+/* Updates the applied index. An answer without "applied" is taken to have applied all committed
+ * entries. That is only a default, so the index goes back only if an answer is below one that the
+ * program itself reported. */
+static void update_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
     if (answer->shows_applied && applied < node->shown_applied)
@@ -114,12 +119,12 @@ static void keep_applied(struct node *node, const struct program_answer *answer)
     node->state.applied = node->highest_applied = max_u64(node->highest_applied, applied);
 }
 
-static void do_answer(struct node *node)
+static void execute_answer(struct node *node)
 {
     const struct program_answer *answer = &node->program->answer;
     static const uint32_t nobody;
-    keep_progress(node, answer);
-    keep_applied(node, answer);
+    copy_progress(node, answer);
+    update_applied(node, answer);
     node->state.voters = !answer->shows_voters ? NULL : answer->voters ? answer->voters : &nobody;
     node->state.voter_count = answer->voter_count;
     for (size_t at = 0; at < answer->lines.count; at += strlen(answer->lines.data + at) + 1)
@@ -144,8 +149,8 @@ static void do_answer(struct node *node)
         node->host->wake(node->sim, answer->wake);
 }
 
-/* Asks the node's question and does what the answer says. */
-static void finish_question(struct node *node)
+/* Completes and sends the question, then executes the answer or fails the node. */
+static void send_question(struct node *node)
 {
     struct program *program = node->program;
     question_add_number(&program->question,
@@ -154,12 +159,12 @@ static void finish_question(struct node *node)
     if (ask(program, link_of(node))) {
         if (answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
                         &program->error)) {
-            do_answer(node);
+            execute_answer(node);
             return;
         }
-        link_name_stray_line(&program->line, &program->error);
+        link_report_stray_line(&program->line, &program->error);
     }
-    link_spoil(link_of(node));
+    link_mark_failed(link_of(node));
     host_failed(node->sim, program->error.text);
 }
 
@@ -244,10 +249,10 @@ static void add_start(struct text *text, const struct raftsim_start *start, uint
         question_add_bool(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
-static void keep_output(void *self)
+static void capture_stderr(void *self)
 {
     struct node *node = self;
-    link_keep_output(link_of(node), &node->program->last_output);
+    link_capture_stderr(link_of(node), &node->program->last_output);
 }
 
 static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
@@ -257,18 +262,18 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     *node = (struct node){.program = program,
                           .host = host,
                           .sim = sim,
-                          .number = node_number_take(&program->numbers),
+                          .number = node_number_allocate(&program->numbers),
                           .state = {.term = start->term, .vote = start->vote}};
-    host_on_failure(sim, keep_output, node);
-    if (!make_ready(program, link_of(node))) {
-        link_spoil(link_of(node));
+    host_on_failure(sim, capture_stderr, node);
+    if (!ensure_started(program, link_of(node))) {
+        link_mark_failed(link_of(node));
         host_failed(sim, program->error.text);
         return node;
     }
     begin_question(program, "start");
     question_add_number(&program->question, ",\"node\":", node->number);
     add_start(&program->question, start, program->library.takes);
-    finish_question(node);
+    send_question(node);
     return node;
 }
 
@@ -302,7 +307,7 @@ static void step(void *self, const struct raftsim_input *input)
     } else if (input->kind != RAFTSIM_TIME && input->kind != RAFTSIM_CAMPAIGN) {
         question_add_number(question, ",\"value\":", input->value);
     }
-    finish_question(node);
+    send_question(node);
 }
 
 static void state(const void *self, struct raftsim_state *state)
@@ -320,17 +325,17 @@ static void crash(void *self)
     free(node);
 }
 
-/* ---- the life of a program ---- */
+/* ---- opening and closing a program ---- */
 
 struct first_greeting {
     struct program *program;
     bool ok;
 };
 
-static void greet_first(void *context)
+static void start_first_process(void *context)
 {
     struct first_greeting *first = context;
-    first->ok = make_ready(first->program, &first->program->shared);
+    first->ok = ensure_started(first->program, &first->program->shared);
 }
 
 const struct raftsim_library *program_open(const char *file, struct error *error)
@@ -343,7 +348,7 @@ const struct raftsim_library *program_open(const char *file, struct error *error
                                             .crash = crash},
                                 .file = copy_text(file)};
     struct first_greeting first = {program, false};
-    const char *ended = guard_call(guard_of_process(), 1, greet_first, &first);
+    const char *ended = guard_call(guard_of_process(), 1, start_first_process, &first);
     if (!ended && first.ok)
         return &program->library;
     refuse(error, "%.200s %.250s", file, ended ? ended : program->error.text);

@@ -21,7 +21,8 @@ void hosted_progress_close(struct hosted_progress *progress)
     free(progress->changed);
 }
 
-/* A leader starts anew in each term, and may do so for a node whose membership changes. */
+/* A leader resets its followers' progress in each new term, and may do so after a membership
+ * change. In both cases all followers are reported again. */
 void hosted_progress_update(struct hosted_progress *progress, const struct raftsim_state *state,
                             uint32_t leader, struct raft_view *view)
 {

@@ -12,9 +12,9 @@
 
 static const int signals[SURROUNDING_SIGNALS] = {SIGINT, SIGTERM, SIGPIPE, SIGALRM};
 
-/* Pipes but the first three belong to programs, which raftsim starts again in the middle of a run.
- */
-static struct surrounding_file file_now(int descriptor)
+/* Identifies the file behind a descriptor. Ignores pipes other than the standard streams: they
+ * belong to users' programs, which raftsim may restart during a run. */
+static struct surrounding_file identify_file(int descriptor)
 {
     struct stat status;
     bool open =
@@ -24,27 +24,27 @@ static struct surrounding_file file_now(int descriptor)
     return (struct surrounding_file){status.st_dev, status.st_ino};
 }
 
-static const char *locale_now(void)
+static const char *current_locale(void)
 {
     const char *name = setlocale(LC_ALL, NULL);
     return name ? name : "";
 }
 
-void surroundings_take(struct surroundings *now)
+void surroundings_capture(struct surroundings *now)
 {
     struct sigaction action;
     for (int i = 0; i <= SURROUNDING_FILES; i++)
-        now->files[i] = file_now(i);
+        now->files[i] = identify_file(i);
     for (size_t i = 0; i < SURROUNDING_SIGNALS; i++)
         now->handlers[i] = sigaction(signals[i], NULL, &action) == 0 ? action.sa_handler : NULL;
-    snprintf(now->locale, sizeof now->locale, "%s", locale_now());
+    snprintf(now->locale, sizeof now->locale, "%s", current_locale());
 }
 
 const char *surroundings_changed(const struct surroundings *before, char *words, size_t size)
 {
     struct sigaction action;
     for (int i = 0; i <= SURROUNDING_FILES; i++) {
-        struct surrounding_file was = before->files[i], is = was.number ? file_now(i) : was;
+        struct surrounding_file was = before->files[i], is = was.number ? identify_file(i) : was;
         if (was.device == is.device && was.number == is.number)
             continue;
         if (i == SURROUNDING_FILES)
@@ -60,7 +60,7 @@ const char *surroundings_changed(const struct surroundings *before, char *words,
                  system_signal_text(signals[i]));
         return words;
     }
-    if (strncmp(locale_now(), before->locale, sizeof before->locale - 1) == 0)
+    if (strncmp(current_locale(), before->locale, sizeof before->locale - 1) == 0)
         return NULL;
     snprintf(words, size, "changed the locale");
     return words;

@@ -1,4 +1,5 @@
-/* What a process shares with the code that it loads: descriptors, folder, locale, handlers. */
+/* Detects changes that loaded code makes to process-wide state: file descriptors, the current
+ * directory, the locale and signal handlers. */
 #ifndef SIM_BACKENDS_SURROUNDINGS_H
 #define SIM_BACKENDS_SURROUNDINGS_H
 
@@ -7,7 +8,7 @@
 
 enum { SURROUNDING_FILES = 16, SURROUNDING_SIGNALS = 4 };
 
-/* Descriptors, and the current folder as the last of them. */
+/* A snapshot of that state. The last item of `files` is the current directory. */
 struct surroundings {
     struct surrounding_file {
         dev_t device;
@@ -17,8 +18,9 @@ struct surroundings {
     char locale[256];
 };
 
-void surroundings_take(struct surroundings *now);
-/* Writes what is not as it was, "closed file descriptor 2", and returns it; NULL: all is. */
+void surroundings_capture(struct surroundings *now);
+/* Describes the first change since `before` in `words`, such as "closed file descriptor 2", and
+ * returns `words`. Returns NULL if nothing has changed. */
 const char *surroundings_changed(const struct surroundings *before, char *words, size_t size);
 
 #endif

@@ -37,7 +37,7 @@ int compress2(Bytef *packed, uLongf *packed_size, const Bytef *bytes, uLong size
     (void)level;
     Bytef *at = packed;
     *at++ = 0x78; /* deflate with a window of 32 KiB */
-    *at++ = 0x01; /* makes the head a multiple of 31 */
+    *at++ = 0x01; /* makes the header a multiple of 31, as RFC 1950 requires */
     uLong done = 0;
     do {
         uLong count = size - done < BLOCK_MAX ? size - done : BLOCK_MAX;

@@ -8,7 +8,7 @@
 #include <sys/types.h>
 #include <time.h>
 
-/* The module has one thread, which never waits. */
+/* The module has one thread, which never waits, so its CPU time equals the elapsed time. */
 #undef CLOCK_PROCESS_CPUTIME_ID
 #define CLOCK_PROCESS_CPUTIME_ID CLOCK_MONOTONIC
 
@@ -34,7 +34,7 @@ struct winsize {
 /* Makes the directory with the template's own name, since no other process shares the files. */
 char *mkdtemp(char *template);
 
-/* These fail with ENOSYS. Their callers cope, as they do on a file system without the feature. */
+/* These fail with ENOSYS. Their callers handle that as on a file system without the feature. */
 int fchmod(int descriptor, mode_t mode);
 int getrlimit(int resource, struct rlimit *limit);
 int lockf(int descriptor, int command, off_t length);
