@@ -1,5 +1,5 @@
-/* The parts that all comments for pull requests share. A comment shows the verdict, the changed
- * settings, the objectives and one table, and folds the rest. */
+/* Builds the parts that all pull request comments share. A comment shows the verdict, the changed
+ * settings, the objectives and one table, and collapses the rest. */
 #ifndef SIM_SHOW_COMMENT_H
 #define SIM_SHOW_COMMENT_H
 
@@ -10,10 +10,10 @@
 void comment_headline(struct doc *doc, const char *title, const char *verdict);
 /* Adds a list with an item for each line, and empties `lines`. The end of a long list is folded. */
 void comment_list(struct doc *doc, const char *title, struct text *lines);
-/* Adds the line of an objective. `before` is the answer without the change, or NULL. */
+/* Adds one line about an objective. `before` is its result without the change, or NULL. */
 void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
                        struct text *lines);
-/* Everything between these two calls is folded. */
+/* Everything between these two calls goes into a collapsed <details> section. */
 void comment_fold(struct doc *doc, const char *title);
 void comment_fold_end(struct doc *doc);
 

@@ -5,7 +5,8 @@
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/expectation.h"
 
-/* An objective on the startup, a window or one cause leaves other failovers to the default. */
+/* Returns true if the objective replaces the default limit. An objective for the startup, a window
+ * or a single cause does not, because other failovers still use the default. */
 static bool replaces_default(const struct expectation *objective)
 {
     struct metric_ref ref;

@@ -37,7 +37,7 @@ size_t doc_cursor(const struct doc *doc)
 }
 
 /* Pads the line up to the column, by at least one space after a word. */
-static void move_to(struct doc *doc, size_t column)
+static void pad_to_column(struct doc *doc, size_t column)
 {
     size_t at = doc_cursor(doc);
     size_t least = at > 0 && doc->text.data[doc->text.count - 1] != ' ';
@@ -68,7 +68,7 @@ void doc_paint(struct doc *doc, enum paint paint)
 
 /* ---- tables ---- */
 
-static size_t room_before(size_t end, const struct text *words)
+static size_t right_aligned_start(size_t end, const struct text *words)
 {
     size_t width = text_width(text_of(words));
     return end > width ? end - width : 0;
@@ -84,15 +84,16 @@ static void cell_as_text(struct doc *doc, const struct doc_column *column)
         add_painted(doc, PAINT_TITLE, column->title);
         return;
     }
-    size_t begin = column->right ? room_before((size_t)at, &cell->words) : (size_t)at;
-    size_t latest = room_before(doc->columns, &cell->words);
+    size_t begin = column->right ? right_aligned_start((size_t)at, &cell->words) : (size_t)at;
+    size_t latest = right_aligned_start(doc->columns, &cell->words);
     if (column->breaks && doc_cursor(doc) >= min_u64(begin, latest))
         text_add(&doc->text, "\n");
-    move_to(doc, begin < latest ? begin : latest);
+    pad_to_column(doc, begin < latest ? begin : latest);
     add_painted(doc, cell->paint, text_of(&cell->words));
     if (cell->interval.count && !doc_is_narrow(doc)) {
         text_column(&doc->table.intervals,
-                    column->right ? room_before(doc_cursor(doc), &cell->interval) : begin, 1);
+                    column->right ? right_aligned_start(doc_cursor(doc), &cell->interval) : begin,
+                    1);
         text_add(&doc->table.intervals, "%s", text_of(&cell->interval));
     }
 }
@@ -104,7 +105,7 @@ static void cell_as_markdown(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "| %s", code ? "<code>" : "");
     if (words[strspn(words, "0123456789+-., []")])
         markdown_cell(&doc->text, words);
-    else /* figures make no link, so their brackets stay readable */
+    else /* numbers cannot form a Markdown link, so their brackets need no escaping */
         text_add(&doc->text, "%s", words);
     text_add(&doc->text, "%s %s", code ? "</code>" : "", text_of(&doc->piece.interval));
 }
@@ -135,7 +136,7 @@ static void cell_as_html(struct doc *doc, const struct doc_column *column)
     text_add(&doc->text, "</%.2s>", tag);
 }
 
-/* How a format writes cells, and what it puts around the other pieces. */
+/* For each format: how to write a cell, and the markup around the other pieces. */
 static const struct markup {
     void (*cell)(struct doc *doc, const struct doc_column *column);
     void (*escape)(struct text *text, const char *words);
@@ -148,7 +149,7 @@ static const struct markup {
                   .paragraph = {"<p>", "</p>\n"}, .command = {"<pre><code>", "</code></pre>\n"}},
 };
 
-static void add_between(struct doc *doc, const char *const marks[2], const struct text *words)
+static void add_enclosed(struct doc *doc, const char *const marks[2], const struct text *words)
 {
     if (!words->count)
         return;
@@ -174,14 +175,14 @@ static void end_row(struct doc *doc)
     doc->table.cells = 0;
 }
 
-static void add_head(struct doc *doc)
+static void add_header_row(struct doc *doc)
 {
     struct doc_table *table = &doc->table;
     bool html = doc->format == DOC_HTML, markdown = doc->format == DOC_MARKDOWN;
     if (html)
         text_add(&doc->text, "<div class=\"scroll\"><table%s>\n",
                  table->numbers ? " class=\"numbers\"" : "");
-    add_between(doc, markups[doc->format].caption, &table->caption);
+    add_enclosed(doc, markups[doc->format].caption, &table->caption);
     text_add(&doc->text, "%s", html ? "<thead>" : markdown ? "\n" : "");
     for (size_t i = 0; i < table->column_count; i++)
         doc_cell(doc, table->columns[i].title);
@@ -209,7 +210,7 @@ struct text *doc_row(struct doc *doc, const char *words)
 {
     end_row(doc);
     if (!doc->table.has_head)
-        add_head(doc);
+        add_header_row(doc);
     return doc_cell(doc, words);
 }
 
@@ -238,15 +239,16 @@ void doc_link(struct doc *doc, const char *address)
 
 /* ---- paragraphs and commands ---- */
 
-/* Where to break a command so that `columns` are enough: before the last flag that fits, else
- * before the last word that does, else before the next one; outside of quotes. 0: nowhere. */
-static size_t break_at(const char *command, size_t columns)
+/* Returns where to break a command to fit `columns`: before the last flag that fits, else before
+ * the last word that fits, else before the next word. Never breaks inside quotes. Returns 0 if
+ * there is no such place. */
+static size_t find_line_break(const char *command, size_t columns)
 {
     size_t word = 0, flag = 0;
     bool quoted = false;
     for (size_t i = 0; command[i] && (i + 2 <= columns || !word); i++) {
         if (command[i] == '\\' && !quoted && command[i + 1])
-            i++; /* what it escapes opens no quotes */
+            i++; /* an escaped quote does not open a string */
         else if (command[i] == '\'')
             quoted = !quoted;
         if (command[i] != ' ' || quoted)
@@ -263,7 +265,7 @@ void add_command(struct text *text, const char *label, const char *command, size
     size_t left = text_width(label), here;
     size_t room = columns > left ? columns - left : 0;
     text_add(text, "%s", label);
-    while (text_width(command) > room && (here = break_at(command, room)) != 0) {
+    while (text_width(command) > room && (here = find_line_break(command, room)) != 0) {
         text_bytes(text, command, here);
         text_add(text, "\\\n%*s", (int)left, "");
         command += here;
@@ -276,12 +278,12 @@ static void lay_out_lines(struct doc *doc)
     const struct doc_piece *piece = &doc->piece;
     const struct markup *markup = &markups[doc->format];
     if (doc->format != DOC_TEXT || !piece->words.count) {
-        add_between(doc, piece->command ? markup->command : markup->paragraph, &piece->words);
+        add_enclosed(doc, piece->command ? markup->command : markup->paragraph, &piece->words);
         return;
     }
     struct text margin = {0}, lines = {0};
     text_add(&doc->text, "%s", text_of(&piece->label));
-    move_to(doc, piece->column);
+    pad_to_column(doc, piece->column);
     text_column(&margin, doc_cursor(doc), 0);
     if (piece->command)
         add_command(&lines, text_of(&margin), text_of(&piece->words), doc->columns);
@@ -309,7 +311,7 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column)
     return words;
 }
 
-/* ---- the whole ---- */
+/* ---- the whole document ---- */
 
 struct text *doc_text(struct doc *doc)
 {
@@ -339,7 +341,7 @@ void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
     struct text *text = doc_text(doc);
     if (doc_cursor(doc) + gap + text_width(words) > doc->columns)
         text_add(text, "\n");
-    move_to(doc, doc_cursor(doc) < column ? column : doc_cursor(doc) + gap);
+    pad_to_column(doc, doc_cursor(doc) < column ? column : doc_cursor(doc) + gap);
     text_add(text, "%s", words);
 }
 

@@ -63,7 +63,7 @@ const char *campaign_why(enum trigger trigger)
     return strncmp(name, timeout, strlen(timeout)) == 0 ? name + strlen(timeout) : name;
 }
 
-static const char *result_of(const struct campaign_row *row)
+static const char *campaign_result_text(const struct campaign_row *row)
 {
     static const char *const words[FAILURE_COUNT] = {
         [FAILURE_NONE] = "failed",
@@ -105,7 +105,8 @@ void campaigns_begin(const struct campaign_table *table, int voters)
     doc_table(doc, columns);
 }
 
-/* A term and a time are printed where they change. On a narrow page, so is the reason. */
+/* Prints one row. The term and the time are omitted if they repeat the previous row; on a narrow
+ * page, so is the reason. */
 static void print_campaign(struct campaign_table *table, const struct campaign_row *row)
 {
     struct doc *doc = table->doc;
@@ -118,7 +119,7 @@ static void print_campaign(struct campaign_table *table, const struct campaign_r
     doc_cell(doc, row->name.text);
     doc_cell(doc, row->why);
     doc_cell(doc, row->votes);
-    doc_cell(doc, result_of(row));
+    doc_cell(doc, campaign_result_text(row));
     if (row->won && !row->prevote)
         doc_paint(doc, PAINT_GOOD);
     if (doc_is_narrow(doc) && !(before && strcmp(before->why, row->why) == 0))
@@ -145,7 +146,8 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
 {
     const struct campaign_row *before = &table->printed;
     if (table->rows && !row->won && before->node == row->node && before->group == row->group &&
-        before->prevote == row->prevote && strcmp(result_of(before), result_of(row)) == 0) {
+        before->prevote == row->prevote &&
+        strcmp(campaign_result_text(before), campaign_result_text(row)) == 0) {
         table->repeated = *row;
         table->repeats++;
     } else {

@@ -1,22 +1,22 @@
-/* The tables ELECTIONS and TERMS, of a simulated run and of a real cluster's logs alike. */
+/* Prints the ELECTIONS and TERMS tables, both for a simulated run and for a real cluster's logs. */
 #ifndef SIM_SHOW_ELECTIONS_H
 #define SIM_SHOW_ELECTIONS_H
 
 #include "sim/observe/measure/measure.h"
 #include "sim/show/document.h"
 
-/* Logs have times of day, which are wider, and show no commits. */
+/* The source of a table's data. Logs need a wider column for times of day, and show no commits. */
 enum origin { ORIGIN_RUN, ORIGIN_LOGS };
 
 struct outage_row {
     size_t number;
-    struct short_text at, leader;                 /* "": nobody was elected */
+    struct short_text at, leader;                 /* `leader` is "" if nobody was elected */
     struct short_text phases[PHASE_COUNT], total; /* in ms; "": not known */
     const char *cause;
     bool resumed; /* the same leader again, without an election */
 };
 
-/* Where two columns of a run's table end, for notes below them. */
+/* The positions where two columns of a run's table end, for aligning notes below them. */
 enum { OUTAGES_DETECT_END = 36, OUTAGES_VOTE_END = 51 };
 
 void outages_begin(struct doc *doc, enum origin origin);
@@ -30,30 +30,31 @@ struct campaign_row {
     const char *why;
     bool prevote, won;
     enum failure failure;
-    const char *unsure; /* replaces the failure where that is not known; or NULL */
+    const char *unsure; /* printed instead of an unknown `failure`; or NULL */
 };
 enum { CAMPAIGN_VOTES_WIDTH = 12 };
 
-/* Campaigns that a node repeats in vain become one row. Callers set the first three fields. */
+/* The state of a TERMS table. A node's repeated failed campaigns are merged into one row. Callers
+ * set the first three fields. */
 struct campaign_table {
     struct doc *doc;
     enum origin origin;
     size_t rows_max;
     size_t rows, added, repeats;
-    struct campaign_row printed, repeated; /* the last of each */
+    struct campaign_row printed, repeated; /* the last row printed, and the last repeat */
     bool prevotes;
 };
 
-/* `voters`: 0 if not known. */
+/* Pass as `voters` if the number of voters changed during the run. Pass 0 if it is unknown. */
 enum { VOTERS_CHANGED = -1 };
 void campaigns_begin(const struct campaign_table *table, int voters);
-/* False: the table is full. */
+/* Adds a campaign. Returns false if the table is full. */
 bool campaigns_add(struct campaign_table *table, const struct campaign_row *row);
 /* Prints the date of the rows that follow. */
 void campaigns_add_day(struct campaign_table *table, const char *day);
-/* `count`: of all campaigns, also those that were not added. */
+/* Ends the table. `count` is the number of all campaigns, including those that were not added. */
 void campaigns_end(struct campaign_table *table, size_t count);
-/* Why a node campaigned, short enough for its column. */
+/* Returns the reason why a node campaigned, shortened to fit its column. */
 const char *campaign_why(enum trigger trigger);
 
 #endif

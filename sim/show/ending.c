@@ -79,7 +79,8 @@ static bool hits_only_followers(const struct item *item)
     return followers == targets->count;
 }
 
-/* A partition whose broker is stopped has a cause of its own, unless the hand-over fails. */
+/* Stopping a broker has its own partition cause, and counts as "crash" only if the hand-over fails.
+ * So ENDING_STOP is dropped unless it is the only ending. */
 uint32_t endings_planned(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;

@@ -7,7 +7,7 @@ static const char *entity_of(char special)
     return special == '&' ? "&amp;" : special == '<' ? "&lt;" : special == '>' ? "&gt;" : "&quot;";
 }
 
-/* A text between quotes or tags. */
+/* Adds text with XML escaping, for use in an attribute or between tags. */
 static void add_escaped(struct text *text, const char *words)
 {
     struct text safe = {0};
@@ -20,7 +20,7 @@ static void add_escaped(struct text *text, const char *words)
     text_close(&safe);
 }
 
-/* An attribute has one line: a parser would make blanks of its ends itself. */
+/* Adds an attribute. Tabs and line breaks become spaces, as they would in an XML parser. */
 static void add_attribute(struct text *text, const char *name, const char *value)
 {
     text_add(text, " %s=\"", name);

@@ -1,5 +1,5 @@
-/* A JUnit XML report, by the schemas of Ant's tasks and of the Jenkins plugin. Add properties and
- * cases to an empty {0}, then write it. All text is escaped. */
+/* Writes a JUnit XML report that follows the schemas of Ant and of the Jenkins plugin. Start with
+ * {0}, add properties and cases, then write it. All text is escaped. */
 #ifndef SIM_SHOW_JUNIT_H
 #define SIM_SHOW_JUNIT_H
 
@@ -11,7 +11,7 @@ enum junit_outcome { JUNIT_PASSED, JUNIT_FAILURE, JUNIT_ERROR, JUNIT_SKIPPED, JU
 
 struct junit_case {
     const char *class, *name;
-    /* Neither schema has these two, but GitLab and others link to them. */
+    /* Neither schema defines `file` and `line`, but GitLab and others use them for links. */
     const char *file;
     uint32_t line;
     uint64_t work_ns;

@@ -61,7 +61,8 @@ void lanes_name(struct lanes *lanes, const char *name)
 
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 {
-    /* Bright enough on dark and on light grounds; the glyphs say the same. */
+    /* These colours are readable on dark and light backgrounds. The glyphs carry the same
+     * information without colour. */
     static const char *const colours[LOOK_COUNT] = {
         [LOOK_ABSENT] = "\033[2m",       [LOOK_FOLLOWER] = "\033[36m",
         [LOOK_ISOLATED] = "\033[35m",    [LOOK_PRECANDIDATE] = "\033[33m",
@@ -80,7 +81,7 @@ void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 
 size_t lanes_rank(enum look look)
 {
-    /* In the order in which a reader meets them. */
+    /* The order of the glyphs in the legend. */
     static const enum look order[LOOK_COUNT] = {LOOK_LEADER,       LOOK_CUT_LEADER, LOOK_FOLLOWER,
                                                 LOOK_PRECANDIDATE, LOOK_CANDIDATE,  LOOK_DOWN,
                                                 LOOK_HELD,         LOOK_ISOLATED,   LOOK_ABSENT};

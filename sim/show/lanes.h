@@ -1,4 +1,4 @@
-/* A picture in text: a lane for each node, and a glyph for each step of time. */
+/* Draws a timeline as text, with one lane per node and one character (glyph) per time step. */
 #ifndef SIM_SHOW_LANES_H
 #define SIM_SHOW_LANES_H
 
@@ -9,7 +9,7 @@ enum { LANES_MAX = 9 };
 enum { SCOPE_TICK = 10 }; /* columns between two labels of the axis */
 
 struct scope {
-    uint64_t from_ns, step_ns; /* of the first column; of each column */
+    uint64_t from_ns, step_ns; /* start of the first column; time per column */
     uint32_t columns;
     uint32_t left; /* where the columns begin on the line */
 };
@@ -19,14 +19,14 @@ static inline uint64_t scope_ns(const struct scope *scope, uint32_t column)
     return scope->from_ns + column * scope->step_ns;
 }
 
-/* The column on the line where something at that time stands; the first for what was before. */
+/* Returns the position on the line for a time. Earlier times map to the first column. */
 static inline size_t scope_column(const struct scope *scope, uint64_t at_ns)
 {
     uint64_t after_ns = at_ns > scope->from_ns ? at_ns - scope->from_ns : 0;
     return scope->left + (size_t)(after_ns / scope->step_ns);
 }
 
-/* The least of 1, 2, 5, 10, 20 .. that is not below `ns`. */
+/* Rounds `ns` up to the series 1, 2, 5, 10, 20 and so on. */
 uint64_t scope_step(uint64_t ns);
 
 enum { GLYPHS_MAX = LOOK_COUNT };
@@ -48,14 +48,15 @@ struct lanes lanes_begin(const struct doc *doc, struct scope scope);
 /* Adds the title, a legend of the glyphs that were drawn and the lines to `doc`; frees the lanes.
  */
 void lanes_end(struct lanes *lanes, const char *title, struct doc *doc);
-/* A line with a mark every SCOPE_TICK columns. */
+/* Adds a line with a tick mark every SCOPE_TICK columns. */
 void lanes_ticks(struct lanes *lanes);
-/* Adds a number to the line at a time. False: the number before it, or the edge, leaves no room. */
+/* Prints a number in the column for `at_ns`. Returns false if it would overlap the previous number
+ * or the edge of the page. */
 bool lanes_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 
-/* A lane is its name, then glyphs and words, of which the last are a newline. */
+/* Begins a lane with its name. Add glyphs and words next, and end with a newline in lanes_words. */
 void lanes_name(struct lanes *lanes, const char *name);
-/* `rank`: its place in the legend. */
+/* Adds a glyph to the lane. `rank` is its position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
 size_t lanes_rank(enum look look);
 void lanes_look(struct lanes *lanes, enum look look);

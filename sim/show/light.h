@@ -1,4 +1,4 @@
-/* The three colours of a result, the same in every command and format. */
+/* Defines the traffic-light colour of a result, which is the same in every command and format. */
 #ifndef SIM_SHOW_LIGHT_H
 #define SIM_SHOW_LIGHT_H
 
@@ -15,7 +15,7 @@ static inline enum light light_of(bool passed, uint32_t harms)
     return !passed ? LIGHT_RED : harms ? LIGHT_AMBER : LIGHT_GREEN;
 }
 
-/* In JSON, and as a class in HTML. */
+/* Returns the colour's name, as used in JSON and as an HTML class. */
 static inline const char *light_name(enum light light)
 {
     return light == LIGHT_GREEN ? "green" : light == LIGHT_AMBER ? "amber" : "red";
@@ -26,16 +26,17 @@ static inline enum paint light_paint(enum light light)
     return light == LIGHT_GREEN ? PAINT_GOOD : light == LIGHT_AMBER ? PAINT_WARN : PAINT_BAD;
 }
 
-/* "no run", "3 of 20 runs", "all 20 runs": the subject of a harm's predicate. */
+/* Returns the subject of a sentence about a harm, such as "no run", "3 of 20 runs" or "all 20
+ * runs". */
 struct short_text runs_subject(uint64_t runs, uint64_t all);
 
-/* What follows "PASS" in amber, before the harms. */
+/* Returns the text between an amber "PASS" and its list of harms. */
 static inline const char *amber_words(uint32_t unexpected_harms)
 {
     return unexpected_harms ? ", but " : ", with expected harm: ";
 }
 
-/* What begins the sentence about each further harm. */
+/* Returns the opening words of the sentence about each further harm. */
 static inline const char *further_harm_words(bool expected)
 {
     return expected ? "Also expected: " : "Also, ";

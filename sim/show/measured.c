@@ -2,8 +2,8 @@
 
 #define MS_PER_DAY 86400e3
 
-/* A histogram's buckets are a factor of 2 wide, so rates within FACTOR agree as well as they can.
- * Fewer changes than COUNT_MIN do not fix a rate that closely. */
+/* Histogram buckets are a factor of 2 wide, so two rates within FACTOR count as similar. Fewer than
+ * COUNT_MIN changes are too few to estimate a rate that closely. */
 enum { FACTOR = 3, COUNT_MIN = 5 };
 
 enum agreement { SIMILAR, FEWER, MORE, TOO_FEW, TIME_UNKNOWN, NO_LEADER };
@@ -30,7 +30,7 @@ static bool is_far_below(struct change_rate a, struct change_rate b)
     return FACTOR * rate_per_day(a) < rate_per_day(b);
 }
 
-static enum agreement agreement_of(const struct change_rates *rates)
+static enum agreement compare_rates(const struct change_rates *rates)
 {
     struct change_rate measured = rates->measured, simulated = rates->simulated;
     if (rates->leaderless || !simulated.over_ms)
@@ -52,11 +52,12 @@ const char *rates_verdict(const struct change_rates *rates)
                                         [TOO_FEW] = "too-few",
                                         [TIME_UNKNOWN] = "time-unknown",
                                         [NO_LEADER] = "no-leader"};
-    return names[agreement_of(rates)];
+    return names[compare_rates(rates)];
 }
 
-/* More runs help until the simulation has been observed for much longer than the cluster. */
-static const char *how_to_count_more(const struct change_rates *rates)
+/* Returns advice on getting more samples. More runs help until the simulated time far exceeds the
+ * time for which the cluster was observed. */
+static const char *more_samples_advice(const struct change_rates *rates)
 {
     bool runs_help = rates->measured.changes.hits >= COUNT_MIN ||
                      (rates->simulated.changes.hits < COUNT_MIN &&
@@ -69,7 +70,7 @@ void rates_text(const struct change_rates *rates, struct text *text)
 {
     const char *causes = rates->has_faults ? "the scenario's faults, disks and network"
                                            : "the disks and network in the metrics";
-    switch (agreement_of(rates)) {
+    switch (compare_rates(rates)) {
     case SIMILAR:
         text_add(text,
                  "The rates agree within a factor of %d. With these settings, %s can explain the "
@@ -95,7 +96,7 @@ void rates_text(const struct change_rates *rates, struct text *text)
         break;
     case TOO_FEW:
         text_add(text, "There are too few leader changes to tell whether the rates agree. %s",
-                 how_to_count_more(rates));
+                 more_samples_advice(rates));
         break;
     case TIME_UNKNOWN:
         text_add(text, "The rates cannot be compared because the measurement period is unknown. "
@@ -108,14 +109,14 @@ void rates_text(const struct change_rates *rates, struct text *text)
     }
 }
 
-static struct short_text daily_text(double rate)
+static struct short_text daily_rate_text(double rate)
 {
     if (rate >= 100 && rate < 1e15)
         return short_count((uint64_t)(rate + 0.5));
     return short_number(rate, rate < 0.1 ? 3 : rate < 1 ? 2 : 1);
 }
 
-/* "12 leader changes in 3 h: 96 per day (95 % interval 49.6 to 168)" */
+/* Prints a rate, such as "12 leader changes in 3 h: 96 per day (95 % interval 49.6 to 168)". */
 static void print_rate(const char *label, struct change_rate rate, size_t column, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, label, column);
@@ -129,8 +130,9 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
         return;
     }
     text_add(text, "%s", short_span_ms((double)rate.over_ms).text);
-    text_add(text, ": %s per day (95 %% interval %s to %s)", daily_text(rate_per_day(rate)).text,
-             daily_text(bounds.low).text, daily_text(bounds.high).text);
+    text_add(text, ": %s per day (95 %% interval %s to %s)",
+             daily_rate_text(rate_per_day(rate)).text, daily_rate_text(bounds.low).text,
+             daily_rate_text(bounds.high).text);
 }
 
 void rates_lines(const struct change_rates *rates, size_t column, struct doc *doc)

@@ -5,7 +5,7 @@
 #include "sim/base/html.h"
 #include "sim/scenario/preset.h"
 
-static void nodes_without_zone(const struct scenario *scenario, struct text *text)
+static void describe_nodes_without_zone(const struct scenario *scenario, struct text *text)
 {
     enum { NAMED_MAX = 5 };
     uint32_t count = 0;
@@ -21,8 +21,9 @@ static void nodes_without_zone(const struct scenario *scenario, struct text *tex
                  "nodes evenly.");
 }
 
-/* Runs whose leader is elsewhere spare that zone, and pass by chance. */
-static void zone_holds_quorum(const struct scenario *scenario, struct text *text)
+/* Warns if the quorum depends on one zone and a fault targets the leader's zone. Runs whose leader
+ * is in another zone would pass by chance. */
+static void describe_quorum_zone(const struct scenario *scenario, struct text *text)
 {
     uint32_t all = raft_set_count(&scenario->members.voters);
     for (uint32_t i = 0; i < scenario->zone_count && scenario->names_leader_zone; i++) {
@@ -40,7 +41,7 @@ static void zone_holds_quorum(const struct scenario *scenario, struct text *text
     }
 }
 
-static void topics_of_another_system(const struct scenario *scenario, struct text *text)
+static void describe_unsupported_topics(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? preset_group_unit(scenario->preset) : NULL;
     if (unit)
@@ -51,14 +52,14 @@ static void topics_of_another_system(const struct scenario *scenario, struct tex
                  scenario->preset, unit, unit);
 }
 
-static void one_group(const struct scenario *scenario, struct text *text)
+static void describe_single_group(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);
     if (unit)
         text_add(text, "These results are for one %s; the last of many recovers later.", unit);
 }
 
-static void sample_columns(const struct scenario *scenario, struct text *text)
+static void describe_sample_columns(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
@@ -69,7 +70,7 @@ static void sample_columns(const struct scenario *scenario, struct text *text)
     }
 }
 
-static void samples_left_out(const struct scenario *scenario, struct text *text)
+static void describe_omitted_samples(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
@@ -79,7 +80,7 @@ static void samples_left_out(const struct scenario *scenario, struct text *text)
     }
 }
 
-static void rules_accepted(const struct scenario *scenario, struct text *text)
+static void describe_accepted_rules(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->accept.count; i++)
         text_add(text, "%s%s", i ? ", " : "violations of these accepted rules do not fail a run: ",
@@ -92,24 +93,27 @@ static const struct note {
     const char *name;
     void (*write)(const struct scenario *scenario, struct text *text);
 } notes[] = {
-    {"nodes-without-zone", nodes_without_zone},
-    {"zone-holds-quorum", zone_holds_quorum},
-    {"topics-not-of-system", topics_of_another_system},
-    {"one-group", one_group},
-    {"sample-column", sample_columns},
-    {"samples-left-out", samples_left_out},
-    {"rules-accepted", rules_accepted}, /* stays last: see scenario_has_notes */
+    {"nodes-without-zone", describe_nodes_without_zone},
+    {"zone-holds-quorum", describe_quorum_zone},
+    {"topics-not-of-system", describe_unsupported_topics},
+    {"one-group", describe_single_group},
+    {"sample-column", describe_sample_columns},
+    {"samples-left-out", describe_omitted_samples},
+    {"rules-accepted", describe_accepted_rules}, /* stays last: see scenario_has_notes */
 };
 
-/* These two are information, not warnings. */
-static enum paint paint_of(const struct note *note)
+/* Returns the note's colour: a warning, except for two notes that are only informative. */
+static enum paint note_colour(const struct note *note)
 {
-    return note->write == sample_columns || note->write == one_group ? PAINT_NONE : PAINT_WARN;
+    return note->write == describe_sample_columns || note->write == describe_single_group
+               ? PAINT_NONE
+               : PAINT_WARN;
 }
 
-/* The next note that applies, or NULL, after which `text` is closed. Begin with NULL. */
-static const struct note *next(const struct scenario *scenario, const struct note *note,
-                               struct text *text)
+/* Returns the next note that applies, with its message in `text`. Pass NULL to get the first. At
+ * the end, closes `text` and returns NULL. */
+static const struct note *next_note(const struct scenario *scenario, const struct note *note,
+                                    struct text *text)
 {
     for (note = note ? note + 1 : notes; scenario && note < notes + countof(notes); note++) {
         text_clear(text);
@@ -124,18 +128,19 @@ static const struct note *next(const struct scenario *scenario, const struct not
 bool scenario_has_notes(const struct scenario *scenario)
 {
     struct text text = {0};
-    const struct note *first = next(scenario, NULL, &text);
+    const struct note *first = next_note(scenario, NULL, &text);
     text_close(&text);
-    return first && first->write != rules_accepted; /* `test` lists those once for all scenarios */
+    return first &&
+           first->write != describe_accepted_rules; /* `test` lists those once for all scenarios */
 }
 
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
 {
     struct text text = {0};
-    for (const struct note *note = NULL; (note = next(scenario, note, &text));) {
+    for (const struct note *note = NULL; (note = next_note(scenario, note, &text));) {
         text_add(doc_paragraph(doc, "", 4), "Note%s%s: %s", whose ? " on " : "", whose ? whose : "",
                  text_of(&text));
-        doc_paint(doc, paint_of(note));
+        doc_paint(doc, note_colour(note));
     }
 }
 
@@ -158,7 +163,7 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
             }
             paragraph = doc_paragraph(doc, "", 4);
             text_add(paragraph, "Note on %s: %s", names[i].text, text_of(&text));
-            doc_paint(doc, paint_of(note));
+            doc_paint(doc, note_colour(note));
         }
         if (others)
             text_add(paragraph, ".");
@@ -178,7 +183,7 @@ void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
     struct text text = {0};
     cJSON *list = cJSON_AddArrayToObject(object, "notes");
-    for (const struct note *note = NULL; (note = next(scenario, note, &text));)
+    for (const struct note *note = NULL; (note = next_note(scenario, note, &text));)
         add_note(list, note->name, text_of(&text));
 }
 

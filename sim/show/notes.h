@@ -10,20 +10,20 @@
 #include "sim/show/document.h"
 
 bool scenario_has_notes(const struct scenario *scenario);
-/* A paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
+/* Prints a paragraph for each note. `whose` names one of several scenarios; it may be NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc);
-/* The notes of several scenarios, each kind once. `names` has a name for each scenario. */
+/* Prints the notes of several scenarios, each kind once. `names` has a name for each scenario. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
 
-/* The notes "silent-node" and "early-campaign" are about one run. These may add nothing. */
+/* Prints the note "silent-node" or "early-campaign" about one run, if there is one. */
 void silent_node_print(struct silent_node silence, struct doc *doc);
-/* Appends to the list "notes", which is added if it is missing. */
+/* Appends that note, if any, to the JSON list "notes", and creates the list if it is missing. */
 void silent_node_add_json(cJSON *object, struct silent_node silence);
 
-/* The standard error of a program that failed (sim/base/last_output.h). Both add nothing if `lines`
+/* These add the standard error of a failed program (sim/base/last_output.h), or nothing if `lines`
  * is empty. The JSON field is "stderr". */
 void last_output_print(const char *lines, struct doc *doc);
 void last_output_add_json(cJSON *object, const char *lines);

@@ -1,31 +1,33 @@
-/* The answers to a scenario's objectives, for people. Without objectives, nothing is added. */
+/* Prints whether a scenario's objectives were met. Without objectives, nothing is added. */
 #ifndef SIM_SHOW_OBJECTIVES_H
 #define SIM_SHOW_OBJECTIVES_H
 
 #include "sim/observe/run/objective.h"
 #include "sim/show/light.h"
 
-/* "met", "undecided" or "missed". */
+/* Returns "met", "undecided" or "missed". */
 const char *objective_state_name(enum objective_state state);
-/* The same, or "within" or "outside" if only a sweep can decide. */
+/* Returns the name of the answer's state, or "within" or "outside" if only a sweep can decide. */
 const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_paint(const struct objective_answer *answer);
-/* Adds "client.wait_ms.p99 <= 5s". */
+/* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text);
-/* Adds "client.wait_ms.p99: 9.19 s, limit <= 5s", and the reason if it is undecided. */
+/* Adds the value and the limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and the reason
+ * if the objective is undecided. */
 void objective_text(const struct objective_answer *answer, struct text *text);
-/* A line for each answer in text, a table in Markdown and HTML. `side` is "B" or the like, or NULL.
- */
+/* Prints the answers: a line each in text, or a table in Markdown and HTML. `side` labels them in a
+ * comparison, such as "B"; it may be NULL. */
 void objectives_write(const struct objective_answers *answers, const char *side, struct doc *doc);
-/* Adds more rows to that table. */
+/* Adds more rows to the table that objectives_write began. */
 void objectives_rows(const struct objective_answers *answers, const char *side, struct doc *doc);
-/* The first missed answer, or else the first that makes the verdict undecided; or NULL. */
+/* Returns the first missed objective, or else the first that makes the verdict undecided, or
+ * NULL. */
 const struct objective_answer *objectives_deciding(const struct objective_answers *answers);
-/* Why a result that passes is not green: "an objective is undecided" or the like; or NULL. */
+/* Returns why a passing result is not green, such as "an objective is undecided", or NULL. */
 const char *objectives_caution(const struct objective_answers *answers);
-/* The colour of a run on its own. */
+/* Returns the colour of a single run's verdict, including its objectives. */
 enum light run_light(const struct run *run);
-/* Points to objectives if one of the checks failed only because there was no failover. */
+/* Suggests using "objectives" if a check failed only because there was no failover. */
 void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc);
 /* Prints a note on stderr if a percentile needs more runs. Call it before running. */
 void objectives_note_runs(const struct scenario *scenario, uint64_t runs);

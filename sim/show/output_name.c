@@ -10,8 +10,9 @@
 #include "sim/base/file.h"
 #include "sim/scenario/find.h"
 
-/* The file's path from the folder, which stays the same when a project is moved. A scenario that
- * has no file, such as one from a pipe, is identified by its content. */
+/* Adds the scenario's identity: its path relative to the folder, which stays the same when a
+ * project is moved. A scenario without a file, such as one from a pipe, is identified by its
+ * content. */
 static void add_owner(const struct scenario *scenario, const char *file, const char *folder,
                       struct text *owner)
 {
@@ -47,8 +48,9 @@ static bool is_reserved(const char *name, const char *file)
     return reserved;
 }
 
-/* Returns whether the name is the owner's, and records it if it was free. Lines: "NAME OWNER". */
-static bool claim(FILE *names, const char *name, const char *owner, const char *file)
+/* Returns true if the name belongs to `owner`, and registers it first if it is free. Each line of
+ * `names` has the form "NAME OWNER". */
+static bool claim_name(FILE *names, const char *name, const char *owner, const char *file)
 {
     char *line = NULL;
     size_t room = 0, size = strlen(name);
@@ -63,7 +65,8 @@ static bool claim(FILE *names, const char *name, const char *owner, const char *
     return own;
 }
 
-/* Adds the header to a new list. Version 0.5.0 wrote none, so its list begins with an entry. */
+/* Writes the header if the file is empty. Returns false if the file is not a list of names. Version
+ * 0.5.0 wrote no header, so its lists begin with an entry. */
 static bool begin_list(FILE *names)
 {
     static const char header[] = "# raftsim-names/1";
@@ -93,8 +96,8 @@ void output_name(const struct scenario *scenario, const char *file, const char *
         (void)locked;
         add_owner(scenario, file, folder, &owner);
         bool is_list = begin_list(names);
-        for (uint32_t n = 2; is_list && !claim(names, text_of(&candidate), text_of(&owner), file);
-             n++) {
+        for (uint32_t n = 2;
+             is_list && !claim_name(names, text_of(&candidate), text_of(&owner), file); n++) {
             text_clear(&candidate);
             /* Short enough that text_file_name would not cut the number off. */
             text_add(&candidate, "%.88s-%" PRIu32, text_of(&plain), n);

@@ -1,4 +1,4 @@
-/* Names for the files that commands derive from a scenario's name. */
+/* Chooses the names of output files, based on the scenario's name. */
 #ifndef SIM_SHOW_OUTPUT_NAME_H
 #define SIM_SHOW_OUTPUT_NAME_H
 

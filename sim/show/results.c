@@ -23,7 +23,7 @@ struct short_text result_time_text(struct result_time time)
     return text;
 }
 
-/* A mean or a rate: "0.04", "2.1", "1,204". */
+/* Formats a mean or a rate, such as "0.04", "2.1" or "1,204". */
 static struct short_text mean_text(double mean)
 {
     if (mean >= 100)
@@ -33,7 +33,7 @@ static struct short_text mean_text(double mean)
     return short_number(mean, mean < 1 ? 2 : 1);
 }
 
-/* Rounding never turns "nearly all" into 100, nor "a few" into 0. */
+/* Formats a share as a percentage. A share near 1 or 0 is never rounded to exactly 100 or 0. */
 static struct short_text percent_text(double share)
 {
     if (share > 0.999 && share < 1)
@@ -46,7 +46,7 @@ static const char *term_word(const struct results *results)
     return results->epochs ? "epoch" : "term";
 }
 
-/* "2 terms", or of many runs their mean: "2.1 terms". */
+/* Adds the mean count per run with its noun, such as "2 terms" or "2.1 terms". */
 static void add_mean(const struct results *results, struct result_count count, const char *noun,
                      struct text *text)
 {
@@ -61,7 +61,8 @@ static void add_p99_and_longest(const struct result_times *times, struct text *t
     text_add(text, "longest %s", result_time_text(times->longest).text);
 }
 
-/* "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)"; of one sample, "1.51 s". */
+/* Adds a summary such as "p50 1.13 s, p99 2.4 s, longest 3.1 s (n = 1,000)", or just the time if
+ * there is only one sample. */
 static void add_times(const struct result_times *times, struct text *text)
 {
     if (times->count == 1) {
@@ -90,15 +91,16 @@ static struct text *add_line(struct lines *lines, const char *beginning)
     return &lines->items[lines->count++];
 }
 
-/* With topics, each line says which leaders it is about. */
-static const char *subject(const struct results *results, const struct leader_results *leaders)
+/* Returns the prefix that says which leaders a line is about. It is empty without topics. */
+static const char *leader_prefix(const struct results *results,
+                                 const struct leader_results *leaders)
 {
     if (leaders == &results->partitions)
         return "partitions: ";
     return !results->topics ? "" : results->controller ? "controller: " : "Raft: ";
 }
 
-/* Begins a line with "crash: ", or with topics "partitions (crash): ". */
+/* Begins a line with a cause, such as "crash: ", or with topics "partitions (crash): ". */
 static struct text *add_cause_line(struct lines *lines, const char *whose, const char *cause)
 {
     struct text *text = add_line(lines, "");
@@ -126,8 +128,8 @@ static void add_unconverged(const struct leader_results *leaders, bool follows, 
                  short_counted(leaders->unconverged, "election").text);
 }
 
-static void add_first_term(const struct results *results, struct first_terms first,
-                           struct text *text)
+static void add_first_term_wins(const struct results *results, struct first_terms first,
+                                struct text *text)
 {
     if (results->runs > 1)
         text_add(text, "%s %% won in the first %s",
@@ -141,8 +143,9 @@ static void add_first_term(const struct results *results, struct first_terms fir
                  short_count(first.elections).text, term_word(results));
 }
 
-/* Terms that a node begins while it cannot reach a quorum belong to no election. Without a word on
- * that, "won in the first term" would contradict the count of terms that elected nobody. */
+/* Returns true if far more terms failed than the elections account for. Terms that a node begins
+ * while it cannot reach a quorum belong to no election. The output must then say so, or "won in the
+ * first term" would seem to contradict the count of terms without a winner. */
 static bool omits_failed_terms(const struct results *results)
 {
     enum { TERMS_PER_RETRIED_ELECTION = 10 };
@@ -153,18 +156,18 @@ static bool omits_failed_terms(const struct results *results)
            results->failed_terms.total > retried * TERMS_PER_RETRIED_ELECTION;
 }
 
-static void convergence_lines(const struct results *results, struct lines *lines)
+static void add_convergence_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     struct text *text;
     if (has_convergence(partitions)) {
-        add_convergence(partitions, text = add_line(lines, subject(results, partitions)));
+        add_convergence(partitions, text = add_line(lines, leader_prefix(results, partitions)));
         add_unconverged(partitions, partitions->convergence.count, text);
     }
     bool untimed = raft->elections.total && !has_convergence(raft);
     text = results->only_cold_starts && !untimed
-               ? add_cause_line(lines, subject(results, raft), "cold start")
-               : add_line(lines, subject(results, raft));
+               ? add_cause_line(lines, leader_prefix(results, raft), "cold start")
+               : add_line(lines, leader_prefix(results, raft));
     if (untimed)
         text_add(text, "unknown (the cold start of real servers is not timed)");
     add_convergence(raft, text);
@@ -172,7 +175,7 @@ static void convergence_lines(const struct results *results, struct lines *lines
         text_add(text, " until the first commit");
     if (raft->elections.total) {
         text_add(text, "%s", raft->convergence.count || !raft->unconverged ? "; " : "");
-        add_first_term(results, results->first_terms, text);
+        add_first_term_wins(results, results->first_terms, text);
         if (omits_failed_terms(results))
             text_add(text, " that had a quorum");
     }
@@ -182,7 +185,7 @@ static void convergence_lines(const struct results *results, struct lines *lines
         text = add_line(lines, "");
         text_add(text, "cold start: %s%s; ", median,
                  result_time_text(results->cold_starts.p50).text);
-        add_first_term(results, results->cold_first_terms, text);
+        add_first_term_wins(results, results->cold_first_terms, text);
     }
     if (results->cold_starts.count && results->cold_waits.count)
         text_add(text, "; %s waited %s%s", results->topics ? "producers" : "clients", median,
@@ -204,7 +207,7 @@ static void add_partition_churn(const struct results *results, struct text *text
     }
 }
 
-/* Follows the number of terms. */
+/* Adds the term rate, the failed terms and the leader changes, after the number of terms. */
 static void add_failures_and_changes(const struct results *results, struct text *text)
 {
     if (results->terms_per_minute.known && !results->topics)
@@ -216,11 +219,11 @@ static void add_failures_and_changes(const struct results *results, struct text 
     add_mean(results, results->raft.changes, "leader change", text);
 }
 
-static void churn_lines(const struct results *results, struct lines *lines)
+static void add_churn_lines(const struct results *results, struct lines *lines)
 {
     if (results->topics)
-        add_partition_churn(results, add_line(lines, subject(results, &results->partitions)));
-    struct text *text = add_line(lines, subject(results, &results->raft));
+        add_partition_churn(results, add_line(lines, leader_prefix(results, &results->partitions)));
+    struct text *text = add_line(lines, leader_prefix(results, &results->raft));
     add_mean(results, results->terms, term_word(results), text);
     if (results->runs > 1)
         text_add(text, " per run");
@@ -231,8 +234,8 @@ static void churn_lines(const struct results *results, struct lines *lines)
 }
 
 /* The first `most` causes get a line each, and the others share one. */
-static void cause_lines(const struct results *results, const struct leader_results *leaders,
-                        uint32_t most, struct lines *lines)
+static void add_cause_lines(const struct results *results, const struct leader_results *leaders,
+                            uint32_t most, struct lines *lines)
 {
     uint32_t named = leaders->cause_count <= most + 1 ? leaders->cause_count : most;
     struct result_times others = {0};
@@ -240,7 +243,7 @@ static void cause_lines(const struct results *results, const struct leader_resul
         const struct result_cause *cause = &leaders->failover[i];
         if (i < named) {
             add_times(&cause->times,
-                      add_cause_line(lines, subject(results, leaders), cause->words.text));
+                      add_cause_line(lines, leader_prefix(results, leaders), cause->words.text));
             continue;
         }
         others.count += cause->times.count;
@@ -252,8 +255,9 @@ static void cause_lines(const struct results *results, const struct leader_resul
     char causes[32];
     snprintf(causes, sizeof causes, "%u other causes", leaders->cause_count - named);
     if (others.count)
-        text_add(add_cause_line(lines, subject(results, leaders), causes), "longest %s (n = %s)",
-                 result_time_text(others.longest).text, short_count(others.count).text);
+        text_add(add_cause_line(lines, leader_prefix(results, leaders), causes),
+                 "longest %s (n = %s)", result_time_text(others.longest).text,
+                 short_count(others.count).text);
 }
 
 static void add_waits(const struct results *results, struct text *text)
@@ -273,17 +277,18 @@ static const char *why_no_failover(const struct results *results)
     return results->raft.elections.total ? "no leader was replaced" : "no leader was elected";
 }
 
-static void failover_lines(const struct results *results, struct lines *lines)
+static void add_failover_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
-    cause_lines(results, first, results->topics ? 1 : 2, lines);
+    add_cause_lines(results, first, results->topics ? 1 : 2, lines);
     if (!first->cause_count)
-        text_add(add_line(lines, subject(results, first)), "none (%s)", why_no_failover(results));
+        text_add(add_line(lines, leader_prefix(results, first)), "none (%s)",
+                 why_no_failover(results));
     struct text *text = NULL;
     if (results->waits.count)
         add_waits(results, text = add_line(lines, ""));
     if (results->topics)
-        cause_lines(results, &results->raft, 1, lines);
+        add_cause_lines(results, &results->raft, 1, lines);
     else if (results->leaderless_share.known && results->leaderless_share.number > 0)
         text_add(text ? text : add_line(lines, ""), "%sno leader %s %% of the time",
                  text ? "; " : "", percent_text(results->leaderless_share.number).text);
@@ -294,11 +299,11 @@ static void failover_lines(const struct results *results, struct lines *lines)
                  results->topics ? "failover.outage_ms" : "failover_ms");
 }
 
-/* The caller closes each line. */
-static struct lines lines_of(const struct results *results, enum result_kind kind)
+/* Returns the lines of one result. The caller must close each line. */
+static struct lines build_lines(const struct results *results, enum result_kind kind)
 {
     static void (*const writers[RESULT_KINDS])(const struct results *, struct lines *) = {
-        convergence_lines, churn_lines, failover_lines};
+        add_convergence_lines, add_churn_lines, add_failover_lines};
     struct lines lines = {.count = 0};
     if (results->runs)
         writers[kind](results, &lines);
@@ -307,15 +312,15 @@ static struct lines lines_of(const struct results *results, enum result_kind kin
 
 void results_text(const struct results *results, enum result_kind kind, struct text *text)
 {
-    struct lines lines = lines_of(results, kind);
+    struct lines lines = build_lines(results, kind);
     for (size_t i = 0; i < lines.count; i++) {
         text_add(text, "%s%s", i ? "; " : "", text_of(&lines.items[i]));
         text_close(&lines.items[i]);
     }
 }
 
-/* A line that is too wide breaks after a semicolon or before "(n = ..)", so that a number stays
- * beside its noun. */
+/* Prints a result line. A line that is too wide breaks after a semicolon or before "(n = ..)", so
+ * that a number stays beside its noun. */
 static void print_line(const char *label, const char *line, struct doc *doc)
 {
     size_t room = doc->columns > LABEL_COLUMN ? doc->columns - LABEL_COLUMN : 0;
@@ -342,7 +347,7 @@ void results_lines(const struct results *results, struct doc *doc)
             results_text(results, kind, text);
             continue;
         }
-        struct lines lines = lines_of(results, kind);
+        struct lines lines = build_lines(results, kind);
         for (size_t i = 0; i < lines.count; i++) {
             print_line(i ? "" : result_name(kind), text_of(&lines.items[i]), doc);
             text_close(&lines.items[i]);
@@ -366,8 +371,7 @@ const struct leader_results *results_main_convergence(const struct results *resu
     return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
 }
 
-/* Most runs have the least count, so what exceeds it is treated as events that may come in bursts.
- */
+/* Most runs have the minimum count, so the excess is modelled as events that may come in bursts. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
     if (runs < 2)
@@ -405,7 +409,7 @@ static void convergence_caption(const struct results *results, struct text *text
 {
     const struct leader_results *leaders = results_main_convergence(results);
     const struct result_times *times = &leaders->convergence;
-    text_add(text, "%s", subject(results, leaders));
+    text_add(text, "%s", leader_prefix(results, leaders));
     if (times->count)
         text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
                  leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
@@ -413,8 +417,8 @@ static void convergence_caption(const struct results *results, struct text *text
     add_unconverged(leaders, times->count, text);
     if (!results->raft.elections.total)
         return;
-    text_add(text, "; %s", leaders == &results->raft ? "" : subject(results, &results->raft));
-    add_first_term(results, results->first_terms, text);
+    text_add(text, "; %s", leaders == &results->raft ? "" : leader_prefix(results, &results->raft));
+    add_first_term_wins(results, results->first_terms, text);
 }
 
 static void churn_caption(const struct results *results, struct text *text)
@@ -422,7 +426,7 @@ static void churn_caption(const struct results *results, struct text *text)
     text_add(text, "%s %s%s", results_figure(results, RESULT_CHURN).text,
              results->topics ? "(partitions) " : "", results->runs > 1 ? "per run" : "in the run");
     if (results->topics) {
-        text_add(text, "; %s", subject(results, &results->raft));
+        text_add(text, "; %s", leader_prefix(results, &results->raft));
         add_mean(results, results->terms, term_word(results), text);
     }
     add_failures_and_changes(results, text);
@@ -437,7 +441,7 @@ static void failover_caption(const struct results *results, struct text *text)
     if (cause) {
         bool of_partitions = cause == results->partitions.failover;
         text_add(text, "%sp50 of %s (%s); ",
-                 subject(results, of_partitions ? &results->partitions : &results->raft),
+                 leader_prefix(results, of_partitions ? &results->partitions : &results->raft),
                  short_counted(cause->times.count, "failover").text, cause->words.text);
         add_p99_and_longest(&cause->times, text);
     } else {

@@ -1,5 +1,5 @@
-/* The three results that follow every verdict: convergence, term churn and failover, of one run or
- * of many. docs/measures.md defines them; tally.h pools them from metrics. */
+/* Formats the three results that follow every verdict: convergence, term churn and failover, for
+ * one run or many. docs/measures.md defines them; tally.h computes them from metrics. */
 #ifndef SIM_SHOW_RESULTS_H
 #define SIM_SHOW_RESULTS_H
 
@@ -9,13 +9,13 @@
 
 enum result_kind { RESULT_CONVERGENCE, RESULT_CHURN, RESULT_FAILOVER, RESULT_KINDS };
 
-/* A time in ms. `at_least`: it had not ended when its run did. */
+/* A duration in ms. `at_least` marks a lower bound: the run ended before the duration did. */
 struct result_time {
     bool known, at_least;
     double ms;
 };
 
-/* With fewer samples, p99 would be the longest under another name. */
+/* The minimum number of samples for a p99. With fewer, it would just be the maximum. */
 enum { RESULT_P99_SAMPLES = 100 };
 
 /* A 95 % interval, with the run as the unit of sampling. `high` is INFINITY if it falls on a time
@@ -32,11 +32,11 @@ struct result_times {
 };
 
 struct result_cause {
-    const char *name; /* "crash", as in failover[crash] and partition[crash] */
+    const char *name; /* such as "crash" in failover[crash] and partition[crash] */
     uint32_t id;      /* enum cause, or enum partition_cause */
     bool planned;     /* a healthy leader was moved on purpose */
     struct result_times times;
-    struct short_text words; /* the name in text; of one run, "crash" says how processes ended */
+    struct short_text words; /* the name to print; "crash" becomes "stop", "wipe" and so on */
 };
 
 enum {
@@ -44,19 +44,19 @@ enum {
                                                                       : (int)PARTITION_CAUSE_COUNT
 };
 
-/* Counts of all runs together, and the most in one run. */
+/* Statistics of a per-run count: its sum, sum of squares, minimum and maximum over all runs. */
 struct result_count {
     uint64_t total, squares, least, most;
-    uint64_t seed; /* the least seed that has the most */
+    uint64_t seed; /* the lowest seed among the runs with the maximum */
 };
 
-/* The results of one kind of leader: that of the Raft group, or those of all partitions. */
+/* The results for one kind of leader: the Raft leader, or the leaders of all partitions. */
 struct leader_results {
-    struct result_times convergence; /* of those that converged */
+    struct result_times convergence; /* times of the elections that converged */
     uint64_t unconverged;
-    struct result_count elections;                   /* won; of partitions: after their first */
-    struct result_count changes;                     /* elections that another node won */
-    struct result_cause failover[RESULT_CAUSES_MAX]; /* faults first, then the commonest first */
+    struct result_count elections; /* elections won; excludes a partition's first */
+    struct result_count changes;   /* elections that another node won */
+    struct result_cause failover[RESULT_CAUSES_MAX]; /* unplanned causes first, then by frequency */
     uint32_t cause_count;
 };
 
@@ -64,54 +64,60 @@ struct first_terms {
     uint64_t elections, won; /* all that had a winner, and those won in their first term */
 };
 
-/* A plain value: it owns no memory. {0} has no runs. */
+/* The results of one or many runs. The struct owns no memory, and {0} means no runs. */
 struct results {
     uint64_t runs;
     bool producers;  /* the waits are of producers only */
     bool topics;     /* `partitions` has results, which come first */
-    bool controller; /* the Raft leader is called so */
-    bool epochs;     /* terms are called so */
-    /* The runs cannot show when followers learn of a leader: convergence ends when it works. */
+    bool controller; /* the Raft leader is called "controller" */
+    bool epochs;     /* terms are called "epochs" */
+    /* The runs do not show when followers learn of a leader, so convergence ends at the leader's
+     * first commit. */
     bool followers_unseen;
     struct leader_results raft, partitions;
-    /* Cold starts and failovers take unlike times, and a median of both would describe neither. So
-     * raft.convergence is of the elections after a lost leader, or else the same as cold_starts. */
+    /* Cold starts and failovers take very different times, so they are kept apart. raft.convergence
+     * covers elections after a lost leader; if there were none, it equals cold_starts. */
     struct result_times cold_starts;
     bool only_cold_starts;
-    struct first_terms first_terms, cold_first_terms; /* divided in the same way */
-    /* Failovers that the old leader ended and that exceed the bound of a check on total_ms, which
-     * does not count them. */
+    struct first_terms first_terms, cold_first_terms; /* for failovers, and for cold starts */
+    /* Counts failovers in which the old leader resumed, and that exceed the limit of a check on
+     * total_ms. That check ignores them. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
     struct result_count terms, failed_terms;
-    /* Known only if every run lasted its whole duration, of at least a minute. */
+    /* These are known only if every run lasted its whole duration, and that is at least a
+     * minute. */
     struct value terms_per_minute, leaderless_share;
-    struct result_times waits;      /* the longest wait of a client or producer, one a run */
-    struct result_times cold_waits; /* the same in the cold start */
+    struct result_times waits;      /* each run's longest wait of a client or producer */
+    struct result_times cold_waits; /* each run's longest wait during the cold start */
     struct change_rates rates;
 };
 
-/* "Convergence", "Term churn", "Failover" */
+/* Returns "Convergence", "Term churn" or "Failover". */
 const char *result_name(enum result_kind kind);
-/* Three digits, in seconds from one second on: "182 ms", "1.51 s", "at least 30 s"; or "-". */
+/* Formats a time with three significant digits, such as "182 ms", "1.51 s" or "at least 30 s".
+ * Returns "-" if the time is unknown. */
 struct short_text result_time_text(struct result_time time);
-/* The failovers that stand first: with topics, those of partitions if there are any. NULL: none. */
+/* Returns the failover cause to show first, preferring those of partitions, or NULL if there is
+ * none. */
 const struct result_cause *results_main_failover(const struct results *results);
 
-/* Those whose convergence stands first. */
+/* Returns the partitions' results if they have convergence data, or else the Raft leader's. */
 const struct leader_results *results_main_convergence(const struct results *results);
-/* The interval of a count's mean per run. */
+/* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
-/* All three, each under its name, then the measured rate if there is one; nothing without runs. */
+/* Prints the three results under their names, then the measured rate if there is one. Prints
+ * nothing if there are no runs. */
 void results_lines(const struct results *results, struct doc *doc);
-/* Adds all that results_lines says of one of them, as one line without the name. */
+/* Adds what results_lines prints for one result, as a single line without the name. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text);
-/* For a tile: the figure ("1.13 s", "2.1 terms"), and the line below it, which says what the
- * figure is ("p50 of 1,000 failovers (crash); p99 2.4 s, longest 3.1 s"). */
+/* These give the two parts of a report tile: the figure, such as "1.13 s" or "2.1 terms", and the
+ * caption below it, such as "p50 of 1,000 failovers (crash); p99 2.4 s, longest 3.1 s". */
 struct short_text results_figure(const struct results *results, enum result_kind kind);
 void results_caption(const struct results *results, enum result_kind kind, struct text *text);
-/* The same for the clients' wait, if results->waits has any. */
+/* These give the title and caption of the tile for client waits. results->waits must not be
+ * empty. */
 const char *results_wait_name(const struct results *results);
 void results_wait_caption(const struct results *results, struct text *text);
 

@@ -4,9 +4,9 @@
 
 #include "sim/scenario/system_settings.h"
 
-/* A scenario does not keep the settings that only let a system start. Its settings file may have
- * them, and then they were checked when the file was read. */
-static bool is_in_file(const struct scenario *scenario, const char *needed)
+/* Returns true if the scenario's settings file mentions the needed setting. The scenario itself
+ * does not keep settings that only let a system start; they were checked when the file was read. */
+static bool is_in_settings_file(const struct scenario *scenario, const char *needed)
 {
     struct text name = {0};
     text_bytes(&name, needed, strcspn(needed, " "));
@@ -15,13 +15,14 @@ static bool is_in_file(const struct scenario *scenario, const char *needed)
     return found;
 }
 
-/* `node` NULL: the options are those of the first node, and usually of all. */
-static bool add_start(const struct scenario *scenario, const struct node_options *options,
-                      const char *node, struct text *text)
+/* Adds a sentence and returns true if the system would not start with these options. `node` is NULL
+ * for the first node, whose options usually apply to all nodes. */
+static bool add_start_problem(const struct scenario *scenario, const struct node_options *options,
+                              const char *node, struct text *text)
 {
     struct text why = {0};
     enum system_start start = system_starts(scenario->preset, options, &why);
-    if (start == SYSTEM_NEEDS_MORE && is_in_file(scenario, text_of(&why)))
+    if (start == SYSTEM_NEEDS_MORE && is_in_settings_file(scenario, text_of(&why)))
         start = SYSTEM_STARTS;
     if (start != SYSTEM_STARTS)
         text_add(text, "%s would not start%s%s%s %s.", scenario->preset, node ? " on " : "",
@@ -30,9 +31,10 @@ static bool add_start(const struct scenario *scenario, const struct node_options
     return start != SYSTEM_STARTS;
 }
 
-/* The options that an action gives a node when it starts again. */
-static bool add_restarts(const struct scenario *scenario, const struct item *item,
-                         struct text *text)
+/* Checks the options that an action gives a restarted node. Adds a sentence and returns true if the
+ * system would not start with them. */
+static bool add_restart_problem(const struct scenario *scenario, const struct item *item,
+                                struct text *text)
 {
     for (const struct field *field = item->action->fields; field && field->name; field++) {
         const void *member = (const char *)item->params + field->offset;
@@ -42,7 +44,7 @@ static bool add_restarts(const struct scenario *scenario, const struct item *ite
         if (!changes || changes->preset)
             continue;
         options_apply(&options, changes);
-        if (add_start(scenario, &options, "a restarted node", text))
+        if (add_start_problem(scenario, &options, "a restarted node", text))
             return true;
     }
     return false;
@@ -52,15 +54,15 @@ void start_caveat(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_options options = node_options_of(&scenario->nodes[id]);
-        if (add_start(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
+        if (add_start_problem(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
             return;
     }
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (add_restarts(scenario, &scenario->items[i], text))
+        if (add_restart_problem(scenario, &scenario->items[i], text))
             return;
 }
 
-/* Are brokers stopped and started one after the other, by processes that start in no time? */
+/* Returns true if the scenario has a rolling restart of brokers that start instantly. */
 static bool restarts_too_fast(const struct scenario *scenario)
 {
     uint32_t restarts = 0;
@@ -75,7 +77,7 @@ static void add_sentence(struct text *text, size_t before, const char *sentence)
     text_add(text, "%s%s", text->count > before ? " " : "", sentence);
 }
 
-static void add_gaps(const struct scenario *scenario, size_t before, struct text *text)
+static void add_model_limitations(const struct scenario *scenario, size_t before, struct text *text)
 {
     const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
     if (gap)
@@ -89,12 +91,12 @@ static void add_gaps(const struct scenario *scenario, size_t before, struct text
 
 void model_caveat(const struct scenario *scenario, struct text *text)
 {
-    add_gaps(scenario, text->count, text);
+    add_model_limitations(scenario, text->count, text);
 }
 
 void system_caveat(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;
     start_caveat(scenario, text);
-    add_gaps(scenario, before, text);
+    add_model_limitations(scenario, before, text);
 }

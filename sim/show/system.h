@@ -1,15 +1,15 @@
-/* Where a scenario differs from the real system that its preset names, in words. */
+/* Describes how a scenario differs from the real system that its preset names. */
 #ifndef SIM_SHOW_SYSTEM_H
 #define SIM_SHOW_SYSTEM_H
 
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* One sentence if the system would not start with the options of some node; otherwise nothing. */
+/* Adds a sentence if the real system would not start with the options of some node. */
 void start_caveat(const struct scenario *scenario, struct text *text);
-/* Sentences on what the simulation of this system leaves out; or nothing. */
+/* Adds sentences about what the simulation of this system leaves out, if anything. */
 void model_caveat(const struct scenario *scenario, struct text *text);
-/* Both of these. */
+/* Adds the text of start_caveat, then that of model_caveat. */
 void system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

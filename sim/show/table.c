@@ -15,7 +15,7 @@ static const struct {
     [QUANTITY_WAIT] = {"client_wait", "client wait", {"p50", "p99"}},
 };
 
-/* The figures that people get; CSV and JSON have all. */
+/* The figures shown in printed tables. CSV and JSON contain all figures. */
 static const struct shown {
     const char *title;
     enum quantity quantity;
@@ -58,8 +58,9 @@ static void set_times(struct table_figure figures[TABLE_FIGURES], const struct r
     figures[FIGURE_TAIL] = figure_of(times->p99, times->p99_bounds);
 }
 
-/* Elections that did not converge have no time, so a figure is a lower bound if they are many. A
- * cold start does not stand in for a failover that never converged. */
+/* Sets the convergence figures. Elections that did not converge have no time, so a figure is a
+ * lower bound if they are many. The cold start is not used in place of a failover that never
+ * converged. */
 static void set_convergence(struct table_figure figures[TABLE_FIGURES],
                             const struct results *results, bool has_failover)
 {
@@ -122,8 +123,8 @@ void table_close(struct results_table *table)
 
 /* ---- figures ---- */
 
-/* A share near 0 or 1, such as availability, needs more of them. */
-static int decimals_of(double number, bool is_time)
+/* Returns how many decimals to print. A share near 0 or 1, such as availability, needs more. */
+static int decimal_places(double number, bool is_time)
 {
     if (!is_time && (number < .1 || (number > .8 && number < 1)))
         return 4;
@@ -136,7 +137,7 @@ struct short_text figure_text(struct table_figure figure, bool is_time)
     if (figure.known)
         snprintf(text.text, sizeof text.text, "%s%.36s", figure.at_least ? ">=" : "",
                  is_time ? result_time_text((struct result_time){true, .ms = figure.value}).text
-                         : short_number(figure.value, decimals_of(figure.value, false)).text);
+                         : short_number(figure.value, decimal_places(figure.value, false)).text);
     return text;
 }
 
@@ -149,7 +150,7 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
         return;
     double unit = is_time ? span_unit_of(figure.value).ms : 1;
     bool is_tiny = !is_time && figure.value < .1 && isfinite(figure.bounds.high);
-    int decimals = decimals_of(is_tiny ? figure.bounds.high : figure.value / unit, is_time);
+    int decimals = decimal_places(is_tiny ? figure.bounds.high : figure.value / unit, is_time);
     double scale = 1;
     for (int i = 0; i < decimals; i++)
         scale *= 10;
@@ -166,13 +167,13 @@ void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
     text_close(&words);
 }
 
-/* ---- for people ---- */
+/* ---- text, Markdown and HTML ---- */
 
-/* Which columns have anything in them. */
+/* Records which optional columns have content, and the widths of the first two. */
 struct layout {
     bool figures[countof(shown)];
     bool change, details, command;
-    size_t key_width, verdict_width; /* of the terminal */
+    size_t key_width, verdict_width; /* used only for terminal output */
 };
 
 const char *table_key_title(const struct results_table *table, uint32_t key)
@@ -188,8 +189,8 @@ static void add_keys(const struct results_table *table, const struct table_row *
                  row ? text_of(&row->keys[i]) : table_key_title(table, i));
 }
 
-static struct layout layout_of(const struct results_table *table, size_t first, size_t end,
-                               const struct doc *doc)
+static struct layout compute_layout(const struct results_table *table, size_t first, size_t end,
+                                    const struct doc *doc)
 {
     struct layout layout = {.verdict_width = strlen("verdict")};
     struct text keys = {0};
@@ -210,8 +211,8 @@ static struct layout layout_of(const struct results_table *table, size_t first, 
     return layout;
 }
 
-/* The terminal has one column for all keys, and their names above the table. A key that is too
- * wide for it gets its own line. */
+/* Defines the columns. In the terminal, all keys share one column, and their names go above the
+ * table. A key that is too wide gets its own line. */
 static void begin_table(const struct results_table *table, const struct layout *layout,
                         struct doc *doc)
 {
@@ -276,7 +277,7 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
     must(first <= end && end <= table->count);
     if (first == end)
         return;
-    struct layout layout = layout_of(table, first, end, doc);
+    struct layout layout = compute_layout(table, first, end, doc);
     doc_print(doc, "%s", doc->format == DOC_HTML ? "<div class=\"results\">\n" : "");
     begin_table(table, &layout, doc);
     for (size_t i = first; i < end; i++)
@@ -284,16 +285,16 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
     doc_print(doc, "%s", doc->format == DOC_HTML ? "</div>\n" : "");
 }
 
-/* What the visible figures have that needs explaining. */
+/* Records which features of the visible figures the legend must explain. */
 struct marks {
     bool has[QUANTITIES][TABLE_FIGURES];
     bool interval, lower_bound, lacks_tail;
-    size_t of_partitions; /* rows */
+    size_t of_partitions; /* number of rows about partitions */
 };
 
-static struct marks marks_of(const struct results_table *table, const struct doc *doc)
+static struct marks find_legend_marks(const struct results_table *table, const struct doc *doc)
 {
-    struct layout layout = layout_of(table, 0, table->count, doc);
+    struct layout layout = compute_layout(table, 0, table->count, doc);
     struct marks marks = {.interval = false};
     for (size_t at = 0; at < table->count; at++) {
         const struct table_row *row = &table->rows[at];
@@ -321,7 +322,7 @@ static struct text *next_sentence(struct text *text)
 
 void table_legend(const struct results_table *table, struct doc *doc)
 {
-    struct marks marks = marks_of(table, doc);
+    struct marks marks = find_legend_marks(table, doc);
     struct text *text = doc_paragraph(doc, "\n", 0);
     if (marks.has[QUANTITY_FAILOVER][FIGURE_TAIL])
         text_add(text, "Times are medians, except for the failover p99.");
@@ -374,7 +375,7 @@ static void write_figure(const struct table_figure *figure, struct csv *csv)
     csv_count(csv, figure->at_least);
 }
 
-/* NULL: the names of the columns. */
+/* Writes one CSV row, or the header if `row` is NULL. */
 static void write_row(const struct results_table *table, const struct table_row *row,
                       struct csv *csv)
 {

@@ -9,14 +9,14 @@
 #include "sim/base/statistics.h"
 #include "sim/show/ending.h"
 
-/* A rate or a share of time says little about shorter runs. */
+/* The shortest run for which a rate or a share of time is meaningful. */
 #define RATE_MIN_NS (60 * NS_PER_S)
 
-/* Times in ms. Those that had not ended are kept with their length so far. */
+/* Samples of a duration, in ms. Unfinished ones are kept with their length so far. */
 struct times {
     struct spool ended, unended;
-    struct spool sizes;      /* for each run that has any: how many it has of these two */
-    uint64_t run, in_run[2]; /* the last such run, which is not in `sizes` yet */
+    struct spool sizes;      /* two counts per run with samples: ended and unended */
+    uint64_t run, in_run[2]; /* the latest run and its counts, not yet in `sizes` */
 };
 
 struct leaders {
@@ -25,16 +25,16 @@ struct leaders {
 
 struct results_tally {
     const struct scenario *scenario;
-    struct results results; /* the counts */
+    struct results results; /* the counts so far; times are filled in at the end */
     struct leaders raft, partitions;
     struct times cold_starts, waits, cold_waits;
     struct spool_file file;
     struct result_curves *curves; /* or NULL */
-    struct tallied_run run;       /* the open one */
-    bool whole_runs; /* each lasted its whole duration, which is long enough for a rate */
-    uint64_t outage_ms, outage_rest_ns;  /* sums of integers do not depend on the order */
-    uint64_t elections;                  /* of Raft, in the open run */
-    uint64_t simulated_ms;               /* of all runs */
+    struct tallied_run run;       /* the run being added */
+    bool whole_runs;              /* every run lasted its whole duration, long enough for a rate */
+    uint64_t outage_ms, outage_rest_ns;  /* integers, so that the order of runs cannot matter */
+    uint64_t elections;                  /* Raft elections in the current run */
+    uint64_t simulated_ms;               /* sum over all runs */
     struct run_hits changes;             /* elections after the first */
     double total_bounds_ms[CAUSE_COUNT]; /* the lowest upper bound of a check on total_ms */
 };
@@ -108,13 +108,14 @@ static void add_count(struct results_tally *tally, struct result_count *count, u
     }
 }
 
-/* A store is a file that anybody may have written, so the number may be anything. */
-static uint64_t whole_of(double number)
+/* Rounds to an integer, or returns 0 if the number is NaN or out of range. The number may come from
+ * a results file, which cannot be trusted. */
+static uint64_t round_to_count(double number)
 {
     return number > 0 && number < 0x1p63 ? (uint64_t)(int64_t)(number + 0.5) : 0;
 }
 
-static void end_run_of(struct results_tally *tally, struct times *times)
+static void flush_run_counts(struct results_tally *tally, struct times *times)
 {
     for (int i = 0; i < 2 && times->run; i++) {
         spool_add(&times->sizes, &tally->file, (double)times->in_run[i]);
@@ -127,7 +128,7 @@ static void add_time(struct results_tally *tally, struct times *times, double ms
     if (isnan(ms))
         return;
     if (times->run != tally->results.runs)
-        end_run_of(tally, times);
+        flush_run_counts(tally, times);
     times->run = tally->results.runs;
     times->in_run[unended]++;
     spool_add(unended ? &times->unended : &times->ended, &tally->file, ms);
@@ -141,22 +142,23 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
     results->runs++;
     results->followers_unseen |= run->of_servers;
     tally->simulated_ms += run->simulated_ns / NS_PER_MS;
-    add_count(tally, &results->terms, whole_of(run->counts[TALLIED_TERMS]));
-    add_count(tally, &results->failed_terms, whole_of(run->counts[TALLIED_FAILED_TERMS]));
-    add_count(tally, &results->raft.changes, whole_of(run->counts[TALLIED_CHANGES]));
-    results->raft.unconverged += whole_of(run->counts[TALLIED_UNCONVERGED]);
+    add_count(tally, &results->terms, round_to_count(run->counts[TALLIED_TERMS]));
+    add_count(tally, &results->failed_terms, round_to_count(run->counts[TALLIED_FAILED_TERMS]));
+    add_count(tally, &results->raft.changes, round_to_count(run->counts[TALLIED_CHANGES]));
+    results->raft.unconverged += round_to_count(run->counts[TALLIED_UNCONVERGED]);
     if (results->topics) {
-        uint64_t changes = whole_of(run->counts[TALLIED_PARTITION_CHANGES]);
+        uint64_t changes = round_to_count(run->counts[TALLIED_PARTITION_CHANGES]);
         add_count(tally, &results->partitions.changes, changes);
         add_count(tally, &results->partitions.elections,
-                  changes + whole_of(run->counts[TALLIED_PARTITION_REELECTIONS]));
-        results->partitions.unconverged += whole_of(run->counts[TALLIED_PARTITION_UNCONVERGED]);
+                  changes + round_to_count(run->counts[TALLIED_PARTITION_REELECTIONS]));
+        results->partitions.unconverged +=
+            round_to_count(run->counts[TALLIED_PARTITION_UNCONVERGED]);
     }
     add_time(tally, &tally->waits, run->wait_ms, run->still_waits);
     add_time(tally, &tally->cold_waits, run->cold_wait_ms, false);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
-        uint64_t outage_ns = whole_of(run->outage_total_ms * NS_PER_MS);
+        uint64_t outage_ns = round_to_count(run->outage_total_ms * NS_PER_MS);
         tally->outage_ms += outage_ns / NS_PER_MS;
         tally->outage_rest_ns += outage_ns % NS_PER_MS;
     }
@@ -208,12 +210,12 @@ void results_end_run(struct results_tally *tally)
 
 /* ---- a finished run ---- */
 
-static double number_of(struct value value)
+static double number_or_nan(struct value value)
 {
     return value.known ? value.number : (double)NAN;
 }
 
-static struct metric_ref resolved(const char *name)
+static struct metric_ref resolve_known_metric(const char *name)
 {
     struct metric_ref ref;
     bool known = metric_resolve(name, &ref, NULL);
@@ -221,65 +223,66 @@ static struct metric_ref resolved(const char *name)
     return ref;
 }
 
-static double seen_value(const struct run *run, const struct metric_ref *ref)
+static double observed_value(const struct run *run, const struct metric_ref *ref)
 {
     bool seen =
         metric_is_measured(ref->metric, run->scenario) && measure_is_seen(run->measures, ref);
-    return seen ? number_of(measure_value(run->measures, ref, 0)) : (double)NAN;
+    return seen ? number_or_nan(measure_value(run->measures, ref, 0)) : (double)NAN;
 }
 
-static struct tallied_run facts_of(const struct run *run)
+static struct tallied_run read_run_metrics(const struct run *run)
 {
-    struct metric_ref wait = resolved(RESULTS_WAIT), cold_wait = resolved(RESULTS_COLD_WAIT);
-    struct tallied_run facts = {
+    struct metric_ref wait = resolve_known_metric(RESULTS_WAIT),
+                      cold_wait = resolve_known_metric(RESULTS_COLD_WAIT);
+    struct tallied_run metrics = {
         .seed = run->seed,
         .simulated_ns = run->simulated_ns,
         .outage_total_ms = run_metric(run, "outage.total_ms"),
-        .wait_ms = seen_value(run, &wait),
-        .cold_wait_ms =
-            cluster_knows(run->cluster, KNOWS_START) ? seen_value(run, &cold_wait) : (double)NAN,
+        .wait_ms = observed_value(run, &wait),
+        .cold_wait_ms = cluster_knows(run->cluster, KNOWS_START) ? observed_value(run, &cold_wait)
+                                                                 : (double)NAN,
         .still_waits = harms_that_lengthen(wait.metric) & account_open_states(&run->account),
         .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
-        facts.counts[i] = run_metric(run, tallied_metric(i));
-    return facts;
+        metrics.counts[i] = run_metric(run, tallied_metric(i));
+    return metrics;
 }
 
 void results_add_run(struct results_tally *tally, const struct run *run)
 {
-    const struct metric_ref outage = resolved("failover.outage_ms");
-    const struct metric_ref convergence = resolved("failover.convergence_ms");
-    const struct metric_ref first_term = resolved("failover.won_in_first_term");
-    const struct metric_ref announce = resolved("failover.announce_ms");
-    const struct metric_ref partition_failover = resolved("partition.failover_ms");
-    const struct metric_ref partition_convergence = resolved("partition.convergence_ms");
+    const struct metric_ref outage = resolve_known_metric("failover.outage_ms");
+    const struct metric_ref convergence = resolve_known_metric("failover.convergence_ms");
+    const struct metric_ref first_term = resolve_known_metric("failover.won_in_first_term");
+    const struct metric_ref announce = resolve_known_metric("failover.announce_ms");
+    const struct metric_ref partition_failover = resolve_known_metric("partition.failover_ms");
+    const struct metric_ref partition_convergence =
+        resolve_known_metric("partition.convergence_ms");
     const struct episode *one;
     const struct partition_episode *partition;
-    struct tallied_run facts = facts_of(run);
+    struct tallied_run metrics = read_run_metrics(run);
     bool unended;
-    results_begin_run(tally, &facts);
+    results_begin_run(tally, &metrics);
     for (uint32_t left = measures_completed_episodes(run->measures, &one); left; left--, one++)
-        results_add_episode(
-            tally, &(struct tallied_episode){one->begin_ns, one->cause, one->outcome,
-                                             number_of(episode_value(&outage, one, &unended)),
-                                             number_of(episode_value(&convergence, one, &unended)),
-                                             number_of(episode_value(&first_term, one, &unended)),
-                                             number_of(episode_value(&announce, one, &unended))});
+        results_add_episode(tally, &(struct tallied_episode){
+                                       one->begin_ns, one->cause, one->outcome,
+                                       number_or_nan(episode_value(&outage, one, &unended)),
+                                       number_or_nan(episode_value(&convergence, one, &unended)),
+                                       number_or_nan(episode_value(&first_term, one, &unended)),
+                                       number_or_nan(episode_value(&announce, one, &unended))});
     for (uint32_t left = measures_completed_partitions(run->measures, &partition); left;
          left--, partition++)
         results_add_partition(
-            tally,
-            &(struct tallied_episode){
-                .begin_ns = partition->begin_ns,
-                .cause = partition->cause,
-                .outcome = partition->outcome,
-                .outage_ms = number_of(partition_value(&partition_failover, partition, &unended)),
-                .convergence_ms =
-                    number_of(partition_value(&partition_convergence, partition, &unended))});
+            tally, &(struct tallied_episode){.begin_ns = partition->begin_ns,
+                                             .cause = partition->cause,
+                                             .outcome = partition->outcome,
+                                             .outage_ms = number_or_nan(partition_value(
+                                                 &partition_failover, partition, &unended)),
+                                             .convergence_ms = number_or_nan(partition_value(
+                                                 &partition_convergence, partition, &unended))});
     results_end_run(tally);
 }
 
-static void name_crashes(struct leader_results *leaders, struct short_text words)
+static void set_crash_label(struct leader_results *leaders, struct short_text words)
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++)
         if (strcmp(leaders->failover[i].name, cause_name(CAUSE_CRASH)) == 0)
@@ -293,15 +296,16 @@ struct results results_of_run(const struct run *run)
     struct results results = results_finish(tally);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* a live run is no simulation */
-    name_crashes(&results.raft, endings_name(leader_endings(run)));
-    name_crashes(&results.partitions, broker_endings_name(run));
+    set_crash_label(&results.raft, endings_name(leader_endings(run)));
+    set_crash_label(&results.partitions, broker_endings_name(run));
     return results;
 }
 
 /* ---- all runs ---- */
 
-/* As everywhere, a time that has not ended counts above all that have. A quantile that falls on one
- * is at least that of all lengths so far. `items` has the ended times first, sorted. */
+/* Returns a percentile. An unfinished time ranks above all finished ones. If the percentile falls
+ * on one, returns a lower bound computed from all lengths so far. `items` must begin with the
+ * finished times, sorted. */
 static struct result_time quantile_of(double *items, const struct result_times *times,
                                       uint64_t percent)
 {
@@ -312,7 +316,7 @@ static struct result_time quantile_of(double *items, const struct result_times *
                                              : items[rank - 1]};
 }
 
-/* How many independent times they are worth. */
+/* Returns the effective sample size, allowing for correlation between the times of one run. */
 static uint64_t count_independent(const struct results_tally *tally, const struct times *times,
                                   struct sorted_values sorted)
 {
@@ -335,7 +339,7 @@ static uint64_t count_independent(const struct results_tally *tally, const struc
     return dependence_finish(&dependence);
 }
 
-static double at_rank(struct sorted_values sorted, uint64_t rank)
+static double value_at_rank(struct sorted_values sorted, uint64_t rank)
 {
     return rank <= sorted.count ? sorted.items[rank - 1] : (double)INFINITY;
 }
@@ -346,10 +350,11 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
     struct ranks ranks;
     if (!quantile_by_run(sorted.all, independent, percent, 100, &ranks) || ranks.low > sorted.count)
         return (struct result_bounds){.known = false};
-    return (struct result_bounds){true, at_rank(sorted, ranks.low), at_rank(sorted, ranks.high)};
+    return (struct result_bounds){true, value_at_rank(sorted, ranks.low),
+                                  value_at_rank(sorted, ranks.high)};
 }
 
-/* Closes the spools. `curve` may be NULL. */
+/* Computes the percentiles and their intervals, and closes the spools. `curve` may be NULL. */
 static struct result_times finish_times(struct results_tally *tally, struct times *times,
                                         double *curve)
 {
@@ -359,7 +364,7 @@ static struct result_times finish_times(struct results_tally *tally, struct time
         return result;
     double *items = allocate(result.count, sizeof *items);
     const struct sorted_values sorted = {items, ended, result.count};
-    end_run_of(tally, times);
+    flush_run_counts(tally, times);
     spool_read(&times->ended, &tally->file, items);
     spool_read(&times->unended, &tally->file, items + ended);
     statistics_sort(items, ended);
@@ -367,8 +372,10 @@ static struct result_times finish_times(struct results_tally *tally, struct time
     result.p50_bounds = result_quantile_bounds(sorted, independent, 50);
     result.p99_bounds = result_quantile_bounds(sorted, independent, 99);
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
-        curve[percent] = at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
-    /* In ascending order: only a quantile above all ended times mixes the two parts. */
+        curve[percent] =
+            value_at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
+    /* Compute these in ascending order, because a percentile above all finished times reorders
+     * `items`. */
     result.p50 = quantile_of(items, &result, 50);
     if (result.count >= RESULT_P99_SAMPLES)
         result.p99 = quantile_of(items, &result, 99);
@@ -382,7 +389,7 @@ static struct result_times finish_times(struct results_tally *tally, struct time
     return result;
 }
 
-static int by_importance(const void *a, const void *b)
+static int compare_causes(const void *a, const void *b)
 {
     const struct result_cause *x = a, *y = b;
     if (x->planned != y->planned)
@@ -413,12 +420,12 @@ static void finish_leaders(struct results_tally *tally, struct leaders *leaders,
                                    id == PARTITION_LOST_STOP;
         results->failover[results->cause_count++] = cause;
     }
-    stable_sort(results->failover, results->cause_count, sizeof *results->failover, by_importance);
+    stable_sort(results->failover, results->cause_count, sizeof *results->failover, compare_causes);
 }
 
-/* A client that does not wait for answers is seen only when its command reaches a running node. So
- * a wait far below the longest outage is only a lower bound. */
-static void doubt_waits(const struct scenario *scenario, struct results *results)
+/* Marks the waits as lower bounds if they are far below the longest outage. A client that does not
+ * wait for replies is observed only when its command reaches a running node. */
+static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct results *results)
 {
     for (uint32_t i = 0; !scenario->any_calls && !results->topics && i < results->raft.cause_count;
          i++)
@@ -445,8 +452,8 @@ struct results results_finish(struct results_tally *tally)
     struct results results = tally->results;
     finish_leaders(tally, &tally->raft, &results.raft);
     finish_leaders(tally, &tally->partitions, &results.partitions);
-    name_crashes(&results.raft, endings_name(endings_planned(tally->scenario, false)));
-    name_crashes(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
+    set_crash_label(&results.raft, endings_name(endings_planned(tally->scenario, false)));
+    set_crash_label(&results.partitions, endings_name(endings_planned(tally->scenario, true)));
     results.cold_starts =
         finish_times(tally, &tally->cold_starts, tally->curves ? tally->curves->cold_start : NULL);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;
@@ -456,7 +463,7 @@ struct results results_finish(struct results_tally *tally)
         results.first_terms = results.cold_first_terms;
     results.waits = finish_times(tally, &tally->waits, NULL);
     results.cold_waits = finish_times(tally, &tally->cold_waits, NULL);
-    doubt_waits(tally->scenario, &results);
+    mark_waits_as_lower_bounds(tally->scenario, &results);
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;
         double outage_ms = (double)tally->outage_ms + value_ms(tally->outage_rest_ns).number;

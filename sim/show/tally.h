@@ -1,5 +1,6 @@
-/* Pools the metrics of runs into their three results. The order of the runs changes no result, and
- * their times wait in a temporary file. sim/analysis/store/results.h adds packed runs. */
+/* Aggregates the metrics of runs into convergence, term churn and failover. The order of the runs
+ * does not affect the results. Samples are buffered in a temporary file. To add runs from a store,
+ * see sim/analysis/store/results.h. */
 #ifndef SIM_SHOW_TALLY_H
 #define SIM_SHOW_TALLY_H
 
@@ -9,30 +10,31 @@
 
 struct results_tally;
 
-/* The scenario is a loan until results_finish. */
+/* Returns an empty tally. The scenario must stay valid until results_finish. */
 struct results_tally *results_tally_new(const struct scenario *scenario);
 /* Adds a finished run; call run_complete first. */
 void results_add_run(struct results_tally *tally, const struct run *run);
-/* The percentiles 0 to 100 of times, in ms; INFINITY: it had not ended. */
+/* A curve holds the percentiles 0 to 100 of a time, in ms. INFINITY marks an unfinished time. */
 enum { CURVE_POINTS = 101 };
 struct result_curves {
-    double failover[2][RESULT_CAUSES_MAX][CURVE_POINTS]; /* of Raft and of partitions, by cause */
+    /* indexed by [0 Raft, 1 partitions] and by cause */
+    double failover[2][RESULT_CAUSES_MAX][CURVE_POINTS];
     double cold_start[CURVE_POINTS];
 };
-/* results_finish will fill those for which there are times. */
+/* Makes results_finish fill in each of these curves that has samples. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves);
-/* Frees the tally. */
+/* Returns the results of all added runs, and frees the tally. */
 struct results results_finish(struct results_tally *tally);
-/* The results of one finished run. */
+/* Returns the results of one finished run. */
 struct results results_of_run(const struct run *run);
 
-/* The interval of a percentile of values that are worth so many independent ones. */
+/* Returns the 95 % interval of a percentile. `independent` is the effective sample size. */
 struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
                                             uint64_t percent);
 
 /* ---- a run in parts: begin it, add its episodes in their order, end it ---- */
 
-/* The metrics that say how long clients waited after the cold start, and in it. */
+/* The names of the metrics for client waits after and during the cold start. */
 #define RESULTS_WAIT "client.wait_ms"
 #define RESULTS_COLD_WAIT "client.cold_start_wait_ms"
 
@@ -48,7 +50,7 @@ enum tallied_count {
 };
 const char *tallied_metric(enum tallied_count count);
 
-/* Values of metrics; NaN: null. */
+/* The metrics of one run. NaN stands for a missing value. */
 struct tallied_run {
     uint64_t seed, simulated_ns;
     double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
@@ -58,10 +60,10 @@ struct tallied_run {
 
 struct tallied_episode {
     uint64_t begin_ns;
-    uint32_t cause, outcome; /* of a partition: enum partition_cause, enum partition_outcome */
-    double outage_ms;        /* of a partition: failover_ms */
+    uint32_t cause, outcome; /* for a partition: enum partition_cause, enum partition_outcome */
+    double outage_ms;        /* for a partition, its failover_ms */
     double convergence_ms;
-    double won_in_first_term, announce_ms; /* only of Raft */
+    double won_in_first_term, announce_ms; /* not used for partitions */
 };
 
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run);

@@ -6,16 +6,16 @@
 
 #include "sim/base/quantity.h"
 
-/* Fewer samples say nothing of the spread. */
-enum { SAMPLES_OF_SPREAD = 5 };
-/* Shorter times are below what the lines of a log can show. */
+/* The minimum number of samples for estimating the spread. */
+enum { SPREAD_SAMPLES_MIN = 5 };
+/* The shortest time that log timestamps can resolve. */
 #define LEAST_NS (10 * NS_PER_US)
 
 struct key {
     const char *name, *words;
-    const char *beside; /* the setting that gives it the meaning with which it was measured */
+    const char *beside; /* an extra setting needed to match how the time was measured */
     enum process_time time, fallback;
-    double averaged; /* a sample is the mean of so many, which narrows its spread */
+    double averaged; /* how many times each sample averages, which narrows its spread */
 };
 
 static const struct key keys[] = {
@@ -27,12 +27,12 @@ static const struct key keys[] = {
 struct estimate {
     uint32_t count;
     uint64_t median_ns;
-    char setting[80]; /* "cluster.step=..." */
+    char setting[80]; /* the argument for --set, such as "cluster.step=..." */
 };
 
-/* A lognormal distribution with the samples' median and quartiles, which one stall of the machine
- * does not move. */
-static struct estimate estimate_of(const struct process_times *times, const struct key *key)
+/* Fits a lognormal distribution to the samples' median and quartiles, which a single stall of the
+ * machine does not affect. */
+static struct estimate fit_distribution(const struct process_times *times, const struct key *key)
 {
     const double quartiles_apart = 1.349, sigma_max = 1; /* in standard deviations */
     struct time_samples samples = times->of[times->of[key->time].count ? key->time : key->fallback];
@@ -47,7 +47,7 @@ static struct estimate estimate_of(const struct process_times *times, const stru
     double high = (double)max_u64(samples.ns[last - last / 4], LEAST_NS);
     double sigma = fmin(log(high / low) / quartiles_apart * sqrt(key->averaged), sigma_max);
     struct short_text median = duration_write(estimate.median_ns);
-    if (samples.count < SAMPLES_OF_SPREAD || !estimate.median_ns || sigma < 0.01)
+    if (samples.count < SPREAD_SAMPLES_MIN || !estimate.median_ns || sigma < 0.01)
         snprintf(estimate.setting, sizeof estimate.setting, "cluster.%s=%.16s", key->name,
                  median.text);
     else
@@ -60,7 +60,7 @@ void times_print(const struct process_times *times, struct doc *doc)
 {
     struct text words = {0}, flags = {0};
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
-        struct estimate estimate = estimate_of(times, key);
+        struct estimate estimate = fit_distribution(times, key);
         if (estimate.count == 0)
             continue;
         text_add(&words, "%s%s %s (n = %u)", words.count ? ", " : "", key->words,
@@ -83,7 +83,7 @@ void times_add_json(const struct process_times *times, cJSON *object)
 {
     cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
-        struct estimate estimate = estimate_of(times, key);
+        struct estimate estimate = fit_distribution(times, key);
         if (estimate.count == 0) {
             cJSON_AddNullToObject(all, key->name);
             continue;

@@ -1,4 +1,4 @@
-/* The times that `live` measured of real processes, as settings of a scenario. */
+/* Turns the process timings that `raftsim live` measured into scenario settings. */
 #ifndef SIM_SHOW_TIMES_H
 #define SIM_SHOW_TIMES_H
 
@@ -7,9 +7,9 @@
 #include "sim/live/driver/times.h"
 #include "sim/show/document.h"
 
-/* A sentence and the --set flags; nothing if there are no samples. */
+/* Prints the median timings and the --set flags that simulate them, or nothing without samples. */
 void times_print(const struct process_times *times, struct doc *doc);
-/* Adds the member "times". */
+/* Adds the timings and settings to the JSON object, under the key "times". */
 void times_add_json(const struct process_times *times, cJSON *object);
 
 #endif

@@ -5,15 +5,15 @@
 #include "sim/base/quantity.h"
 #include "sim/show/system.h"
 
-static const struct link_class *class_of(const struct scenario *scenario, uint32_t from,
-                                         uint32_t to)
+static const struct link_class *link_class_of(const struct scenario *scenario, uint32_t from,
+                                              uint32_t to)
 {
     return &scenario->classes[scenario->link_classes[from * (scenario->node_count + 1) + to]];
 }
 
 /* ---- settings ---- */
 
-static uint64_t tighter(uint64_t a, uint64_t b)
+static uint64_t lower_limit(uint64_t a, uint64_t b)
 {
     return a && b ? min_u64(a, b) : max_u64(a, b);
 }
@@ -22,10 +22,10 @@ uint64_t least_bandwidth(const struct scenario *scenario)
 {
     uint64_t least = 0;
     for (uint32_t from = 1; scenario->any_bandwidth && from <= scenario->node_count; from++) {
-        least = tighter(least, scenario->nodes[from].bandwidth);
+        least = lower_limit(least, scenario->nodes[from].bandwidth);
         for (uint32_t to = 1; to <= scenario->node_count; to++)
             if (to != from)
-                least = tighter(least, class_of(scenario, from, to)->bandwidth);
+                least = lower_limit(least, link_class_of(scenario, from, to)->bandwidth);
     }
     return least;
 }
@@ -72,53 +72,55 @@ void transport_words(const struct scenario *scenario, struct text *text)
 
 /* ---- faults that act differently on TCP: each function returns their name, or NULL ---- */
 
-/* Real clusters elect as single messages do up to a loss of 10 %. */
-static const char *fault_of_loss(uint64_t loss, bool both_ways)
+/* Names the fault if this loss rate acts differently on TCP, or returns NULL. Up to 10 % loss, real
+ * clusters elect leaders as the connectionless model does. */
+static const char *tcp_sensitive_loss(uint64_t loss, bool both_ways)
 {
     if (loss == UINT64_MAX)
         return both_ways ? NULL : "a one-way cut";
     return probability_number(loss) > 0.1 ? "heavy loss" : NULL;
 }
 
-static const void *parameter(const struct item *item, const char *name)
+static const void *item_parameter(const struct item *item, const char *name)
 {
     const struct field *field = field_find(item->action->fields, name);
     must(field != NULL);
     return (const char *)item->params + field->offset;
 }
 
-/* Without `from` and `to`, an action takes all links, or all those of its `node`. */
+/* Returns true if the action affects both directions. Without `from` and `to`, an action affects
+ * all links, or all links of its `node`. */
 static bool acts_both_ways(const struct item *item)
 {
-    const struct targets *from = parameter(item, "from"), *to = parameter(item, "to");
-    return *(const bool *)parameter(item, "both") ||
+    const struct targets *from = item_parameter(item, "from"), *to = item_parameter(item, "to");
+    return *(const bool *)item_parameter(item, "both") ||
            ((!from->count || from->items[0].kind == TARGET_ALL) &&
             (!to->count || to->items[0].kind == TARGET_ALL));
 }
 
-static const char *fault_of_item(const struct item *item)
+static const char *tcp_sensitive_item_fault(const struct item *item)
 {
     if (action_does(item->action, EFFECT(PARTITIONS)) &&
         field_find(item->action->fields, "one_way"))
-        return fault_of_loss(UINT64_MAX, !*(const bool *)parameter(item, "one_way"));
+        return tcp_sensitive_loss(UINT64_MAX, !*(const bool *)item_parameter(item, "one_way"));
     if (action_does(item->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
-        return fault_of_loss(UINT64_MAX, acts_both_ways(item));
+        return tcp_sensitive_loss(UINT64_MAX, acts_both_ways(item));
     if (action_does(item->action, EFFECT(LOSES_PACKETS)))
-        return fault_of_loss(*(const uint64_t *)parameter(item, "probability"),
-                             acts_both_ways(item));
+        return tcp_sensitive_loss(*(const uint64_t *)item_parameter(item, "probability"),
+                                  acts_both_ways(item));
     return NULL;
 }
 
-static const char *fault_of_scenario(const struct scenario *scenario)
+static const char *find_tcp_sensitive_fault(const struct scenario *scenario)
 {
     const char *fault = NULL;
     for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
-        fault = fault_of_item(&scenario->items[i]);
+        fault = tcp_sensitive_item_fault(&scenario->items[i]);
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
             if (a != b)
-                fault = fault_of_loss(class_of(scenario, a, b)->loss,
-                                      class_of(scenario, b, a)->loss == UINT64_MAX);
+                fault = tcp_sensitive_loss(link_class_of(scenario, a, b)->loss,
+                                           link_class_of(scenario, b, a)->loss == UINT64_MAX);
     return fault;
 }
 
@@ -127,7 +129,7 @@ static bool stalls_connections(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECTS_SEPARATING | EFFECTS_ON_SOME_LINKS))
             return true;
-    return fault_of_scenario(scenario) != NULL;
+    return find_tcp_sensitive_fault(scenario) != NULL;
 }
 
 static void add_slower_versions(const struct scenario *scenario, const char *flag,
@@ -157,7 +159,7 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
 {
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return;
-    const char *fault = scenario->transport_given ? NULL : fault_of_scenario(scenario);
+    const char *fault = scenario->transport_given ? NULL : find_tcp_sensitive_fault(scenario);
     if (fault)
         text_add(text,
                  "Real clusters behave differently under %s. For realistic results, use %s "

@@ -1,22 +1,23 @@
-/* The transport of a scenario in words. */
+/* Describes a scenario's network transport, and warns where its results may be unrealistic. */
 #ifndef SIM_SHOW_TRANSPORT_H
 #define SIM_SHOW_TRANSPORT_H
 
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* ", tcp (connections like etcd), bandwidth 10 Mbit/s": the parts that the scenario sets. */
+/* Adds the transport settings that the scenario has, such as ", tcp (connections like etcd),
+ * bandwidth 10 Mbit/s". */
 void transport_words(const struct scenario *scenario, struct text *text);
-/* Of the slowest link or interface, in bits a second; 0: no limit. */
+/* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
-/* One line if the scenario models a real system, chooses no transport, and has a fault that acts
- * differently on TCP, or if some versions of the system would fare worse; else nothing. `flag` is
- * the command's flag that changes a key: "--set". */
+/* Adds a warning if the scenario models a real system, chooses no transport, and has a fault that
+ * acts differently on TCP, or if some versions of the system reconnect more slowly. `flag` is the
+ * command's flag for changing a setting, such as "--set". */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
-/* The system_caveat, and a sentence if the scenario has a KRaft preset but cannot run KRaft's
- * quorum. */
+/* Adds the text of system_caveat, and a sentence if the scenario has a KRaft preset but must run on
+ * the standard Raft core. */
 void protocol_caveat(const struct scenario *scenario, struct text *text);
-/* That the runs stop at their failover, and what is therefore not measured; or nothing. */
+/* If runs stop after their failover, adds a warning that later events were not measured. */
 void until_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

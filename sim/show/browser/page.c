@@ -1,4 +1,4 @@
-/* The page: its template from reports/picture/, filled with what happened. */
+/* Fills the template from reports/picture/ with a run's data, and writes the page. */
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
@@ -7,8 +7,8 @@
 #include "sim/base/html.h"
 #include "sim/show/browser/picture.h"
 
-/* From reports/picture/, by scripts/embed. The hashes let a browser run this script and apply
- * this style, and no other. */
+/* scripts/embed generates these from reports/picture/. The hashes allow a browser to run only this
+ * script and apply only this style. */
 extern const char picture_template[], picture_style[], picture_script[];
 extern const char picture_style_hash[], picture_script_hash[];
 
@@ -34,7 +34,7 @@ void picture_add_names(cJSON *tree)
 
 #undef X
 
-static void add_number(struct text *bytes, uint64_t number)
+static void add_varint(struct text *bytes, uint64_t number)
 {
     unsigned char digits[10];
     size_t count = 0;
@@ -44,15 +44,15 @@ static void add_number(struct text *bytes, uint64_t number)
     text_bytes(bytes, (const char *)digits, count);
 }
 
-/* a - b, with the sign in the lowest bit. */
-static uint64_t difference(uint64_t a, uint64_t b)
+/* Returns |a - b| shifted left by one, with the sign in the lowest bit. */
+static uint64_t encode_difference(uint64_t a, uint64_t b)
 {
     return a >= b ? (a - b) << 1 : (b - a) << 1 | 1;
 }
 
-static uint64_t back(uint32_t cause, size_t at)
+static uint64_t encode_cause(uint32_t cause, size_t at)
 {
-    return cause ? difference(at + 1, cause) : 0;
+    return cause ? encode_difference(at + 1, cause) : 0;
 }
 
 enum { COLUMNS = 11 };
@@ -60,10 +60,10 @@ enum { COLUMNS = 11 };
 static void add_row(struct text columns[COLUMNS], const uint64_t numbers[COLUMNS])
 {
     for (size_t column = 0; column < COLUMNS; column++)
-        add_number(&columns[column], numbers[column]);
+        add_varint(&columns[column], numbers[column]);
 }
 
-static void move_columns(struct text columns[COLUMNS], struct text *bytes)
+static void flush_columns(struct text columns[COLUMNS], struct text *bytes)
 {
     for (size_t column = 0; column < COLUMNS; column++) {
         text_bytes(bytes, text_of(&columns[column]), columns[column].count);
@@ -71,7 +71,7 @@ static void move_columns(struct text columns[COLUMNS], struct text *bytes)
     }
 }
 
-/* The records as columns of numbers, as reports/picture/data.js reads them. */
+/* Encodes the records as columns of numbers, in the format that reports/picture/data.js reads. */
 static void add_records(const struct picture_page *page, struct text *bytes)
 {
     struct text columns[COLUMNS] = {{0}};
@@ -88,17 +88,17 @@ static void add_records(const struct picture_page *page, struct text *bytes)
             record->flags,
             record->word,
             record->sentence,
-            back(record->cause, i),
-            back(record->besides, i),
+            encode_cause(record->cause, i),
+            encode_cause(record->besides, i),
         };
         add_row(columns, numbers);
         before_us = record->at_us;
     }
-    move_columns(columns, bytes);
+    flush_columns(columns, bytes);
 }
 
-/* The states of one node. Each names the latest record, whose time it nearly always has, and gives
- * its numbers as differences from the state before. */
+/* Encodes the states of one node. Each time is relative to the latest record, and so nearly always
+ * 0. Term, timer and log are differences from the previous state. */
 static void add_states(const struct picture_page *page, uint32_t node, struct text *columns)
 {
     struct picture_state before = {.node = node};
@@ -118,10 +118,10 @@ static void add_states(const struct picture_page *page, uint32_t node, struct te
             state->role,
             state->vote,
             state->lead,
-            difference(state->term, before.term),
-            difference(state->due_us, before.due_us),
-            difference(state->last, before.last),
-            difference(state->last_term, before.last_term),
+            encode_difference(state->term, before.term),
+            encode_difference(state->due_us, before.due_us),
+            encode_difference(state->last, before.last),
+            encode_difference(state->last_term, before.last_term),
         };
         add_row(columns, numbers);
         before = *state;
@@ -147,7 +147,7 @@ static void add_base64(struct text *html, const unsigned char *bytes, size_t cou
     }
 }
 
-/* Deflated, so that nothing in it can be read as HTML either. */
+/* Adds the bytes deflated and in base64, which also keeps them from being parsed as HTML. */
 static void add_packed(struct text *html, const struct text *bytes)
 {
     uLongf size = compressBound(bytes->count);
@@ -163,12 +163,12 @@ static void add_data(const struct picture_page *page, struct text *html)
     struct text bytes = {0}, states[COLUMNS] = {{0}};
     char *json = cJSON_PrintUnformatted(page->facts);
     must(json != NULL);
-    text_add(&bytes, "%s\n", json); /* the line's end divides them */
+    text_add(&bytes, "%s\n", json); /* a newline separates the JSON from the binary data */
     add_records(page, &bytes);
     int nodes = cJSON_GetArraySize(cJSON_GetObjectItem(page->facts, "nodes"));
     for (int node = 1; node <= nodes; node++)
         add_states(page, (uint32_t)node, states);
-    move_columns(states, &bytes);
+    flush_columns(states, &bytes);
     add_packed(html, &bytes);
     cJSON_free(json);
     text_close(&bytes);
@@ -176,7 +176,7 @@ static void add_data(const struct picture_page *page, struct text *html)
 
 /* ---- the template ---- */
 
-static void fill(const struct picture_page *page, const char *name, struct text *html)
+static void fill_placeholder(const struct picture_page *page, const char *name, struct text *html)
 {
     if (strncmp(name, "name}}", 6) == 0)
         html_words(html, page->name);
@@ -201,7 +201,7 @@ static void fill_template(const struct picture_page *page, struct text *html)
     const char *at = picture_template;
     for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
         text_bytes(html, at, (size_t)(mark - at));
-        fill(page, mark + 2, html);
+        fill_placeholder(page, mark + 2, html);
     }
     text_add(html, "%s", at);
 }

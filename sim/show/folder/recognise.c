@@ -1,4 +1,5 @@
-/* The texts in this file are those that released versions wrote. Add to them, but change none. */
+/* The patterns in this file match what released versions wrote. Add new ones, but never change
+ * one. */
 #include "sim/show/folder/recognise.h"
 
 #include <fnmatch.h>
@@ -13,7 +14,7 @@
 /* The start of a file. */
 struct head {
     struct text bytes;
-    char *text; /* the same with spaces for NUL bytes */
+    char *text; /* a copy of `bytes` with NUL bytes replaced by spaces */
 };
 
 static struct head head_read(const char *path)
@@ -52,7 +53,7 @@ static const struct {
     {".tsv", "unix_time\trun_time\tevent\taction\tnodes\tlinks\n*"},
 };
 
-static bool starts_like(const struct head *file, const char *pattern)
+static bool matches_pattern(const struct head *file, const char *pattern)
 {
     char start[2048];
     snprintf(start, sizeof start, "%s", file->text);
@@ -73,7 +74,7 @@ static bool has_checksum(const char *script)
     return end && starts_with(script, script_checksum_line(end + 1).text);
 }
 
-/* A script under another name than its own is the user's copy. */
+/* Returns true if the script contains its own file name. If it does not, it is the user's copy. */
 static bool script_has_name(const char *path, const char *script)
 {
     const char *name = path_last_name(path);
@@ -91,12 +92,12 @@ static bool has_signature(const char *path, const struct head *file)
     if (has_checksum(file->text))
         return ends_with(path, ".gp");
     for (size_t i = 0; i < countof(signatures); i++)
-        if (ends_with(path, signatures[i].ending) && starts_like(file, signatures[i].start))
+        if (ends_with(path, signatures[i].ending) && matches_pattern(file, signatures[i].start))
             return true;
     return false;
 }
 
-/* ---- files that must also fit a companion with a signature ---- */
+/* ---- files that are recognised through a companion file with a signature ---- */
 
 struct picture_size {
     double width, height;
@@ -113,9 +114,10 @@ static struct picture_size size_after(const char *text, const char *mark)
     return (struct picture_size){width, strtod(end + strspn(end, "in, "), NULL)};
 }
 
-/* Does the script set this terminal to that size? cairo rounds a PDF down to whole points. */
-static bool script_draws(const char *script, const char *terminal, struct picture_size size,
-                         double scale)
+/* Returns true if the script sets this gnuplot terminal to that size. The comparison is loose,
+ * because cairo rounds a PDF down to whole points. */
+static bool script_sets_size(const char *script, const char *terminal, struct picture_size size,
+                             double scale)
 {
     for (const char *at = script; (at = strstr(at, terminal)); at++) {
         struct picture_size set = size_after(at, terminal);
@@ -128,13 +130,15 @@ static bool script_draws(const char *script, const char *terminal, struct pictur
 static bool is_chart_data(const struct head *file, const char *script)
 {
     (void)script;
-    return starts_like(file, "# *\n# x: *; y: *") || starts_like(file, "# *: from s, to s, *");
+    return matches_pattern(file, "# *\n# x: *; y: *") ||
+           matches_pattern(file, "# *: from s, to s, *");
 }
 
 static bool is_chart_svg(const struct head *file, const char *script)
 {
-    return starts_like(file, "<?xml*<desc>Produced by GNUPLOT*") &&
-           script_draws(script, "terminal svg size ", size_after(file->text, "viewBox=\"0 0 "), 1);
+    return matches_pattern(file, "<?xml*<desc>Produced by GNUPLOT*") &&
+           script_sets_size(script, "terminal svg size ", size_after(file->text, "viewBox=\"0 0 "),
+                            1);
 }
 
 static bool is_chart_png(const struct head *file, const char *script)
@@ -147,10 +151,11 @@ static bool is_chart_png(const struct head *file, const char *script)
         size.width = size.width * 256 + (uint8_t)file->bytes.data[WIDTH_AT + i];
         size.height = size.height * 256 + (uint8_t)file->bytes.data[HEIGHT_AT + i];
     }
-    return script_draws(script, "terminal pngcairo size ", size, 1);
+    return script_sets_size(script, "terminal pngcairo size ", size, 1);
 }
 
-/* The second line is cairo's. Since version 1.18, cairo compresses the page size. */
+/* Recognises a PDF by the marker that cairo writes on its second line. The page size is checked
+ * only if it is readable: cairo compresses it since version 1.18. */
 static bool is_chart_pdf(const struct head *file, const char *script)
 {
     enum { POINTS_PER_INCH = 72 };
@@ -158,21 +163,21 @@ static bool is_chart_pdf(const struct head *file, const char *script)
     struct picture_size size = size_after(file->text, "/MediaBox [ 0 0 ");
     return starts_with(file->text, "%PDF-") && strstr(file->text, "\n%\xb5\xed\xae\xfb\n") &&
            strstr(script, terminal) &&
-           (size.width == 0 || script_draws(script, terminal, size, POINTS_PER_INCH));
+           (size.width == 0 || script_sets_size(script, terminal, size, POINTS_PER_INCH));
 }
 
 static bool is_live_trace(const struct head *file, const char *faults)
 {
     (void)faults;
-    return starts_like(file, "{\"at_ns\":*,\"record\":*");
+    return matches_pattern(file, "{\"at_ns\":*,\"record\":*");
 }
 
-/* The log of a built-in node begins with the run's time. That of a server has the lab's addresses.
- */
+/* Recognises a live node's log. That of a built-in node begins with the run's time, and a real
+ * server's contains the lab's IP addresses. */
 static bool is_live_log(const struct head *file, const char *faults)
 {
     (void)faults;
-    return starts_like(file, "[0-9]*.[0-9][0-9][0-9] s  *") || strstr(file->text, "10.77.0.");
+    return matches_pattern(file, "[0-9]*.[0-9][0-9][0-9] s  *") || strstr(file->text, "10.77.0.");
 }
 
 static const struct dependant {
@@ -186,7 +191,8 @@ static const struct dependant {
     {".log", "faults.tsv", is_live_log},
 };
 
-/* An interrupted gnuplot leaves an empty file, as does a node that never starts. */
+/* Returns true if the companion file has a signature and this file matches it. An empty file also
+ * matches: an interrupted gnuplot leaves one, as does a node that never starts. */
 static bool fits_companion(const char *path, const struct head *file, const struct dependant *kind)
 {
     struct text other = {0};

@@ -5,9 +5,10 @@
 
 #include "sim/base/text.h"
 
-/* The file's ending says only which content to look for. */
+/* Returns true if the file's content shows that raftsim wrote it. The extension only selects which
+ * content to look for. */
 bool is_raftsim_output(const char *path);
-/* The first line of a gnuplot script. Its checksum shows whether the rest was edited. */
+/* Returns the first line for a gnuplot script: a checksum that shows whether `rest` was edited. */
 struct short_text script_checksum_line(const char *rest);
 
 #endif

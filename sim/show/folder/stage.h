@@ -1,10 +1,10 @@
-/* The lock on an output folder, and a hidden folder inside it for files that are not finished. */
+/* Locks an output folder, and provides a hidden staging folder inside it for unfinished files. */
 #ifndef SIM_SHOW_FOLDER_STAGE_H
 #define SIM_SHOW_FOLDER_STAGE_H
 
 #include "sim/base/text.h"
 
-/* {0} is closed. */
+/* A locked folder with its staging area. {0} means that it is closed. */
 struct staging {
     struct text root; /* FOLDER/.raftsim-stage, which holds the lock file and `path` */
     struct text path; /* this process's folder for new files */

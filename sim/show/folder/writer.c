@@ -144,7 +144,7 @@ static enum folder_check check_declared(const struct out_folder *folder, const c
     return ok ? FOLDER_READY : FOLDER_CLASH;
 }
 
-static enum folder_check lock(struct out_folder *folder, struct error *error)
+static enum folder_check lock_folder(struct out_folder *folder, struct error *error)
 {
     if (!staging_open(&folder->stage, folder->path, error))
         return FOLDER_UNWRITABLE;
@@ -158,7 +158,7 @@ static enum folder_check lock(struct out_folder *folder, struct error *error)
 
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error)
 {
-    enum folder_check result = lock(folder, error);
+    enum folder_check result = lock_folder(folder, error);
     for (size_t i = 0; i < folder->declared.count && result == FOLDER_READY; i++)
         result = check_declared(folder, folder->declared.items[i], error);
     staging_close(&folder->stage);
@@ -272,7 +272,7 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old,
 const char *out_folder_begin(struct out_folder *folder, struct error *error)
 {
     interrupt_watch();
-    return lock(folder, error) == FOLDER_READY ? text_of(&folder->stage.path) : NULL;
+    return lock_folder(folder, error) == FOLDER_READY ? text_of(&folder->stage.path) : NULL;
 }
 
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error)
@@ -282,7 +282,7 @@ bool out_folder_uninterrupted(const struct out_folder *folder, struct error *err
 }
 
 /* An error should name the file that the user asked for, not its staged copy. */
-static bool unlock(struct out_folder *folder, bool ok, struct error *error)
+static bool unlock_folder(struct out_folder *folder, bool ok, struct error *error)
 {
     if (!ok && folder->stage.path.count) {
         const char *hidden = text_of(&folder->stage.path) + strlen(folder->path);
@@ -306,7 +306,7 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
     }
     manifest_close(&old);
     manifest_close(&fresh);
-    return unlock(folder, ok, error);
+    return unlock_folder(folder, ok, error);
 }
 
 bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
@@ -317,7 +317,7 @@ bool out_folder_record(struct out_folder *folder, const char *name, uint64_t has
     manifest_remove(&folder->manifest, name);
     manifest_add(&folder->manifest, name, hash);
     bool ok = stage_manifest(folder, error) && move_into_place(folder, MANIFEST_NAME, error);
-    return unlock(folder, ok, error);
+    return unlock_folder(folder, ok, error);
 }
 
 void out_folder_close(struct out_folder *folder)

@@ -1,5 +1,5 @@
-/* The one writer of output folders. It replaces or deletes only files that raftsim wrote and that
- * nobody has changed since.
+/* All writes to output folders go through this module. It replaces or deletes only files that
+ * raftsim wrote and that nobody has changed since.
  *
  * A command declares the names that it may write, and calls out_folder_check before its first run.
  * When it has results, it writes them into the folder that out_folder_begin returns, and
@@ -11,7 +11,7 @@
 #include "sim/show/folder/manifest.h"
 #include "sim/show/folder/stage.h"
 
-/* Start with {.path = ...}. */
+/* An output folder. Initialise it with {.path = ...}. */
 struct out_folder {
     const char *path;
     struct paths declared; /* shell patterns of the names that the command may write */
@@ -31,13 +31,13 @@ enum folder_check {
     FOLDER_CLASH, /* a file that must not be replaced has a declared name: the user's mistake */
     FOLDER_UNWRITABLE,
 };
-/* Creates the folder if it is missing. */
+/* Checks that all declared names can be written. Creates the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error);
 
 /* Locks the folder, and returns an empty one to write into, or NULL on failure. From now on, SIGINT
  * and SIGTERM are only noted (sim/base/interrupt.h). */
 const char *out_folder_begin(struct out_folder *folder, struct error *error);
-/* Can the file that was just written under this name be moved into place? */
+/* Returns true if the staged file with this name may be moved into place. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name);
 /* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error);
@@ -45,9 +45,9 @@ bool out_folder_uninterrupted(const struct out_folder *folder, struct error *err
  * whether they are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error);
 
-/* Is the file of this name an input or another output of the command? */
+/* Returns true if the file with this name is an input or another output of the command. */
 bool out_folder_reserves(const struct out_folder *folder, const char *name);
-/* Adds a file to the manifest that is written in place, such as a database. */
+/* Records in the manifest a file that is written directly, without staging, such as a database. */
 bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
                        struct error *error);
 

@@ -6,8 +6,8 @@
 
 #include "sim/show/results.h"
 
-/* Pixels of the SVG. Title, note, key and marks stand above the panel, where they cover nothing,
- * and so does the name of the y axis: nobody has to turn the head. */
+/* Sizes in SVG pixels. Title, note, legend and marks go above the panel, where they cover no data.
+ * So does the label of the y axis, which then needs no rotating. */
 enum {
     WIDTH = 560,
     NARROW_WIDTH = 360,
@@ -38,8 +38,8 @@ _Static_assert(countof(colours) == COLOURS, "every colour has its number");
 struct layout {
     const struct diagram *diagram;
     uint32_t width, height;
-    uint32_t left, panel; /* the margin beside the panel, and the panel's height */
-    uint32_t y;           /* the middle of the next row of words, from the top */
+    uint32_t left, panel; /* the left margin, and the panel's height */
+    uint32_t y;           /* the centre of the next row of text, from the top */
     FILE *out;
 };
 
@@ -161,7 +161,7 @@ static bool in_seconds(const struct axis *axis)
     return axis->time && axis->to > 1000;
 }
 
-static struct text label_of(const struct axis *axis)
+static struct text axis_label(const struct axis *axis)
 {
     struct text label = {0};
     text_add(&label, "%s", axis->label);
@@ -185,7 +185,7 @@ static void add_tick(const struct axis *axis, double at, struct text *ticks)
     text_add(ticks, "' %.10g", at);
 }
 
-/* Powers of ten, and 2 and 5 times each if there is room. */
+/* Adds ticks at powers of ten, and at 2 and 5 times each if there is room. */
 static void add_log_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     static const double digits[] = {1, 2, 5};
@@ -197,7 +197,7 @@ static void add_log_ticks(const struct axis *axis, double most, struct text *tic
             add_tick(axis, digits[i] * pow(10, power), ticks);
 }
 
-/* At most `most` steps of 1, 2 or 5 times a power of ten. */
+/* Adds evenly spaced ticks: at most `most` steps of 1, 2 or 5 times a power of ten. */
 static void add_ticks(const struct axis *axis, double most, struct text *ticks)
 {
     double least = (axis->to - axis->from) / most, power = pow(10, floor(log10(least)));
@@ -227,15 +227,15 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
     text_close(&ticks);
 }
 
-/* ---- words above the panel ---- */
+/* ---- text above the panel ---- */
 
 struct panel diagram_panel(bool narrow)
 {
     return (struct panel){LEFT, (narrow ? NARROW_WIDTH : WIDTH) - LEFT - RIGHT, FOOT, PANEL};
 }
 
-/* About the width in DejaVu Sans, which is wider than the fonts that replace it. */
-static double width_of(const char *words, size_t size, int points)
+/* Estimates the text's width in pixels in DejaVu Sans, which is wider than its fallback fonts. */
+static double estimate_text_width(const char *words, size_t size, int points)
 {
     double ems = 0;
     for (size_t i = 0; i < size; i++)
@@ -243,8 +243,8 @@ static double width_of(const char *words, size_t size, int points)
     return ems * points * 4 / 3;
 }
 
-/* gnuplot counts from the bottom left of the page, which is 1 wide and 1 high. */
-static struct short_text place(const struct layout *layout, double x, double y)
+/* Converts pixels to gnuplot's screen coordinates, which run from 0 to 1 from the bottom left. */
+static struct short_text screen_position(const struct layout *layout, double x, double y)
 {
     struct short_text text;
     snprintf(text.text, sizeof text.text, "screen %.4f, screen %.4f", x / layout->width,
@@ -257,46 +257,47 @@ struct words {
     int points;
 };
 
-static void put(const struct layout *layout, double x, struct words words)
+static void write_label(const struct layout *layout, double x, struct words words)
 {
     struct text quoted = {0};
     draw_quoted(words.text, &quoted);
     if (layout->out)
         fprintf(layout->out, "set label %s at %s left font ',%d' tc rgb '%s'\n", text_of(&quoted),
-                place(layout, x, layout->y).text, words.points, words.colour);
+                screen_position(layout, x, layout->y).text, words.points, words.colour);
     text_close(&quoted);
 }
 
-/* How many bytes fit into the width: whole words if any does, and always a character. */
-static size_t line_size(struct words words, double width)
+/* Returns how many bytes fit into the width. Breaks between words if possible, and always takes at
+ * least one character. */
+static size_t bytes_that_fit(struct words words, double width)
 {
     size_t size = 0, blank = 0;
     for (; words.text[size]; size++) {
         bool begins = ((unsigned char)words.text[size] & 0xc0) != 0x80;
         blank = words.text[size] == ' ' ? size : blank;
-        if (size && begins && width_of(words.text, size + 1, words.points) > width)
+        if (size && begins && estimate_text_width(words.text, size + 1, words.points) > width)
             return blank ? blank : size;
     }
     return size;
 }
 
-/* From `x` on, in as many rows as the words need. */
-static void put_rows(struct layout *layout, double x, struct words words)
+/* Writes the text starting at `x`, wrapped into as many rows as it needs. */
+static void write_wrapped_text(struct layout *layout, double x, struct words words)
 {
     struct text all = {0}, line = {0};
     draw_clipped(words.text, TEXT_COLUMNS, &all);
     for (words.text = text_of(&all); *words.text; layout->y += ROW) {
-        size_t size = line_size(words, layout->width - MARGIN - x);
+        size_t size = bytes_that_fit(words, layout->width - MARGIN - x);
         text_clear(&line);
         text_bytes(&line, words.text, size);
-        put(layout, x, (struct words){text_of(&line), words.colour, words.points});
+        write_label(layout, x, (struct words){text_of(&line), words.colour, words.points});
         words.text += size + (words.text[size] == ' ');
     }
     text_close(&line);
     text_close(&all);
 }
 
-static void put_swatch(const struct layout *layout, double x, const struct series *series)
+static void write_swatch(const struct layout *layout, double x, const struct series *series)
 {
     const char *colour = colours[series->colour];
     bool faint = series->kind == SERIES_AREA || series->kind == SERIES_TRACE;
@@ -307,19 +308,19 @@ static void put_swatch(const struct layout *layout, double x, const struct serie
         return;
     if (series->kind == SERIES_DOTS || series->kind == SERIES_RINGS)
         fprintf(layout->out, "set label '' at %s point %s lc rgb '%s'\n",
-                place(layout, x + SWATCH / 2.0, layout->y).text,
+                screen_position(layout, x + SWATCH / 2.0, layout->y).text,
                 series->kind == SERIES_DOTS ? "pt 7 ps 0.6" : "pt 6 ps 1.1 lw 1.5", colour);
     else
         fprintf(layout->out, "set object rectangle from %s to %s front fc rgb '%s' fs %s\n",
-                place(layout, x, layout->y - half).text,
-                place(layout, x + SWATCH - 5, layout->y + half).text, colour,
+                screen_position(layout, x, layout->y - half).text,
+                screen_position(layout, x + SWATCH - 5, layout->y + half).text, colour,
                 series->kind == SERIES_FRAMES ? "empty lw 2"
                 : faint                       ? "transparent solid 0.3 noborder"
                                               : "solid noborder");
 }
 
-/* The names of the series follow each other as words do. */
-static void put_key(struct layout *layout)
+/* Writes the legend. Its entries run from left to right, and wrap like words in a paragraph. */
+static void write_legend(struct layout *layout)
 {
     double x = MARGIN;
     uint32_t end = layout->y;
@@ -327,14 +328,14 @@ static void put_key(struct layout *layout)
         const struct series *series = &layout->diagram->series[i];
         if (!series->name || !*series->name || series->kind == SERIES_MARK)
             continue;
-        double width = SWATCH + width_of(series->name, strlen(series->name), POINTS);
+        double width = SWATCH + estimate_text_width(series->name, strlen(series->name), POINTS);
         if (x + width > layout->width - MARGIN) {
             x = MARGIN;
             layout->y = end;
         }
         uint32_t row = layout->y;
-        put_swatch(layout, x, series);
-        put_rows(layout, x + SWATCH, (struct words){series->name, "#000000", POINTS});
+        write_swatch(layout, x, series);
+        write_wrapped_text(layout, x + SWATCH, (struct words){series->name, "#000000", POINTS});
         end = layout->y;
         layout->y = row;
         x += width + SPACE;
@@ -345,13 +346,13 @@ static void put_key(struct layout *layout)
 static double mark_width(const struct series *series)
 {
     return series->kind == SERIES_MARK
-               ? width_of(series->name, strlen(series->name), POINTS) + SPACE / 2.0
+               ? estimate_text_width(series->name, strlen(series->name), POINTS) + SPACE / 2.0
                : 0;
 }
 
-/* A row of marks, each as near to its rule as its neighbours allow, and joined to it by a line.
- * Returns the first series that did not fit. */
-static size_t put_marks(struct layout *layout, size_t first)
+/* Writes one row of mark labels, each as near to its vertical line as its neighbours allow, and
+ * connected to it. Returns the index of the first series that did not fit. */
+static size_t write_mark_labels(struct layout *layout, size_t first)
 {
     const struct diagram *diagram = layout->diagram;
     double rest = 0, free_from = MARGIN, room = layout->width - MARGIN;
@@ -368,13 +369,13 @@ static size_t put_marks(struct layout *layout, size_t first)
                rule = layout->left +
                       axis_share(&diagram->x, mark->at) * (layout->width - layout->left - RIGHT);
         double x = fmax(free_from, fmin(rule - width / 2, layout->width - rest));
-        put(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
+        write_label(layout, x, (struct words){mark->name, colours[mark->colour], POINTS});
         if (layout->out)
             fprintf(layout->out, "set arrow from %s to %s nohead lw 0.8 lc rgb '" GREY "'\n",
-                    place(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
-                          layout->y + ROW / 2.0)
+                    screen_position(layout, fmax(x + SPACE, fmin(rule, x + width - 2 * SPACE)),
+                                    layout->y + ROW / 2.0)
                         .text,
-                    place(layout, rule, layout->height - FOOT - layout->panel).text);
+                    screen_position(layout, rule, layout->height - FOOT - layout->panel).text);
         free_from = x + width;
         rest -= width;
     }
@@ -382,20 +383,21 @@ static size_t put_marks(struct layout *layout, size_t first)
     return end;
 }
 
-static void put_head(struct layout *layout)
+static void write_header(struct layout *layout)
 {
     const struct diagram *diagram = layout->diagram;
-    struct text y = label_of(&diagram->y);
+    struct text y = axis_label(&diagram->y);
     layout->y = ROW
     / 2 + MARGIN;
-    put_rows(layout, MARGIN, (struct words){text_of(&diagram->title), "#000000", TITLE_POINTS});
+    write_wrapped_text(layout, MARGIN,
+                       (struct words){text_of(&diagram->title), "#000000", TITLE_POINTS});
     layout->y += 2;
-    put_rows(layout, MARGIN, (struct words){text_of(&diagram->note), GREY, POINTS});
-    put_key(layout);
+    write_wrapped_text(layout, MARGIN, (struct words){text_of(&diagram->note), GREY, POINTS});
+    write_legend(layout);
     layout->y += MARGIN;
-    put_rows(layout, MARGIN, (struct words){text_of(&y), GREY, POINTS});
+    write_wrapped_text(layout, MARGIN, (struct words){text_of(&y), GREY, POINTS});
     for (size_t next = 0; next < diagram->count;)
-        next = put_marks(layout, next);
+        next = write_mark_labels(layout, next);
     text_close(&y);
 }
 
@@ -403,8 +405,8 @@ static void put_head(struct layout *layout)
 
 static void write_series(const struct series *series, size_t index, size_t block, FILE *out)
 {
-    /* Each ends in what the colour is for. A dot is a short round line: a quarter of the bytes that
-     * a point takes in SVG. */
+    /* The plot clause for each kind; the series' colour is appended to it. A dot is drawn as a
+     * short round line, which takes a quarter of the bytes of a point in SVG. */
     static const char *const how[] = {
         [SERIES_LINE] = "using 1:2 with lines lw 2.5 lc rgb '#",
         [SERIES_STEPS] = "using 1:2 with steps lw 2.5 lc rgb '#",
@@ -446,7 +448,7 @@ static void write_script(const void *of, FILE *out)
 {
     struct layout layout = *(const struct layout *)of;
     const struct diagram *diagram = layout.diagram;
-    struct text x = label_of(&diagram->x), quoted = {0};
+    struct text x = axis_label(&diagram->x), quoted = {0};
     double width = layout.width, height = layout.height;
     layout.out = out;
     fputs("set encoding utf8\nset border 3 lc rgb '" GREY "'\nset grid lc rgb '#e4e4e4' lt 1 lw 1\n"
@@ -458,10 +460,12 @@ static void write_script(const void *of, FILE *out)
             layout.left / width, 1 - RIGHT / width, (FOOT + layout.panel) / height, FOOT / height,
             (diagram->x.to - diagram->x.from) / 2000);
     fprintf(out, "dot_size = %d\n", is_crowded(diagram) ? 3 : 6);
-    put_head(&layout);
+    write_header(&layout);
     draw_quoted(text_of(&x), &quoted);
-    fprintf(out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
-            place(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2).text, POINTS);
+    fprintf(
+        out, "set label %s at %s center font ',%d' tc rgb '" GREY "'\n", text_of(&quoted),
+        screen_position(&layout, (width + layout.left - RIGHT) / 2, height - ROW / 2.0 - 2).text,
+        POINTS);
     double digits = diagram->x.whole ? log10(fmax(diagram->x.to, 1)) : 0;
     write_axis(&diagram->x, "x", (width - layout.left - RIGHT) / fmax(X_TICK, SPACE * digits), out);
     write_axis(&diagram->y, "y", (double)layout.panel / Y_TICK, out);
@@ -488,7 +492,7 @@ static const char *title_of(const void *of, size_t part)
     return part <= diagram->count ? diagram->series[part - 1].name : NULL;
 }
 
-/* The first line says where the panel is. Only the wide layout has the points. */
+/* Adds the tooltip data: a line with the panel's position, then the points (wide layout only). */
 static void add_values(const void *of, struct text *xml)
 {
     const struct layout *layout = of;
@@ -498,13 +502,13 @@ static void add_values(const void *of, struct text *xml)
         diagram_values(layout->diagram, xml);
 }
 
-static struct layout layout_of(const struct diagram *diagram, uint32_t width)
+static struct layout compute_layout(const struct diagram *diagram, uint32_t width)
 {
     struct layout layout = {.diagram = diagram,
                             .width = width,
                             .left = diagram->left > LEFT ? diagram->left : LEFT,
                             .panel = diagram->height ? diagram->height : PANEL};
-    put_head(&layout);
+    write_header(&layout);
     layout.height = layout.y + layout.panel + FOOT;
     return layout;
 }
@@ -513,7 +517,8 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
                         struct error *error)
 {
     must(diagram->count > 0);
-    struct layout wide = layout_of(diagram, WIDTH), narrow = layout_of(diagram, NARROW_WIDTH);
+    struct layout wide = compute_layout(diagram, WIDTH),
+                  narrow = compute_layout(diagram, NARROW_WIDTH);
     return gnuplot_draw(&(struct drawing){.folder = folder,
                                           .name = name,
                                           .of = &wide,

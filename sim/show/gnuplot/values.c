@@ -1,4 +1,5 @@
-/* The points of a diagram's curves in words. reports/page.js shows the one nearest the pointer. */
+/* Generates a tooltip for each point of a diagram's curves. reports/page.js shows the one nearest
+ * the pointer. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,7 +7,7 @@
 #include "sim/base/html.h"
 #include "sim/show/gnuplot/diagram.h"
 
-/* A curve's points are thinned out to this share of the panel. */
+/* The minimum distance between tooltip points of a dense curve, as a share of the panel. */
 #define LEAST_DISTANCE .012
 
 static void add_value(const struct axis *axis, double value, struct text *text)
@@ -22,7 +23,7 @@ static void add_value(const struct axis *axis, double value, struct text *text)
             strstr(axis->label, "(%") ? " %" : "");
 }
 
-/* "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */
+/* Adds one tooltip, such as "p50: 1.23 s (1.2 s to 1.25 s) at 5 %". `row` is x, y, low, high. */
 static void add_point(const struct diagram *diagram, const struct series *series, const double *row,
                       struct text *text)
 {

@@ -8,32 +8,32 @@
 #include "sim/base/html.h"
 #include "sim/show/json/tree.h"
 
-/* From reports/, by scripts/embed. */
+/* scripts/embed generates these from the files in reports/. */
 extern const char report_template[], report_style[], report_script[], report_script_hash[];
 
 /* ---- the page ---- */
 
-static bool is_mark(const char *at, const char *mark)
+static bool is_placeholder(const char *at, const char *mark)
 {
     return strncmp(at, mark, strlen(mark)) == 0;
 }
 
-static void fill_mark(const struct web_page *page, const char *at, const char *body,
-                      struct text *html)
+static void fill_placeholder(const struct web_page *page, const char *at, const char *body,
+                             struct text *html)
 {
-    if (is_mark(at, "{{name}}"))
+    if (is_placeholder(at, "{{name}}"))
         html_words(html, page->name);
-    else if (is_mark(at, "{{kind}}"))
+    else if (is_placeholder(at, "{{kind}}"))
         html_words(html, page->kind);
-    else if (is_mark(at, "{{description}}"))
+    else if (is_placeholder(at, "{{description}}"))
         html_words(html, page->description);
-    else if (is_mark(at, "{{style}}"))
+    else if (is_placeholder(at, "{{style}}"))
         text_add(html, "%s", report_style);
-    else if (is_mark(at, "{{hash}}"))
+    else if (is_placeholder(at, "{{hash}}"))
         text_add(html, "%s", report_script_hash);
-    else if (is_mark(at, "{{body}}"))
+    else if (is_placeholder(at, "{{body}}"))
         text_add(html, "%s", body);
-    else if (is_mark(at, "{{script}}"))
+    else if (is_placeholder(at, "{{script}}"))
         text_add(html, "<script>%s</script>", report_script);
 }
 
@@ -45,7 +45,7 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
     const char *at = report_template;
     for (const char *mark; (mark = strstr(at, "{{")); at = strstr(mark, "}}") + 2) {
         text_bytes(&html, at, (size_t)(mark - at));
-        fill_mark(page, mark, inner, &html);
+        fill_placeholder(page, mark, inner, &html);
     }
     bool ok = file_out_open(&file, page->path, error);
     if (ok) {
@@ -91,7 +91,7 @@ void web_declare_table(struct out_folder *folder)
     out_folder_declare(folder, "results.json");
 }
 
-/* ---- its parts ---- */
+/* ---- parts of the page ---- */
 
 void web_table_links(struct doc *doc)
 {
@@ -136,8 +136,8 @@ void web_tile(struct doc *doc, const struct web_tile *tile)
 
 /* ---- charts ---- */
 
-/* Within a tag, an id follows any of these. */
-static size_t before_id(const char *at)
+/* Returns the length of the markup at `at` that introduces an id or a reference to one, or 0. */
+static size_t id_marker_length(const char *at)
 {
     static const char *const marks[] = {" id='", " id=\"", "href='#", "url(#"};
     for (size_t i = 0; i < countof(marks); i++)
@@ -146,8 +146,8 @@ static size_t before_id(const char *at)
     return 0;
 }
 
-/* Ids get the prefix, so that a page may have several pictures. gnuplot's own title is left out:
- * browsers would show it beside the pointer. */
+/* Inlines an SVG. Its ids get `prefix`, so that several pictures can share a page. gnuplot's own
+ * title is left out, because browsers would show it as a tooltip. */
 static void add_svg(struct text *html, const char *svg, const char *prefix, const char *alt)
 {
     const char *head = strstr(svg, "<svg"), *body = head ? strstr(head, "<g ") : NULL;
@@ -159,7 +159,7 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
     html_words(html, alt);
     text_add(html, "\">\n");
     for (const char *at = body; *at;) {
-        size_t size = tag ? before_id(at) : 0;
+        size_t size = tag ? id_marker_length(at) : 0;
         tag = *at == '<' || (tag && *at != '>');
         text_bytes(html, at, size ? size : 1);
         at += size ? size : 1;
@@ -168,7 +168,8 @@ static void add_svg(struct text *html, const char *svg, const char *prefix, cons
     }
 }
 
-/* Names of charts are safe in links (text_file_name). */
+/* Adds links to the chart's files. Chart names come from text_file_name, so they are safe in
+ * URLs. */
 static void add_downloads(const struct web_figure *figure, struct text *html)
 {
     static const char *const formats[][2] = {{"svg", "SVG"}, {"png", "PNG"}, {"pdf", "PDF"}};
@@ -201,7 +202,7 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
     if (layouts[0]) {
         text_add(html, "<figure class=\"%s\">\n", layouts[1] ? "diagram" : "wide");
         for (size_t i = 0; i < countof(layouts) && layouts[i]; i++) {
-            struct short_text prefix; /* its place in the page: a name may be a user's text */
+            struct short_text prefix; /* based on the page offset, since a name may be user input */
             snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
             add_svg(html, layouts[i], prefix.text, figure->alt);
         }

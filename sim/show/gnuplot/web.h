@@ -1,8 +1,8 @@
-/* A page for browsers with gnuplot's charts inline: the look that `report`, `compare` and `tune`
- * share (reports/page.*). It needs no network.
+/* Writes an HTML page with inline gnuplot charts, in the style that `report`, `compare` and `tune`
+ * share (reports/page.*). The page needs no network.
  *
- * Fill a document of DOC_HTML with the verdict, tiles, figures and sections, then call web_write.
- * Tables, paragraphs and commands come from document.h. All words are escaped. */
+ * Fill a DOC_HTML document with the verdict, tiles, figures and sections, then call web_write.
+ * Tables, paragraphs and commands come from document.h. All text is escaped. */
 #ifndef SIM_SHOW_GNUPLOT_WEB_H
 #define SIM_SHOW_GNUPLOT_WEB_H
 
@@ -14,37 +14,38 @@ struct cJSON;
 
 struct web_page {
     const char *path;
-    const char *kind;               /* "report": for the browser's tab */
+    const char *kind;               /* shown in the browser's tab, such as "report" */
     const char *name, *description; /* the heading, and the line below it */
 };
-/* Writes the page around `body`, and frees what that holds. False: `error` names the file. */
+/* Writes the page with `body` as its content, and empties `body`. On failure, returns false and
+ * sets `error`, which names the file. */
 bool web_write(const struct web_page *page, struct doc *body, struct error *error);
-/* Tells the user on stdout where the page of this folder is. */
+/* Prints the path of the folder's index.html on stdout. */
 void web_print_path(const char *folder);
 
 /* Writes results.csv and results.json into a page's folder, and frees the tree. */
 bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *tree,
                      struct error *error);
 void web_declare_table(struct out_folder *folder);
-/* A paragraph that links to these two. */
+/* Adds a paragraph with links to results.csv and results.json. */
 void web_table_links(struct doc *doc);
 
-/* The banner: `word` in bold ("Passed."), then the rest. */
+/* Adds the verdict banner: `word` in bold, such as "Passed.", followed by `rest`. */
 void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest);
-/* A heading that begins a section; `id` is its anchor. */
+/* Adds a heading that begins a section; `id` is its anchor. */
 void web_section(struct doc *doc, const char *id, const char *title);
 
-/* Tiles stand between doc_print(doc, "<div class=\"tiles\">") and "</div>". */
+/* A box with a few key numbers. The caller wraps a row of tiles in <div class="tiles">. */
 struct web_tile {
     const char *title;
     struct web_number {
-        const char *value, *label; /* "1.09 s", "p50"; a NULL value ends them */
+        const char *value, *label; /* such as "1.09 s" and "p50"; a NULL value ends the list */
     } numbers[3];
     const char *note;
 };
 void web_tile(struct doc *doc, const struct web_tile *tile);
 
-/* Figures stand side by side between doc_print(doc, "<div class=\"figures\">") and "</div>". */
+/* A chart with its caption. To show figures side by side, wrap them in <div class="figures">. */
 struct web_figure {
     const char *folder, *name; /* as given to diagram_draw */
     const char *alt;           /* what it shows, for screen readers */

@@ -1,4 +1,4 @@
-/* The answers to objectives as JSON. */
+/* Writes the results of a scenario's objectives as JSON. */
 #include "sim/show/objectives.h"
 #include "sim/show/json/tree.h"
 

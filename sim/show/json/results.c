@@ -44,7 +44,8 @@ static void add_count(cJSON *parent, const char *name, struct result_count count
     tree_add_value(object, "max_seed", (struct value){runs > 0, (double)count.seed});
 }
 
-/* Adds "convergence", "term_churn" and "failover", with what both kinds of leaders have. */
+/* Adds "convergence", "term_churn" and "failover", with the fields that Raft leaders and partition
+ * leaders have in common. */
 static void add_leaders(cJSON *parent, const struct leader_results *leaders, uint64_t runs)
 {
     cJSON *object = cJSON_AddObjectToObject(parent, "convergence");

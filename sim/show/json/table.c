@@ -15,7 +15,7 @@ void tree_add_figure(cJSON *object, const char *name, const char *unit, struct t
     text_close(&key);
 }
 
-static void add_words(cJSON *object, const char *name, const struct text *words)
+static void add_text_or_null(cJSON *object, const char *name, const struct text *words)
 {
     tree_add_text(object, name, words->count ? text_of(words) : NULL);
 }
@@ -25,13 +25,13 @@ cJSON *tree_of_table_row(const struct results_table *table, const struct table_r
     cJSON *object = cJSON_CreateObject();
     cJSON *keys = cJSON_AddObjectToObject(object, "keys");
     for (uint32_t i = 0; i < table->key_count; i++)
-        add_words(keys, table->keys[i], &row->keys[i]);
-    add_words(object, "verdict", &row->verdict);
+        add_text_or_null(keys, table->keys[i], &row->keys[i]);
+    add_text_or_null(object, "verdict", &row->verdict);
     tree_add_text(object, "light", light_name(row->light));
-    add_words(object, "change", &row->change);
-    add_words(object, "details", &row->details);
-    add_words(object, "replay", &row->command);
-    add_words(object, "picture", &row->link);
+    add_text_or_null(object, "change", &row->change);
+    add_text_or_null(object, "details", &row->details);
+    add_text_or_null(object, "replay", &row->command);
+    add_text_or_null(object, "picture", &row->link);
     tree_add_count(object, "runs", row->runs);
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++) {
         cJSON *one = cJSON_AddObjectToObject(object, quantity_key(quantity));

@@ -1,9 +1,9 @@
-/* Chrome's JSON format of traces, for https://ui.perfetto.dev. Its processes are the scenario, the
- * nodes and the partitions, its threads what is shown of each.
+/* Writes a run in Chrome's JSON trace format, for https://ui.perfetto.dev. The trace has a process
+ * for the scenario, each node and the partitions; their threads are the tracks shown for each.
  *
- * Slices of one thread may contain each other but must not overlap otherwise, so a track gets as
- * many threads as it needs. An arrow ends at the latest slice of its thread: the file has a step's
- * slice first, then its arrows. */
+ * Slices of one thread may nest but must not otherwise overlap, so a track gets as many threads as
+ * it needs. An arrow attaches to the latest slice of its thread, so a step's slice is written
+ * before its arrows. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -16,14 +16,14 @@
 #include "sim/show/output.h"
 #include "sim/show/terminal/page.h"
 
-enum { SCENARIO_PROCESS = 1 }; /* then one a node, then that of the partitions */
+enum { SCENARIO_PROCESS = 1 }; /* followed by one per node, then one for the partitions */
 
 /* A step of a node takes no time, but its slice must be wide enough to be clicked. */
 static const uint64_t step_ns = 100 * NS_PER_US;
 
 struct line {
     uint64_t at_us;
-    size_t begin, end; /* in the text of all events */
+    size_t begin, end; /* the event's range in trace.text */
 };
 
 struct trace {
@@ -38,10 +38,10 @@ struct trace {
 
 struct thread {
     uint32_t process, number;
-    uint64_t free_us; /* its last slice ends then */
+    uint64_t free_us; /* when its last slice ends */
 };
 
-/* What may overlap, in as many threads as that needs. */
+/* A named group of slices that may overlap, spread over as many threads as needed. */
 struct track {
     struct short_text name;
     uint32_t process;
@@ -51,7 +51,7 @@ struct track {
 
 struct slice {
     uint64_t from_ns, to_ns;
-    cJSON *args; /* or NULL; the event takes them over */
+    cJSON *args; /* may be NULL; the event takes ownership */
 };
 
 /* ---- events ---- */
@@ -67,7 +67,7 @@ static cJSON *event_new(const char *phase, const char *name, const struct thread
     return event;
 }
 
-/* Takes the event over. */
+/* Serialises the event with its timestamp into the trace, and frees it. */
 static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
 {
     size_t begin = trace->text.count;
@@ -81,7 +81,7 @@ static void add_event(struct trace *trace, uint64_t at_us, cJSON *event)
     trace->lines[trace->count++] = (struct line){at_us, begin, trace->text.count};
 }
 
-/* Names a thread, or the process if the thread's number is 0, and lists it after those before. */
+/* Names a thread, or the process if the thread's number is 0, and sets its sort order. */
 static void add_name(struct trace *trace, const struct thread *thread, const char *name)
 {
     bool process = thread->number == 0;
@@ -94,9 +94,9 @@ static void add_name(struct trace *trace, const struct thread *thread, const cha
     add_event(trace, 0, event);
 }
 
-/* A thread of the track that is free from then on, until `to_ns`. */
-static const struct thread *take_thread(struct trace *trace, struct track *track, uint64_t from_ns,
-                                        uint64_t to_ns)
+/* Reserves a thread of the track from `from_ns` to `to_ns`, and adds one if none is free. */
+static const struct thread *reserve_thread(struct trace *trace, struct track *track,
+                                           uint64_t from_ns, uint64_t to_ns)
 {
     size_t at = 0;
     while (at < track->count && track->threads[at].free_us > from_ns / NS_PER_US)
@@ -128,22 +128,22 @@ static void add_slice(struct trace *trace, const struct thread *thread, const ch
     add_event(trace, from_us, event);
 }
 
-static void put_slice(struct trace *trace, struct track *track, const char *name,
-                      struct slice slice)
+static void add_track_slice(struct trace *trace, struct track *track, const char *name,
+                            struct slice slice)
 {
-    add_slice(trace, take_thread(trace, track, slice.from_ns, slice.to_ns), name, slice);
+    add_slice(trace, reserve_thread(trace, track, slice.from_ns, slice.to_ns), name, slice);
 }
 
 static void add_instant(struct trace *trace, struct track *track, const char *name, uint64_t at_ns)
 {
-    cJSON *event = event_new("i", name, take_thread(trace, track, at_ns, at_ns));
+    cJSON *event = event_new("i", name, reserve_thread(trace, track, at_ns, at_ns));
     cJSON_AddStringToObject(event, "s", "t");
     add_event(trace, at_ns / NS_PER_US, event);
 }
 
 /* ---- the scenario ---- */
 
-static uint64_t end_of(const struct trace *trace, uint64_t end_ns)
+static uint64_t clamp_to_run_end(const struct trace *trace, uint64_t end_ns)
 {
     uint64_t last_ns = trace->report->run->simulated_ns;
     return end_ns < last_ns ? end_ns : last_ns;
@@ -152,8 +152,8 @@ static uint64_t end_of(const struct trace *trace, uint64_t end_ns)
 static void add_outage(struct trace *trace, struct track *track, const struct episode *episode)
 {
     struct text name = {0};
-    struct slice slice = {episode->begin_ns, end_of(trace, episode->end_ns), NULL};
-    const struct thread *thread = take_thread(trace, track, slice.from_ns, slice.to_ns);
+    struct slice slice = {episode->begin_ns, clamp_to_run_end(trace, episode->end_ns), NULL};
+    const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
     text_add(&name, "no working leader: %s", cause_name(episode->cause));
     add_slice(trace, thread, text_of(&name), slice);
     for (enum phase phase = 0; episode->outcome == OUTCOME_ELECTED && phase < PHASE_COUNT;
@@ -175,10 +175,11 @@ static void add_faults(struct trace *trace, struct track *track)
     for (size_t i = 0; i < count; i++) {
         const struct deed *deed = &trace->report->run->cluster->deeds[spans[i].number];
         uint64_t end_ns =
-            deed_is_lasting(deed) ? end_of(trace, spans[i].end_ns) : spans[i].begin_ns;
+            deed_is_lasting(deed) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
         struct text name = {0};
         deed_text(&page, deed, &name);
-        put_slice(trace, track, text_of(&name), (struct slice){spans[i].begin_ns, end_ns, NULL});
+        add_track_slice(trace, track, text_of(&name),
+                        (struct slice){spans[i].begin_ns, end_ns, NULL});
         text_close(&name);
     }
 }
@@ -210,10 +211,10 @@ static void add_roles(struct trace *trace, struct track *track, uint32_t node)
     const struct lane *lane = strip_lane(trace->report->strip, node);
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
-        uint64_t end_ns = end_of(trace, i + 1 < lane->count ? change[1].at_ns : NS_MAX);
+        uint64_t end_ns = clamp_to_run_end(trace, i + 1 < lane->count ? change[1].at_ns : NS_MAX);
         struct text name = {0};
         text_add(&name, "%s, term %" PRIu64, look_name(change->look), change->term);
-        put_slice(trace, track, text_of(&name), (struct slice){change->at_ns, end_ns, NULL});
+        add_track_slice(trace, track, text_of(&name), (struct slice){change->at_ns, end_ns, NULL});
         text_close(&name);
     }
 }
@@ -234,13 +235,15 @@ static void add_campaigns(struct trace *trace, struct track *track, uint32_t nod
         if (campaign->ended && !campaign->won)
             text_add(&name, " (%s)", failure_name(campaign->failure));
         cJSON_AddStringToObject(args, "trigger", trigger_name(campaign->trigger));
-        uint64_t end_ns = end_of(trace, campaign->ended ? campaign->ended_ns : NS_MAX);
-        put_slice(trace, track, text_of(&name), (struct slice){campaign->at_ns, end_ns, args});
+        uint64_t end_ns = clamp_to_run_end(trace, campaign->ended ? campaign->ended_ns : NS_MAX);
+        add_track_slice(trace, track, text_of(&name),
+                        (struct slice){campaign->at_ns, end_ns, args});
         text_close(&name);
     }
 }
 
-/* What tells most of a step names its slice: the highest of these. 0: not shown. */
+/* The importance of each record kind. A step's slice is named after its highest-ranking record.
+ * Kinds with rank 0 are not shown. */
 static const uint8_t ranks[RECORD_KINDS] = {
     [RECORD_SENT] = 1,
     [RECORD_DELIVERED] = 2,
@@ -280,7 +283,7 @@ static void add_sentence(const struct trace *trace, const struct record *record,
              trace->scenario->nodes[record->peer].name);
 }
 
-/* Both ends of an arrow have the number of the record that sent it. */
+/* Adds one end of a message's arrow. Both ends use the number of the sending record as their id. */
 static void add_arrow(struct trace *trace, const struct thread *thread, size_t at)
 {
     const struct shot *shot = &trace->film->shots[at];
@@ -295,14 +298,15 @@ static void add_arrow(struct trace *trace, const struct thread *thread, size_t a
     add_event(trace, shot->record.at_ns / NS_PER_US, event);
 }
 
-/* What the node did from this record on, at one instant. `next_ns`: its next step. */
+/* Adds a slice for one step of a node, which begins with record `first`. `next_ns` is the time of
+ * the node's next step. */
 static void add_step(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
 {
     const struct shot *shots = trace->film->shots, *best = &shots[first];
     uint64_t at_ns = best->record.at_ns;
     struct slice slice = {at_ns, next_ns < at_ns + step_ns ? next_ns : at_ns + step_ns,
                           cJSON_CreateObject()};
-    cJSON *told = cJSON_AddArrayToObject(slice.args, "records");
+    cJSON *records = cJSON_AddArrayToObject(slice.args, "records");
     size_t end = first;
     struct text text = {0};
     for (; end < trace->film->count && shots[end].event == shots[first].event; end++) {
@@ -310,11 +314,11 @@ static void add_step(struct trace *trace, struct track *track, size_t first, uin
             continue;
         text_clear(&text);
         add_sentence(trace, &shots[end].record, &text);
-        cJSON_AddItemToArray(told, cJSON_CreateString(text_of(&text)));
+        cJSON_AddItemToArray(records, cJSON_CreateString(text_of(&text)));
         if (rank_of(&shots[end]) > rank_of(best))
             best = &shots[end];
     }
-    const struct thread *thread = take_thread(trace, track, slice.from_ns, slice.to_ns);
+    const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
     text_clear(&text);
     add_sentence(trace, &best->record, &text);
     add_slice(trace, thread, text_of(&text), slice);
@@ -365,8 +369,8 @@ static void add_connections(struct trace *trace, struct track *track, uint32_t n
         struct text name = {0};
         record_sentence(trace->scenario, record, &name);
         if (record->kind == RECORD_STALLED)
-            put_slice(trace, track, text_of(&name),
-                      (struct slice){record->at_ns - record->value, record->at_ns, NULL});
+            add_track_slice(trace, track, text_of(&name),
+                            (struct slice){record->at_ns - record->value, record->at_ns, NULL});
         else
             add_instant(trace, track, text_of(&name), record->at_ns);
         text_close(&name);
@@ -381,7 +385,8 @@ static void add_writes(struct trace *trace, struct track *track, uint32_t node)
             continue;
         uint64_t from_ns = trace->film->shots[shot->cause - 1].record.at_ns;
         if (from_ns < shot->record.at_ns)
-            put_slice(trace, track, "write", (struct slice){from_ns, shot->record.at_ns, NULL});
+            add_track_slice(trace, track, "write",
+                            (struct slice){from_ns, shot->record.at_ns, NULL});
     }
 }
 
@@ -407,14 +412,15 @@ static void add_node(struct trace *trace, uint32_t node)
 
 /* ---- partitions ---- */
 
-/* A broker leads from the end of one outage to the beginning of the next. */
-static void add_lead(struct trace *trace, struct track *track, const struct partition_episode *last,
-                     uint64_t next_ns)
+/* Adds the slice in which a broker leads the partition: from the end of the outage `last` to
+ * `next_ns`. */
+static void add_leader_slice(struct trace *trace, struct track *track,
+                             const struct partition_episode *last, uint64_t next_ns)
 {
     struct text name = {0};
     if (last && last->outcome != PARTITION_OPEN && last->leader) {
         text_add(&name, "%s leads", trace->scenario->nodes[last->leader].name);
-        put_slice(trace, track, text_of(&name), (struct slice){last->end_ns, next_ns, NULL});
+        add_track_slice(trace, track, text_of(&name), (struct slice){last->end_ns, next_ns, NULL});
     }
     text_close(&name);
 }
@@ -438,16 +444,17 @@ static void add_partitions(struct trace *trace)
         if (episode->outcome == PARTITION_KEPT)
             continue;
         struct text name = {0};
-        add_lead(trace, track, last[episode->partition], episode->begin_ns);
+        add_leader_slice(trace, track, last[episode->partition], episode->begin_ns);
         text_add(&name, "no leader: ");
         partition_loss_text(trace->report->run->cluster, episode, &name);
-        put_slice(trace, track, text_of(&name),
-                  (struct slice){episode->begin_ns, end_of(trace, episode->end_ns), NULL});
+        add_track_slice(
+            trace, track, text_of(&name),
+            (struct slice){episode->begin_ns, clamp_to_run_end(trace, episode->end_ns), NULL});
         text_close(&name);
         last[episode->partition] = episode;
     }
     for (uint32_t i = 0; i < partitions; i++) {
-        add_lead(trace, &tracks[i], last[i], trace->report->run->simulated_ns);
+        add_leader_slice(trace, &tracks[i], last[i], trace->report->run->simulated_ns);
         free(tracks[i].threads);
     }
     free(last);
@@ -456,7 +463,7 @@ static void add_partitions(struct trace *trace)
 
 /* ---- the file ---- */
 
-static int earlier_first(const void *a, const void *b)
+static int compare_by_time(const void *a, const void *b)
 {
     const struct line *first = a, *second = b;
     if (first->at_us != second->at_us)
@@ -464,7 +471,7 @@ static int earlier_first(const void *a, const void *b)
     return first->begin < second->begin ? -1 : first->begin > second->begin;
 }
 
-static void write_head(const struct trace *trace, FILE *out)
+static void write_header(const struct trace *trace, FILE *out)
 {
     const struct run *run = trace->report->run;
     struct text replay = {0};
@@ -486,13 +493,14 @@ static void write_trace(const struct report *report, FILE *out)
 {
     struct trace trace = {
         .report = report, .scenario = report->run->scenario, .film = report->film};
-    trace.threads = SCENARIO_PROCESS + trace.scenario->node_count + 1; /* apart from processes */
+    /* keeps thread ids distinct from process ids */
+    trace.threads = SCENARIO_PROCESS + trace.scenario->node_count + 1;
     add_scenario(&trace);
     for (uint32_t node = 1; node <= trace.scenario->node_count; node++)
         add_node(&trace, node);
     add_partitions(&trace);
-    stable_sort(trace.lines, trace.count, sizeof *trace.lines, earlier_first);
-    write_head(&trace, out);
+    stable_sort(trace.lines, trace.count, sizeof *trace.lines, compare_by_time);
+    write_header(&trace, out);
     for (size_t i = 0; i < trace.count; i++) {
         const struct line *line = &trace.lines[i];
         fputs(i ? ",\n" : "\n", out);

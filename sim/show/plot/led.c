@@ -21,8 +21,8 @@ static void add_move(struct moves *moves, struct move move)
     moves->items[moves->count++] = move;
 }
 
-/* At one instant gains come first, so that no count falls below zero. */
-static int earlier(const void *a, const void *b)
+/* Orders moves by time. At one instant gains come first, so that no count falls below zero. */
+static int compare_moves(const void *a, const void *b)
 {
     const struct move *x = a, *y = b;
     return x->at_ns == y->at_ns ? y->gains - x->gains : x->at_ns < y->at_ns ? -1 : 1;
@@ -44,7 +44,7 @@ static struct moves read_moves(const struct run *run, const struct isr_history *
             add_move(&moves, (struct move){change->at_ns, change->leader, true});
         }
     }
-    stable_sort(moves.items, moves.count, sizeof *moves.items, earlier);
+    stable_sort(moves.items, moves.count, sizeof *moves.items, compare_moves);
     return moves;
 }
 
@@ -71,7 +71,7 @@ static void choose_lanes(struct led *led, const struct moves *moves, uint32_t no
 
 static void add_stretch(struct led *led, struct led_stretch stretch, uint64_t end_ns)
 {
-    enum { LABELS = 9 }; /* that fit side by side on a phone */
+    enum { LABELS = 9 }; /* the number of labels that fit side by side on a phone */
     if (!stretch.partitions || stretch.to_ns <= stretch.from_ns)
         return;
     stretch.labelled = stretch.to_ns - stretch.from_ns >= end_ns / LABELS;

@@ -1,4 +1,4 @@
-/* How many partitions each broker led at any time of a run, as lanes for a chart. */
+/* Computes how many partitions each broker led over the course of a run, as lanes for a chart. */
 #ifndef SIM_SHOW_PLOT_LED_H
 #define SIM_SHOW_PLOT_LED_H
 
@@ -8,20 +8,20 @@
 enum { LED_LANES_MAX = 12 };
 
 struct led {
-    uint32_t brokers[LED_LANES_MAX]; /* of each lane, counted from 1 */
+    uint32_t brokers[LED_LANES_MAX]; /* the broker id of each lane; ids start at 1 */
     uint32_t lane_count;
-    uint32_t omitted; /* brokers that led something and have no lane: they changed least */
-    uint32_t most;    /* partitions that one broker led at one time */
-    /* Times in which a broker led the same number of partitions, more than none. */
+    uint32_t omitted; /* number of leading brokers without a lane (those that changed least) */
+    uint32_t most;    /* the most partitions that one broker led at once */
+    /* A period in which a broker led a constant, nonzero number of partitions. */
     struct led_stretch {
         uint64_t from_ns, to_ns;
         uint32_t lane, partitions;
-        bool labelled; /* long enough to hold its number */
+        bool labelled; /* long enough to be labelled with its count */
     } * stretches;
     size_t count, room;
 };
 
-/* Without topics it has no stretches. */
+/* Computes at most `lanes_max` lanes. The result has no stretches if the run has no topics. */
 struct led led_read(const struct run *run, const struct strip *strip, uint32_t lanes_max);
 void led_close(struct led *led);
 

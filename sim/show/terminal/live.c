@@ -1,4 +1,4 @@
-/* What the page says of a run on real processes. */
+/* Prints the parts of the terminal report that are specific to a run on real processes. */
 #include <inttypes.h>
 
 #include "sim/base/quantity.h"
@@ -90,7 +90,8 @@ void page_lateness(const struct page *page)
     doc_paint(page->doc, PAINT_BAD);
 }
 
-/* A line of JSON has no spaces at which it could be wrapped. */
+/* Adds the line with extra spaces after commas and inside long words, so that JSON can be
+ * wrapped. */
 static void add_breakable(struct text *text, const char *line)
 {
     enum { WORD_MAX = 40 };
@@ -105,7 +106,7 @@ static void add_breakable(struct text *text, const char *line)
     }
 }
 
-static void incident_row(const struct page *page, const struct live_incident *incident)
+static void print_incident(const struct page *page, const struct live_incident *incident)
 {
     struct text *text = page_event(page, incident->at_ns);
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
@@ -128,7 +129,7 @@ void page_processes(const struct page *page)
     doc_heading(page->doc, "PROCESSES");
     doc_print(page->doc, "\n");
     for (size_t i = 0; i < facts->incident_count && i < ROWS_MAX; i++)
-        incident_row(page, &facts->incidents[i]);
+        print_incident(page, &facts->incidents[i]);
     if (facts->incident_count > ROWS_MAX)
         doc_print(page->doc, "  .. %zu more\n", facts->incident_count - ROWS_MAX);
 }

@@ -1,7 +1,7 @@
-/* Nodes that ended themselves, for no item of the plan says so. */
+/* Prints the PANICS section. It lists the nodes that panicked, which no scenario item explains. */
 #include "sim/show/terminal/page.h"
 
-static void panic_row(const struct page *page, uint32_t id)
+static void print_lost_entries_panic(const struct page *page, uint32_t id)
 {
     const struct lane *lane = strip_lane(page->report->strip, id);
     struct text *words = page_event(page, lane->panic_ns);
@@ -17,7 +17,7 @@ static void panic_row(const struct page *page, uint32_t id)
     text_add(words, " Remove it from the cluster, then add it back as a new member.");
 }
 
-static void led_on_row(const struct page *page, uint32_t id)
+static void print_removed_leader_panic(const struct page *page, uint32_t id)
 {
     text_add(page_event(page, strip_lane(page->report->strip, id)->led_on_ns),
              "%s panicked because it removed itself while it was the leader and had entries in "
@@ -39,8 +39,8 @@ void page_panics(const struct page *page)
         }
         any = true;
         if (lane->panics)
-            panic_row(page, id);
+            print_lost_entries_panic(page, id);
         if (lane->led_on_ns)
-            led_on_row(page, id);
+            print_removed_leader_panic(page, id);
     }
 }

@@ -1,4 +1,4 @@
-/* The leader and the ISR of partitions over time, around their worst outage. */
+/* Draws the leader and the ISR of partitions over time, around their worst outage. */
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -9,7 +9,7 @@
 
 enum { DRAWN_MAX = 3, BRIEF_DRAWN_MAX = 2 };
 
-/* X(id, glyph, colour, name): a replica at one instant. */
+/* The states in which a replica can be drawn, as X(id, glyph, colour, name). */
 #define REPLICA_LOOKS(X)                                                                           \
     X(LEADS, 'L', LOOK_LEADER, "leader")                                                           \
     X(STUCK, '!', LOOK_CUT_LEADER, "leader that cannot acknowledge")                               \
@@ -33,7 +33,7 @@ static const struct glyph looks[] = {
 #undef X
 };
 
-static bool is_at(const struct page *page, uint32_t node, uint64_t at_ns, enum look look)
+static bool node_has_look(const struct page *page, uint32_t node, uint64_t at_ns, enum look look)
 {
     const struct lane *lane = strip_lane(page->report->strip, node);
     size_t at = lane_at(lane, at_ns);
@@ -58,17 +58,18 @@ static bool is_in_gap(const struct page *page, uint32_t partition, uint64_t at_n
     return false;
 }
 
-static enum replica_look look_of(const struct page *page, uint32_t partition, uint32_t position,
-                                 uint64_t at_ns)
+static enum replica_look replica_look_at(const struct page *page, uint32_t partition,
+                                         uint32_t position, uint64_t at_ns)
 {
     const struct metadata_layout *layout = &page->scenario->layout;
     uint32_t broker = metadata_replica(layout, partition, position);
     const struct isr_change *is = isr_at(strip_isr(page->report->strip), partition, at_ns);
-    if (is_at(page, broker, at_ns, LOOK_DOWN) || is_at(page, broker, at_ns, LOOK_ABSENT))
+    if (node_has_look(page, broker, at_ns, LOOK_DOWN) ||
+        node_has_look(page, broker, at_ns, LOOK_ABSENT))
         return REPLICA_DOWN;
     if (disk_hangs(page, broker, at_ns))
         return REPLICA_HUNG;
-    if (is_at(page, broker, at_ns, LOOK_HELD))
+    if (node_has_look(page, broker, at_ns, LOOK_HELD))
         return REPLICA_HELD;
     if (is && is->leader == broker)
         return is_in_gap(page, partition, at_ns) ? REPLICA_STUCK : REPLICA_LEADS;
@@ -77,12 +78,13 @@ static enum replica_look look_of(const struct page *page, uint32_t partition, ui
     return is && (is->isr & metadata_at(position)) ? REPLICA_IN_SYNC : REPLICA_OUT;
 }
 
-static uint32_t replicas_of(const struct page *page, uint32_t partition)
+static uint32_t replica_count(const struct page *page, uint32_t partition)
 {
     return metadata_topic(&page->scenario->layout, partition)->replication_factor;
 }
 
-/* The columns that the run reached: each shows what was so at its end. */
+/* Returns the time that a column shows: its last instant, or the end of the run if that is
+ * earlier. */
 static uint64_t column_ns(const struct page *page, const struct scope *scope, uint32_t column)
 {
     uint64_t over_ns = page->report->run->simulated_ns;
@@ -90,7 +92,7 @@ static uint64_t column_ns(const struct page *page, const struct scope *scope, ui
     return end_ns < over_ns ? end_ns : over_ns;
 }
 
-static uint32_t columns_of(const struct page *page, const struct scope *scope)
+static uint32_t reached_columns(const struct page *page, const struct scope *scope)
 {
     uint32_t columns = 0;
     while (columns < scope->columns && scope_ns(scope, columns) <= page->report->run->simulated_ns)
@@ -100,13 +102,13 @@ static uint32_t columns_of(const struct page *page, const struct scope *scope)
 
 /* ---- lines ---- */
 
-/* How many replicas were in sync, where that changed. */
-static void draw_count(const struct page *page, struct lanes *lanes, uint32_t partition)
+/* Draws the size of the ISR in each column where it changed. */
+static void draw_isr_size(const struct page *page, struct lanes *lanes, uint32_t partition)
 {
     const struct isr_history *history = strip_isr(page->report->strip);
     uint32_t before = UINT32_MAX;
     doc_print(&lanes->body, "  ISR");
-    for (uint32_t i = 0; i < columns_of(page, &lanes->scope); i++) {
+    for (uint32_t i = 0; i < reached_columns(page, &lanes->scope); i++) {
         uint64_t at_ns = column_ns(page, &lanes->scope, i);
         const struct isr_change *is = isr_at(history, partition, at_ns);
         uint32_t count = is ? metadata_count(is->isr) : before;
@@ -121,15 +123,16 @@ static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t 
 {
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
     lanes_name(lanes, page_node(page, broker).text);
-    for (uint32_t i = 0; i < columns_of(page, &lanes->scope); i++) {
+    for (uint32_t i = 0; i < reached_columns(page, &lanes->scope); i++) {
         enum replica_look look =
-            look_of(page, partition, position, column_ns(page, &lanes->scope, i));
+            replica_look_at(page, partition, position, column_ns(page, &lanes->scope, i));
         lanes_glyph(lanes, look, looks[look]);
     }
     lanes_words(lanes, "\n");
 }
 
-/* "orders/0 and 3 more: 8.55 s without a leader" */
+/* Draws a heading such as "orders/0 and 3 more: 8.55 s without a leader", then the ISR size and a
+ * lane for each replica. */
 static void draw_partition(const struct page *page, struct lanes *lanes,
                            const struct partition_outage *outage)
 {
@@ -145,15 +148,17 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
                   outage->episode ? "a leader" : "an acknowledgement");
     else
         doc_print(&lanes->body, ": leadership moved without an outage\n");
-    draw_count(page, lanes, outage->partition);
-    for (uint32_t i = 0; i < replicas_of(page, outage->partition); i++)
+    draw_isr_size(page, lanes, outage->partition);
+    for (uint32_t i = 0; i < replica_count(page, outage->partition); i++)
         draw_replica(page, lanes, outage->partition, i);
 }
 
-/* ---- which ---- */
+/* ---- choosing the partitions to draw ---- */
 
-/* The worst, and others that began or ended in its window. */
-static uint32_t choose(const struct scope *scope, struct partition_outage *outages, uint32_t count)
+/* Moves the outages to draw to the front, and returns their count: the worst one, and those of
+ * other partitions that overlap its window. */
+static uint32_t choose_outages(const struct scope *scope, struct partition_outage *outages,
+                               uint32_t count)
 {
     uint32_t chosen = 1;
     for (uint32_t i = 1; i < count && chosen < DRAWN_MAX; i++) {
@@ -174,7 +179,7 @@ bool page_partition_picture(const struct page *page)
     if (!count)
         return false;
     struct scope scope = picture_scope(page, outages[0].from_ns, outages[0].to_ns);
-    count = choose(&scope, outages, count);
+    count = choose_outages(&scope, outages, count);
     if (page->report->brief && count > BRIEF_DRAWN_MAX)
         count = BRIEF_DRAWN_MAX;
     struct lanes lanes = lanes_begin(page->doc, scope);

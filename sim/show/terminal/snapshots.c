@@ -1,10 +1,11 @@
-/* Followers that needed a snapshot, and whether they caught up. */
+/* Prints the SNAPSHOTS section: the followers that needed a snapshot, and whether they caught
+ * up. */
 #include "sim/observe/measure/catch_up.h"
 #include "sim/show/terminal/page.h"
 
 enum { ROWS_MAX = 6, AT_COLUMN = 8 };
 
-static void row(const struct page *page, const struct catch_up *one)
+static void print_catch_up(const struct page *page, const struct catch_up *one)
 {
     struct text *text = page_event(page, one->begin_ns);
     catch_up_text(page->report->run->cluster, one, text);
@@ -15,7 +16,8 @@ static void row(const struct page *page, const struct catch_up *one)
                  one->lag == 1 ? "entry" : "entries");
 }
 
-static bool is_free(const struct cluster_state *cluster, const struct shipment *shipment)
+static bool snapshot_costs_nothing(const struct cluster_state *cluster,
+                                   const struct shipment *shipment)
 {
     return !shipment->bytes && !cluster->nodes[shipment->to]->host.snapshot.restore_ns;
 }
@@ -30,10 +32,11 @@ void page_snapshots(const struct page *page)
         wanted |= all->items[i].end == CATCH_UP_OPEN || all->items[i].outdated;
     if (!worst)
         return;
-    const char *caveat = is_free(page->report->run->cluster, &all->shipments[worst->shipment])
-                             ? "Snapshots have no size or restore time in this scenario. Set "
-                               "\"size\" and \"restore\" in cluster.raft.snapshot."
-                             : "";
+    const char *caveat =
+        snapshot_costs_nothing(page->report->run->cluster, &all->shipments[worst->shipment])
+            ? "Snapshots have no size or restore time in this scenario. Set "
+              "\"size\" and \"restore\" in cluster.raft.snapshot."
+            : "";
     if (!wanted) {
         text_add(doc_paragraph(page->doc, "\n", 0), "%s", caveat);
         return;
@@ -44,7 +47,7 @@ void page_snapshots(const struct page *page)
         const struct catch_up *one = &all->items[i];
         if (i >= ROWS_MAX && one != worst && one->end != CATCH_UP_OPEN)
             continue;
-        row(page, one);
+        print_catch_up(page, one);
         shown++;
     }
     if (shown < all->count)

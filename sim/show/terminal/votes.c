@@ -1,4 +1,4 @@
-/* What voters answered, written into their lanes where the dots of a follower leave room. */
+/* Writes each voter's replies into its lane, where they replace the dots that mark a follower. */
 #include <string.h>
 
 #include "sim/scenario/epochs.h"
@@ -6,10 +6,10 @@
 
 /* A node's answers in one term. */
 struct ballot {
-    uint32_t chosen; /* 0: nobody */
+    uint32_t chosen; /* the candidate that got the vote, or 0 */
     struct raft_set refused;
     uint8_t why;
-    bool whys; /* for several reasons */
+    bool mixed_reasons; /* the refusals had different reasons */
 };
 
 static void count_answer(struct ballot *ballot, const struct vote_answer *answer)
@@ -18,14 +18,15 @@ static void count_answer(struct ballot *ballot, const struct vote_answer *answer
         ballot->chosen = answer->candidate;
         return;
     }
-    ballot->whys |= raft_set_count(&ballot->refused) > 0 && ballot->why != answer->why;
+    ballot->mixed_reasons |= raft_set_count(&ballot->refused) > 0 && ballot->why != answer->why;
     ballot->why = answer->why;
     raft_set_add(&ballot->refused, answer->candidate);
 }
 
-/* From the longest words to the shortest: the first that fit. Without any, they are empty. */
-static void add_words(const struct page *page, const struct ballot *ballot, size_t room,
-                      struct text *words)
+/* Sets `words` to the most detailed description of the ballot that fits `room`, or empties it if
+ * none fits. */
+static void describe_ballot(const struct page *page, const struct ballot *ballot, size_t room,
+                            struct text *words)
 {
     enum { NAMES = 12 };
     bool refuses = raft_set_count(&ballot->refused) > 0;
@@ -37,7 +38,7 @@ static void add_words(const struct page *page, const struct ballot *ballot, size
         if (refuses && (detail > 1 || !ballot->chosen)) {
             text_add(words, ballot->chosen ? ", refuses " : "refuses ");
             page_set(page, &ballot->refused, NAMES, words);
-            if (detail == 3 && !ballot->whys)
+            if (detail == 3 && !ballot->mixed_reasons)
                 text_add(words, ": %s",
                          in_terms_of(page->scenario, raft_note_name(ballot->why)).text);
         }
@@ -58,9 +59,10 @@ static uint32_t column_of(const struct scope *scope, const struct vote_answer *a
     return (uint32_t)((answer->at_ns - scope->from_ns) / scope->step_ns);
 }
 
-/* How many columns show a follower from there on, up to `end`; the last one stays a dot. */
-static size_t room_at(const struct page *page, const struct scope *scope, uint32_t node,
-                      uint32_t column, uint32_t end)
+/* Returns how many columns from `column` up to `end` show a follower and so can hold text. The last
+ * one is kept as a dot. */
+static size_t room_for_text(const struct page *page, const struct scope *scope, uint32_t node,
+                            uint32_t column, uint32_t end)
 {
     uint32_t at = column;
     while (at < end && picture_look(page, scope, node, at) == LOOK_FOLLOWER)
@@ -93,9 +95,10 @@ bool picture_answers(const struct page *page, const struct scope *scope, uint32_
             count_answer(&ballot, &answers[*next]);
         }
         words->column = column_of(scope, first);
-        add_words(page, &ballot, room_at(page, scope, node, words->column, end), &words->text);
+        describe_ballot(page, &ballot, room_for_text(page, scope, node, words->column, end),
+                        &words->text);
         if (!ballot.chosen && strcmp(text_of(&before), text_of(&words->text)) == 0)
-            text_clear(&words->text); /* it refuses term after term */
+            text_clear(&words->text); /* omit a refusal that repeats in every term */
     }
     text_close(&before);
     return words->text.count > 0;
