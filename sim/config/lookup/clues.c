@@ -34,7 +34,8 @@ struct shape_fact fact_unreadable(struct shape_fact fact, const char *format, ..
     return fact;
 }
 
-static struct shape_fact not_literal(const struct outline_walk *walk, const struct mention *mention)
+static struct shape_fact non_literal_fact(const struct outline_walk *walk,
+                                          const struct mention *mention)
 {
     const char *value = mention->value ? mention->value : "$";
     bool template = strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[mention->line];
@@ -52,7 +53,7 @@ struct shape_fact mention_number(const struct outline_walk *walk, const struct m
         return (struct shape_fact){0};
     if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
         walk->outline->conditional[mention->line])
-        return not_literal(walk, mention);
+        return non_literal_fact(walk, mention);
     return mention_fact(mention, (uint32_t)strtoul(value, NULL, 10));
 }
 
@@ -102,7 +103,7 @@ static bool is_voter(const struct entry *member)
            (!member->key || member->kind == ENTRY_MAP);
 }
 
-/* Adds a list to `members`, and returns how many there are then. */
+/* Adds the clue's list to `members`, and returns their new total as a fact. */
 static struct shape_fact count_list(const struct outline_walk *walk, const struct clue *clue,
                                     struct map *members)
 {
@@ -120,45 +121,46 @@ static struct shape_fact count_list(const struct outline_walk *walk, const struc
             map_put(members, members->count, 1, 0);
     }
     if (!literal)
-        return not_literal(walk, mention);
+        return non_literal_fact(walk, mention);
     return members->count ? mention_fact(mention, (uint32_t)members->count)
                           : (struct shape_fact){0};
 }
 
 /* ---- several clues ---- */
 
-static struct shape_fact contradiction(struct shape_fact a, struct shape_fact b)
+static struct shape_fact contradiction_fact(struct shape_fact a, struct shape_fact b)
 {
     a.hash += b.value;
     return fact_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
                            b.value);
 }
 
-static void agree(struct shape_fact *fact, struct shape_fact next)
+static void merge_fact(struct shape_fact *fact, struct shape_fact next)
 {
     if (fact->state == SHAPE_UNREADABLE)
         fact->hash += next.hash;
     else if (next.state == SHAPE_UNREADABLE || (next.value && !fact->state))
         *fact = next;
     else if (next.value && next.value != fact->value)
-        *fact = contradiction(*fact, next);
+        *fact = contradiction_fact(*fact, next);
 }
 
 enum { ALL_SERVERS, ONLY_VOTERS };
 
-/* What the clues of each kind say together. */
+/* The combined values of all clues, by kind. */
 struct evidence {
     struct shape_fact members, expected, join, doubt, roles, zones;
     struct map joined;
-    struct map voting;                         /* the containers that have the controller role */
-    struct map zone_sizes;                     /* by zone, and ALL_SERVERS or ONLY_VOTERS */
+    struct map voting; /* the containers that have the controller role */
+    /* Server counts by zone, and by ALL_SERVERS or ONLY_VOTERS. */
+    struct map zone_sizes;
     uint32_t zoned, largest_zone, most_voters; /* numbers of servers */
     const struct clue *cluster;
     bool has_server, lists_differ;
 };
 
-static void take_members(const struct outline_walk *walk, const struct clue *clue,
-                         struct evidence *evidence)
+static void apply_members_clue(const struct outline_walk *walk, const struct clue *clue,
+                               struct evidence *evidence)
 {
     struct map members = {0};
     struct shape_fact fact = count_list(walk, clue, &members);
@@ -166,7 +168,7 @@ static void take_members(const struct outline_walk *walk, const struct clue *clu
         snprintf(fact.why, sizeof fact.why, "%s", clue->key->note);
     evidence->lists_differ |=
         fact.value && evidence->members.value && fact.value != evidence->members.value;
-    agree(&evidence->members, fact);
+    merge_fact(&evidence->members, fact);
     map_close(&members);
 }
 
@@ -176,14 +178,14 @@ static uint64_t container_of(const struct outline_walk *walk, const struct menti
     return owner ? (uint64_t)(owner - walk->owners.items) : 0;
 }
 
-static void take_zone(const struct outline_walk *walk, const struct clue *clue,
-                      struct evidence *evidence)
+static void apply_zone_clue(const struct outline_walk *walk, const struct clue *clue,
+                            struct evidence *evidence)
 {
     const struct mention *mention = &clue->mention;
     if (clue->key->note) {
         evidence->zones = fact_unreadable(mention_fact(mention, 0), "%s", clue->key->note);
     } else if (!mention->value || strchr(mention->value, '$')) {
-        evidence->zones = not_literal(walk, mention);
+        evidence->zones = non_literal_fact(walk, mention);
     } else if (*mention->value && evidence->zones.state != SHAPE_UNREADABLE) {
         uint64_t zone = name_hash(mention->value);
         uint64_t size = ++*map_put(&evidence->zone_sizes, zone, ALL_SERVERS, 0);
@@ -196,17 +198,17 @@ static void take_zone(const struct outline_walk *walk, const struct clue *clue,
     }
 }
 
-static void take_clue(const struct outline_walk *walk, const struct clue *clue,
-                      struct evidence *evidence, struct cluster_shape *shape)
+static void apply_clue(const struct outline_walk *walk, const struct clue *clue,
+                       struct evidence *evidence, struct cluster_shape *shape)
 {
     const struct mention *mention = &clue->mention;
     bool is_on = mention->value ? *mention->value && !is_one_of("false 0", mention->value) : true;
     switch (clue->key->kind) {
     case CLUE_MEMBERS:
-        take_members(walk, clue, evidence);
+        apply_members_clue(walk, clue, evidence);
         break;
     case CLUE_EXPECTED:
-        agree(&evidence->expected, mention_number(walk, mention));
+        merge_fact(&evidence->expected, mention_number(walk, mention));
         break;
     case CLUE_JOIN:
         evidence->join = count_list(walk, clue, &evidence->joined);
@@ -216,13 +218,13 @@ static void take_clue(const struct outline_walk *walk, const struct clue *clue,
             evidence->join = mention_fact(mention, 1);
         break;
     case CLUE_NUMBER:
-        agree(&shape->facts[clue->key->part], mention_number(walk, mention));
+        merge_fact(&shape->facts[clue->key->part], mention_number(walk, mention));
         break;
     case CLUE_ROLES:
-        agree(&evidence->roles, mention_fact(mention, mention_roles(mention)));
+        merge_fact(&evidence->roles, mention_fact(mention, mention_roles(mention)));
         break;
     case CLUE_ZONE:
-        take_zone(walk, clue, evidence);
+        apply_zone_clue(walk, clue, evidence);
         break;
     case CLUE_CLUSTER:
         if (mention->value && !evidence->cluster)
@@ -244,30 +246,31 @@ static void take_clue(const struct outline_walk *walk, const struct clue *clue,
     }
 }
 
-static struct shape_fact at_least(struct shape_fact fact)
+static struct shape_fact as_lower_bound(struct shape_fact fact)
 {
     fact.state = fact.state == SHAPE_STATED ? SHAPE_AT_LEAST : fact.state;
     return fact;
 }
 
-static struct shape_fact voters_of(const struct evidence *evidence,
-                                   const struct server_count *servers)
+static struct shape_fact derive_voters(const struct evidence *evidence,
+                                       const struct server_count *servers)
 {
-    struct shape_fact said = evidence->members.state ? evidence->members : evidence->expected;
+    struct shape_fact stated = evidence->members.state ? evidence->members : evidence->expected;
     struct shape_fact counted = servers->voters;
     if (evidence->doubt.state)
         return evidence->doubt;
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
-        if (said.value > counted.value || (evidence->members.value && said.value != counted.value))
-            return contradiction(said, counted);
-        return evidence->lists_differ || said.value == counted.value ? said : counted;
+        if (stated.value > counted.value ||
+            (evidence->members.value && stated.value != counted.value))
+            return contradiction_fact(stated, counted);
+        return evidence->lists_differ || stated.value == counted.value ? stated : counted;
     }
-    if (!evidence->members.state && said.state &&
-        (evidence->join.value > said.value || counted.state == SHAPE_UNREADABLE))
-        return at_least(said);
-    if (said.state)
-        return said;
-    return evidence->join.state ? at_least(evidence->join) : counted;
+    if (!evidence->members.state && stated.state &&
+        (evidence->join.value > stated.value || counted.state == SHAPE_UNREADABLE))
+        return as_lower_bound(stated);
+    if (stated.state)
+        return stated;
+    return evidence->join.state ? as_lower_bound(evidence->join) : counted;
 }
 
 static void set_brokers(const struct evidence *evidence, const struct server_count *servers,
@@ -286,11 +289,12 @@ static void set_brokers(const struct evidence *evidence, const struct server_cou
         return;
     /* One node's file does not say how many other brokers there are. */
     facts[SHAPE_BROKERS] =
-        at_least(facts[SHAPE_COMBINED].value && voters->value ? *voters : servers->brokers);
+        as_lower_bound(facts[SHAPE_COMBINED].value && voters->value ? *voters : servers->brokers);
 }
 
 /* A scenario spreads servers and voters evenly, so any other layout cannot be simulated. */
-static struct shape_fact zones_of(const struct evidence *evidence, const struct shape_fact *facts)
+static struct shape_fact derive_zones(const struct evidence *evidence,
+                                      const struct shape_fact *facts)
 {
     const struct shape_fact *servers =
         &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS];
@@ -321,12 +325,12 @@ void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct clust
     }
     for (size_t i = 0; i < walk->clue_count; i++)
         if (!walk->clues[i].is_ignored)
-            take_clue(walk, &walk->clues[i], &evidence, shape);
+            apply_clue(walk, &walk->clues[i], &evidence, shape);
     struct server_count servers = servers_count(walk);
     if (!facts[SHAPE_VOTERS].state)
-        facts[SHAPE_VOTERS] = voters_of(&evidence, &servers);
+        facts[SHAPE_VOTERS] = derive_voters(&evidence, &servers);
     set_brokers(&evidence, &servers, facts);
-    facts[SHAPE_ZONES] = zones_of(&evidence, facts);
+    facts[SHAPE_ZONES] = derive_zones(&evidence, facts);
     /* A controller's file does not show what the brokers' files set. */
     is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {

@@ -1,5 +1,6 @@
-/* The places in a file that say something about the cluster's shape. The walk finds them by a table
- * of keys, servers.c counts the servers that the file deploys, and clues.c derives the shape. */
+/* A clue is a key in a settings file that shows the cluster's shape, such as a list of members.
+ * walk.c finds the clues, servers.c counts the servers that the file deploys, and clues.c derives
+ * the shape from both. */
 #ifndef SIM_CONFIG_LOOKUP_CLUES_H
 #define SIM_CONFIG_LOOKUP_CLUES_H
 
@@ -12,12 +13,14 @@ struct server_count {
 };
 
 struct server_count servers_count(const struct outline_walk *walk);
-/* `is_whole`: the file is a server's whole configuration, so omitted keys have their defaults. */
+/* Fills `shape` from the clues. If `is_whole` is true, the file is a server's whole configuration,
+ * so omitted keys have their defaults. */
 void clues_to_shape(const struct outline_walk *walk, bool is_whole, struct cluster_shape *shape);
 
-/* Is the clue under one of its key's paths, and in no section that is disabled? */
+/* Returns true if the clue is under one of its key's paths and not in a disabled section. */
 bool clue_is_in_place(const struct outline_walk *walk, const struct clue *clue);
-/* Returns 0 if the value names no role, as a variable does. */
+/* Returns the SERVER_* bits for the roles in the value, or 0 if it names none (a variable, for
+ * example). */
 unsigned mention_roles(const struct mention *mention);
 struct shape_fact mention_fact(const struct mention *mention, uint32_t value);
 struct shape_fact mention_number(const struct outline_walk *walk, const struct mention *mention);

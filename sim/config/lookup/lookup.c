@@ -18,18 +18,18 @@ enum { UNUSED_SHOWN = 20 };
 struct judge {
     struct lookup *lookup;
     struct outline_walk *walk;
-    const struct mention *config_file; /* the flag beside which only that file counts, or NULL */
-    struct map lines;                  /* by container, setting and form: where it is in force */
+    const struct mention *config_file; /* the flag that makes only a file count, or NULL */
+    struct map lines;                  /* the line of each setting, by container and form */
     struct error *error;
 };
 
-/* Why a mention does not count; "" may be all that there is to say. */
+/* The reason why a mention is ignored. `text` may be empty even if `given` is true. */
 struct reason {
     bool given;
     char text[160];
 };
 
-static struct reason because(const char *before, const char *name, const char *after)
+static struct reason make_reason(const char *before, const char *name, const char *after)
 {
     struct reason reason = {.given = true};
     snprintf(reason.text, sizeof reason.text, "%s%.60s%s", before, name, after);
@@ -50,7 +50,7 @@ void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, co
     text_add(text, ")");
 }
 
-/* ---- whose, and whether the system reads it ---- */
+/* ---- who owns a setting, and whether the system reads it ---- */
 
 static enum kinship kinship_of_prefix(const struct outline_walk *walk,
                                       const struct mention *mention)
@@ -60,7 +60,7 @@ static enum kinship kinship_of_prefix(const struct outline_walk *walk,
     const char *word = mention->word;
     if (!size)
         return KIN_NEUTRAL;
-    if (!program) /* a group, or the prefix of a variable; not the "min" of min_election_tick */
+    if (!program) /* accept a group or a variable's prefix, but not "min" in min_election_tick */
         return strchr(word, '.') || is_capitals(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
     size_t last = size - 1;
     while (last && word[last - 1] != '.')
@@ -70,21 +70,21 @@ static enum kinship kinship_of_prefix(const struct outline_walk *walk,
     return kinship_of(walk->programs, program, word, size);
 }
 
-static struct reason whose(const struct judge *judge, const struct mention *mention)
+static struct reason why_foreign(const struct judge *judge, const struct mention *mention)
 {
     enum kinship prefix = kinship_of_prefix(judge->walk, mention);
     const struct owner *other =
         owners_other(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
     if (other)
-        return because(other->kind == OWNER_PROSE ? "in " : "belongs to ",
-                       other->name ? other->name : "another program", "");
+        return make_reason(other->kind == OWNER_PROSE ? "in " : "belongs to ",
+                           other->name ? other->name : "another program", "");
     bool bare = mention->form == FORM_KEY && !mention->prefix && !mention->in_own_file &&
                 judge->walk->owners.items[mention->owner].has_prefixed;
     return (struct reason){.given = bare || (prefix != KIN_OURS && prefix != KIN_NEUTRAL)};
 }
 
-/* The settings themselves show where the system is: beside one of them an unknown section is
- * another's, and so is a key that lacks the prefix of its neighbours. */
+/* Marks the owners that directly contain the system's settings. Next to such a setting, an unknown
+ * section is foreign, and so is a key that lacks the prefix of its neighbours. */
 static void mark_neighbours(const struct judge *judge)
 {
     const struct outline_walk *walk = judge->walk;
@@ -99,8 +99,8 @@ static void mark_neighbours(const struct judge *judge)
     }
 }
 
-/* Where no program is named after the system, the containers with its settings stand for it.
- * `prefixed`: only those count in which a setting has the system's name as its prefix. */
+/* If no program is named after the system, assumes that the containers with its settings run it.
+ * With `prefixed`, only settings prefixed with the system's name count. */
 static void assume_containers(const struct judge *judge, bool prefixed)
 {
     struct outline_walk *walk = judge->walk;
@@ -110,28 +110,28 @@ static void assume_containers(const struct judge *judge, bool prefixed)
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
-        if (container && mention->setting < WANTED_MAX && !whose(judge, mention).given &&
+        if (container && mention->setting < WANTED_MAX && !why_foreign(judge, mention).given &&
             (!prefixed || kinship_of_prefix(walk, mention) == KIN_OURS))
             container->assumed = true;
     }
     owners_assume(owners);
 }
 
-static struct reason spelling(const struct program *program, const struct mention *mention,
-                              const struct wanted *wanted)
+static struct reason why_misspelled(const struct program *program, const struct mention *mention,
+                                    const struct wanted *wanted)
 {
     const char *rest = mention->word + mention->prefix, *name = wanted->name;
     if (mention->in_own_file) {
         const char *section = section_of(program, wanted);
         name = wanted->key ? wanted->key : name;
-        /* Go's decoders take any case; those of Java and Rust do not. */
+        /* Go's decoders ignore case; Java's and Rust's do not. */
         bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
         if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
             (mention->prefix && !is_among(section, mention->word, mention->prefix - 1)))
-            return because("ignored unless it is spelled ", name, "");
+            return make_reason("ignored unless it is spelled ", name, "");
         if (mention->misplaced)
-            return because(*section ? "ignored outside " : "ignored below the top level", section,
-                           "");
+            return make_reason(*section ? "ignored outside " : "ignored below the top level",
+                               section, "");
     }
     if (mention->form == FORM_VARIABLE && program->variables &&
         !(is_among(program->variables, mention->word, mention->prefix) &&
@@ -140,7 +140,7 @@ static struct reason spelling(const struct program *program, const struct mentio
         text_bytes(&right, program->variables, strcspn(program->variables, " "));
         for (; *name; name++)
             text_add(&right, "%c", strchr("-.", *name) ? '_' : toupper((unsigned char)*name));
-        struct reason reason = because("ignored unless it is spelled ", text_of(&right), "");
+        struct reason reason = make_reason("ignored unless it is spelled ", text_of(&right), "");
         text_close(&right);
         return reason;
     }
@@ -151,15 +151,15 @@ static struct reason why_unused(const struct judge *judge, const struct mention 
                                 const struct wanted *wanted)
 {
     const struct program *program = judge->lookup->program;
-    struct reason reason = whose(judge, mention);
+    struct reason reason = why_foreign(judge, mention);
     if (reason.given || !program || mention->form == FORM_TEXT)
         return reason;
     if (judge->config_file && !mention->in_own_file)
-        return because("ignored because of --", program->config_flag, "");
-    return spelling(program, mention, wanted);
+        return make_reason("ignored because of --", program->config_flag, "");
+    return why_misspelled(program, mention, wanted);
 }
 
-/* ---- what is in force ---- */
+/* ---- settings that take effect ---- */
 
 static bool check_mention(const struct judge *judge, const struct mention *mention)
 {
@@ -189,9 +189,9 @@ static bool check_mention(const struct judge *judge, const struct mention *menti
     return true;
 }
 
-/* etcd stops at "conflicting environment variable is shadowed by corresponding command-line flag".
- */
-static bool check_shadow(struct judge *judge, const struct mention *mention)
+/* Refuses a setting that is both a flag and a variable. etcd would exit with "conflicting
+ * environment variable is shadowed by corresponding command-line flag". */
+static bool check_flag_variable_conflict(struct judge *judge, const struct mention *mention)
 {
     const struct lookup *lookup = judge->lookup;
     const struct owners *owners = &judge->walk->owners;
@@ -218,14 +218,14 @@ static bool is_field_of_resource(const struct owners *owners, const struct menti
            owners_nearest(owners, mention->owner, OWNER_OBJECT);
 }
 
-static bool take(struct judge *judge, const struct mention *mention)
+static bool accept_setting(struct judge *judge, const struct mention *mention)
 {
     struct lookup *lookup = judge->lookup;
     struct owners *owners = &judge->walk->owners;
     const struct owner *topic = owners_nearest(owners, mention->owner, OWNER_TOPIC);
     const struct owner *broker = owners_nearest(owners, mention->owner, OWNER_BROKER);
     const struct owner *command = owners_nearest(owners, mention->owner, OWNER_COMMAND);
-    if (!check_mention(judge, mention) || !check_shadow(judge, mention))
+    if (!check_mention(judge, mention) || !check_flag_variable_conflict(judge, mention))
         return false;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
         return refuse(judge->error, "%.200s:%u: cannot determine which topic %s applies to",
@@ -250,19 +250,20 @@ static bool take(struct judge *judge, const struct mention *mention)
     return true;
 }
 
-/* The roles of nodes, and whether they read nothing but their own file. */
-static void take_context(struct judge *judge, const struct mention *mention)
+/* Records a node's role, or the flag that makes it read only its configuration file. */
+static void record_role_or_config_flag(struct judge *judge, const struct mention *mention)
 {
     const struct program *program = judge->lookup->program;
     struct owners *owners = &judge->walk->owners;
-    if (whose(judge, mention).given)
+    if (why_foreign(judge, mention).given)
         return;
     if (mention->setting == MENTION_ROLE) {
         bool word = mention->value && mention->form != FORM_FLAG;
         owners_mark(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
     } else if (mention->value && *mention->value && !mention->in_own_file &&
                (mention->form == FORM_VARIABLE
-                    ? !spelling(program, mention, &(struct wanted){.name = program->config_flag})
+                    ? !why_misspelled(program, mention,
+                                      &(struct wanted){.name = program->config_flag})
                            .given
                     : strcmp(mention->word, program->config_flag) == 0)) {
         judge->config_file = judge->config_file ? judge->config_file : mention;
@@ -281,7 +282,7 @@ static struct reason node_name(const struct owners *owners, const struct owner *
     return shown;
 }
 
-static bool check_nodes(const struct judge *judge)
+static bool check_nodes_agree(const struct judge *judge)
 {
     const struct lookup *lookup = judge->lookup;
     const struct owners *owners = &judge->walk->owners;
@@ -344,8 +345,8 @@ static bool is_housekeeping(const char *name)
            ends_in_name(name, strlen(name), "max-snapshots", &prefix);
 }
 
-/* Settings of the system that raftsim does not simulate; each once, though every node has it. */
-static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *walk)
+/* Lists the system's settings that raftsim does not simulate, each only once. */
+static void list_unsimulated_settings(struct lookup *lookup, const struct outline_walk *walk)
 {
     struct map listed = {0}, of_shape = {0};
     add_shape_keys(walk, &of_shape);
@@ -365,7 +366,7 @@ static void leave_out_unknown(struct lookup *lookup, const struct outline_walk *
     map_close(&of_shape);
 }
 
-static bool judge_mentions(struct judge *judge, bool is_whole)
+static bool classify_mentions(struct judge *judge, bool is_whole_config)
 {
     struct lookup *lookup = judge->lookup;
     const struct outline_walk *walk = judge->walk;
@@ -375,7 +376,7 @@ static bool judge_mentions(struct judge *judge, bool is_whole)
     for (size_t i = 0; i < walk->mention_count; i++)
         if (walk->mentions[i].setting == MENTION_CONFIG_FILE ||
             walk->mentions[i].setting == MENTION_ROLE)
-            take_context(judge, &walk->mentions[i]);
+            record_role_or_config_flag(judge, &walk->mentions[i]);
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         if (mention->setting >= WANTED_MAX)
@@ -383,13 +384,13 @@ static bool judge_mentions(struct judge *judge, bool is_whole)
         struct reason reason = why_unused(judge, mention, &lookup->wanted[mention->setting]);
         if (reason.given)
             lookup_leave_out(lookup, mention->word, mention->line, reason.text);
-        else if (!take(judge, mention))
+        else if (!accept_setting(judge, mention))
             return false;
     }
     for (size_t i = 0; i < walk->clue_count; i++)
         walk->clues[i].is_ignored = is_ignored(judge, &walk->clues[i]);
-    clues_to_shape(walk, is_whole, &lookup->shape);
-    leave_out_unknown(lookup, walk);
+    clues_to_shape(walk, is_whole_config, &lookup->shape);
+    list_unsimulated_settings(lookup, walk);
     const struct mention *flag = judge->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
         return refuse(
@@ -397,10 +398,11 @@ static bool judge_mentions(struct judge *judge, bool is_whole)
             "%.200s:%u: with --%s, %s ignores all other flags and variables; use %s instead",
             lookup->file, flag->line, lookup->program->config_flag, lookup->preset,
             text_shown(flag->value).text);
-    return check_nodes(judge);
+    return check_nodes_agree(judge);
 }
 
-/* The line of DEFAULTS_MARK, which JSON writes as a key and a value; 0: there is none. */
+/* Returns the line of DEFAULTS_MARK, or 0 if there is none. In JSON the mark is a key and a
+ * value. */
 static uint32_t find_defaults_mark(struct excerpt file)
 {
     for (size_t at = 0; at < file.size; at++) {
@@ -416,9 +418,9 @@ static uint32_t find_defaults_mark(struct excerpt file)
     return 0;
 }
 
-/* Does the file hold all settings of its servers? It does if it is the system's own file, or if it
+/* Returns true if the file holds all settings of its servers: it is the system's own file, or it
  * configures containers by variables and refers to no other source. */
-static bool is_whole(const struct outline_walk *walk, enum syntax syntax, const char *text)
+static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax, const char *text)
 {
     static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
     if (strstr(text, "{{"))
@@ -460,7 +462,7 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
     struct judge judge = {.lookup = lookup, .walk = &walk, .error = error};
-    ok = ok && judge_mentions(&judge, is_whole(&walk, syntax, text));
+    ok = ok && classify_mentions(&judge, is_whole_config(&walk, syntax, text));
     map_close(&judge.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,

@@ -1,31 +1,33 @@
-/* Which values a deployment gives to the settings of a system.
+/* Finds the values that a deployment file gives to the settings of a system.
  *
- * Each place outside comments that names a wanted setting ends in one of three ways: its value is
- * in `found`; it is in `unused`, with the reason; or the file is refused. */
+ * No mention of a wanted setting outside comments is dropped silently: its value goes into `found`,
+ * or it is listed in `unused` with the reason, or the file is refused. */
 #ifndef SIM_CONFIG_LOOKUP_LOOKUP_H
 #define SIM_CONFIG_LOOKUP_LOOKUP_H
 
 #include "sim/config/lookup/shape.h"
 #include "sim/config/lookup/walk.h"
 
-/* With this text a file says that it is meant to set nothing. */
+/* A file that contains this text is accepted even if it sets nothing. */
 #define DEFAULTS_MARK "raftsim: defaults"
 
-/* A value that is in force. The texts are loans until lookup_close. */
+/* A setting that takes effect. Its strings are valid until lookup_close. */
 struct found_setting {
-    size_t setting; /* index of the wanted one */
+    size_t setting; /* index into lookup.wanted */
     const char *value;
     uint32_t line;
-    const char *topic;   /* to which alone it applies, or NULL */
-    const char *program; /* to which it is given, if that is not named after the system; or NULL */
+    const char *topic; /* the only topic that it applies to, or NULL */
+    /* The program that receives the setting, if it is not named after the system; otherwise
+     * NULL. */
+    const char *program;
     bool converted; /* a tool such as kOps reads the value, and passes it on in the system's form */
 };
 
 struct lookup {
-    /* Given: */
+    /* Inputs: */
     const char *file, *preset;
     struct program_table programs;
-    const struct program *program; /* the row of the preset; NULL: it is of a library */
+    const struct program *program; /* the preset's row in `programs`; NULL for a library */
     const struct wanted *wanted;
     size_t wanted_count; /* at most WANTED_MAX */
     const struct shape_key *const *shape_keys;
@@ -33,16 +35,18 @@ struct lookup {
     /* Results: */
     struct found_setting *found;
     size_t found_count, found_room;
-    struct text unused; /* "snapshot-count (line 2), heartbeat-interval (line 7, of worker)" */
+    /* The ignored settings, as in "snapshot-count (line 2), heartbeat-interval (line 7)". */
+    struct text unused;
     size_t unused_count;
-    uint32_t defaults_line; /* of DEFAULTS_MARK; 0: the file has none */
+    uint32_t defaults_line; /* the line of DEFAULTS_MARK, or 0 if the file has none */
     struct cluster_shape shape;
     struct outline outline;
 };
 
-/* False: `error` says what is wrong in which line. Close it whatever came of it. */
+/* Parses `text` and fills the results. Returns false, with the line and the problem in `error`, if
+ * the file is refused. Call lookup_close in either case. */
 bool lookup_run(struct lookup *lookup, const char *text, struct error *error);
-/* Adds to `unused`. `why` may be "". */
+/* Adds a setting to the `unused` list. `why` may be "". */
 void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, const char *why);
 void lookup_close(struct lookup *lookup);
 

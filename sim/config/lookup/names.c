@@ -5,7 +5,7 @@
 
 enum { NAME_MAX_SIZE = 200 };
 
-/* Words that say where a setting stands, and not whose it is. */
+/* These words are common in deployment files and do not identify any system. */
 static const char neutral[] =
     "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
     "common conf config configs configuration container containers controller controllers cp "
@@ -29,7 +29,7 @@ static size_t word_end(const char *name, size_t start, size_t size)
     return end;
 }
 
-/* "etcdctl" begins with one of "etcd". */
+/* Returns true if `word` extends one of `words`, as "etcdctl" extends "etcd". */
 static bool begins_with_one_of(const char *words, const char *word, size_t size)
 {
     enum { SHORTEST = 4, LONGEST = 12 };

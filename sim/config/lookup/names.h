@@ -1,24 +1,26 @@
-/* The names in a deployment: which are those of the system's programs, and which are those of its
- * settings, as people write them. */
+/* Classifies the names in a deployment file: recognises a system's programs, and its settings in
+ * their various spellings. */
 #ifndef SIM_CONFIG_LOOKUP_NAMES_H
 #define SIM_CONFIG_LOOKUP_NAMES_H
 
 #include "sim/config/syntax/syntax.h"
 
-/* What the programs of a system are called in a deployment, and how they read their settings.
- * Lists are words that blanks separate. */
+/* Describes how a system's programs are named in a deployment and how they read their settings.
+ * Each list is a string of space-separated words. */
 struct program {
-    const char *systems;    /* whose programs they are; only the caller reads it */
-    const char *words;      /* of which its programs, images and prefixes are made */
+    const char *systems;    /* the systems that this row is for; only the caller reads it */
+    const char *words;      /* the words in the names of its programs, images and prefixes */
     const char *images;     /* its images that have other names */
     const char *companions; /* tools deployed beside it, whose settings have the same names */
-    const char *variables;  /* the only prefixes with which it reads variables; NULL: any */
-    bool exact_flags; /* it does not start with a flag that is misspelled or also a variable */
-    const char *config_flag; /* beside this flag it reads its own file and nothing else */
-    const char *role;        /* the setting by which its nodes differ in what they need */
-    enum syntax syntax;      /* of its own file, where it ignores other spellings */
-    const char *section;     /* where the settings stand there; "": at the top; NULL: anywhere */
-    const char *marks;       /* keys that only the own file of a node has */
+    const char *variables;  /* the variable prefixes that it reads; NULL for any */
+    /* The program refuses to start if a flag is misspelled or is also set as a variable. */
+    bool exact_flags;
+    const char *config_flag; /* with this flag, it reads only its configuration file */
+    const char *role;        /* the setting that gives a node its role */
+    enum syntax syntax;      /* the syntax of its own configuration file */
+    /* The section of that file that holds the settings: "" for the top level, NULL for any. */
+    const char *section;
+    const char *marks; /* keys that identify a node's own configuration file */
 };
 
 /* The programs of all systems. A name from another row marks what belongs to that system. */
@@ -27,32 +29,34 @@ struct program_table {
     size_t count;
 };
 
-/* What a name says about whose the things under it are. */
+/* How closely a name is related to the system. The examples are for etcd. */
 enum kinship {
     KIN_NONE,    /* "worker" */
     KIN_NEUTRAL, /* "extraArgs" */
     KIN_NEAR,    /* "etcdctl", "etcd-backup" */
     KIN_OURS,    /* "etcd", "etcd-2", "ETCD_OPTS" */
-    KIN_FOREIGN  /* of another row */
+    KIN_FOREIGN  /* the name of another system */
 };
 
-/* `program` NULL: a library, for which all names are neutral. */
+/* Classifies a name. If `program` is NULL (a library), all names are neutral. */
 enum kinship kinship_of(struct program_table programs, const struct program *program,
                         const char *name, size_t size);
-/* The same for "/usr/bin/etcd" and "quay.io/coreos/etcd:v3.5". */
+/* Like kinship_of, but for a path or image, such as "/usr/bin/etcd" or
+ * "quay.io/coreos/etcd:v3.5". */
 enum kinship kinship_of_path(struct program_table programs, const struct program *program,
                              const char *path);
 
-/* Is a word of the name, which may be NULL, one of `words`? */
+/* Returns true if any word of `name` is one of `words`. `name` may be NULL. */
 bool has_word(const char *name, const char *words);
-/* Is a word of the name one of the program's companions, as in "cruiseControlConfig"? */
+/* Returns true if the name refers to one of the program's companion tools, as "cruiseControlConfig"
+ * does. */
 bool names_companion(const struct program *program, const char *name);
 
-/* Does the word end in the name, if only letters and digits count, and case does not? So
- * electionTimeout and ETCD_ELECTION_TIMEOUT end in election-timeout. `prefix`: the size of what
- * stands before it, which ends where a word does. */
+/* Returns true if `word` ends in `name` at a word boundary, ignoring case and separators. For
+ * example, electionTimeout and ETCD_ELECTION_TIMEOUT end in election-timeout. Sets `prefix` to the
+ * length of the part before the name. */
 bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefix);
-/* Is the text the name as a variable of the environment has it: ELECTION_TIMEOUT? */
+/* Returns true if `text` is `name` spelled as an environment variable, such as ELECTION_TIMEOUT. */
 bool is_variable_of(const char *text, const char *name);
 
 #endif

@@ -12,20 +12,20 @@ uint32_t owners_add(struct owners *owners, struct owner owner)
     return (uint32_t)owners->count++;
 }
 
-/* NULL above the file. */
+/* Returns NULL for the root owner, which is the file. */
 static struct owner *parent_of(const struct owners *owners, const struct owner *owner)
 {
     return owner == owners->items ? NULL : &owners->items[owner->parent];
 }
 
-static bool runs(const struct owner *owner)
+static bool is_program_or_command(const struct owner *owner)
 {
     return owner->kind == OWNER_PROGRAM || owner->kind == OWNER_COMMAND;
 }
 
 static bool is_our_program(const struct owner *owner)
 {
-    return runs(owner) && owner->kinship == KIN_OURS;
+    return is_program_or_command(owner) && owner->kinship == KIN_OURS;
 }
 
 struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind)
@@ -82,9 +82,10 @@ void owners_assume(struct owners *owners)
     owners_finish(owners);
 }
 
-/* ---- whose setting ---- */
+/* ---- who owns a setting ---- */
 
-/* In the system's own container a script of any name passes its arguments on; a tool does not. */
+/* In the system's own container, a script of any name is assumed to pass its arguments on to the
+ * system. A tool such as etcdctl is a different program. */
 static bool is_other_program(const struct owners *owners, const struct owner *owner)
 {
     if (owner->kinship == KIN_OURS || owner->has_our_program)
@@ -113,25 +114,26 @@ const struct owner *owners_other(const struct owners *owners, uint32_t index, bo
     bool settled = prefixed; /* sections further out no longer count */
     for (const struct owner *owner = &owners->items[index]; owner && !is_our_program(owner);
          owner = parent_of(owners, owner)) {
-        if (owner->kind == OWNER_PROSE || (runs(owner) && is_other_program(owners, owner)))
+        if (owner->kind == OWNER_PROSE ||
+            (is_program_or_command(owner) && is_other_program(owners, owner)))
             return owner;
         if (owner->kind == OWNER_TOPIC)
             break;
-        if (!settled && !runs(owner) && is_other_section(owners, owner))
+        if (!settled && !is_program_or_command(owner) && is_other_section(owners, owner))
             section = owner;
         settled = settled || section || owner->kind == OWNER_PROGRAM || owner->kinship == KIN_OURS;
     }
     return section;
 }
 
-/* ---- which nodes ---- */
+/* ---- settings per node ---- */
 
 void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role)
 {
     bool in_program = false, anywhere = false;
     for (struct owner *owner = &owners->items[index]; owner; owner = parent_of(owners, owner)) {
-        bool program =
-            !in_program && runs(owner) && (is_our_program(owner) || owner->has_our_program);
+        bool program = !in_program && is_program_or_command(owner) &&
+                       (is_our_program(owner) || owner->has_our_program);
         if (program || owner->kind == OWNER_NODE || (!anywhere && owner == owners->items)) {
             owner->settings |= settings;
             owner->role ^= anywhere ? 0 : role;
@@ -143,7 +145,8 @@ void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint6
 
 bool owners_differ(const struct owners *owners, struct owner_difference *difference)
 {
-    struct map first = {0}, settings = {0}; /* by peers and role: the first node, and what it has */
+    /* Both maps are keyed by peers and role. They hold the first such node and its settings. */
+    struct map first = {0}, settings = {0};
     uint64_t unequal = 0;
     for (uint32_t i = 1; i < owners->count && !unequal; i++) {
         const struct owner *node = &owners->items[i];

@@ -1,9 +1,9 @@
-/* What a setting stands under: sections, documents, containers, commands, nodes and topics. They
- * decide whether it is the system's, and whether all of its nodes have it.
+/* An owner is something that encloses a setting: a section, document, container, command, node or
+ * topic. The owners decide whether a setting belongs to the system, and whether all nodes have it.
  *
- * A name alone proves little: the system may be built into a program of any name. So a program or a
- * section is another's only if the file has the system elsewhere, or if it is named after another
- * system. */
+ * A name alone proves little, because the system may be embedded in a program of any name. So a
+ * program or section counts as foreign only if the system appears elsewhere in the file, or if it
+ * is named after another system. */
 #ifndef SIM_CONFIG_LOOKUP_OWNERS_H
 #define SIM_CONFIG_LOOKUP_OWNERS_H
 
@@ -11,8 +11,8 @@
 
 enum owner_kind {
     OWNER_SECTION,
-    OWNER_OBJECT,  /* of Kubernetes */
-    OWNER_NODE,    /* one of several hosts, or the own file of one */
+    OWNER_OBJECT,  /* a Kubernetes object */
+    OWNER_NODE,    /* one of several hosts, or a node's own configuration file */
     OWNER_PROGRAM, /* a container, a service or a unit */
     OWNER_COMMAND,
     OWNER_TOPIC,
@@ -24,19 +24,20 @@ struct owner {
     enum owner_kind kind;
     enum kinship kinship;
     uint32_t parent, line;
-    const char *name;          /* NULL: it has none */
+    const char *name;          /* NULL if unnamed */
     const struct entry *entry; /* its map, or NULL */
     const char *uses;          /* the ConfigMap or Secret that it refers to, or NULL */
-    uint64_t image;            /* of a container: a hash of its name, or 0 */
-    uint64_t peers; /* nodes are compared where this and the sum of their roles are the same */
+    uint64_t image;            /* a hash of the container's image name, or 0 */
+    /* Nodes are compared only if they have the same `peers` and the same sum of roles. */
+    uint64_t peers;
     uint64_t role;
-    uint64_t settings; /* a bit for each that is in force here */
-    bool assumed;      /* to be the system's, though it has another name */
-    bool has_prefixed; /* a key directly within is a setting with the system's name as its prefix */
+    uint64_t settings; /* one bit for each setting that takes effect here */
+    bool assumed;      /* assumed to run the system, although it has another name */
+    bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
     /* Set by owners_finish: */
     bool holds_ours;       /* it, or something within, is named after the system */
-    bool has_our_program;  /* within it */
-    bool has_our_children; /* directly within it: such a section, or a setting */
+    bool has_our_program;  /* it contains one of the system's programs */
+    bool has_our_children; /* a direct child is a section or setting of the system */
 };
 
 /* Owner 0 is the file. A parent comes before its children. */
@@ -46,27 +47,28 @@ struct owners {
 };
 
 uint32_t owners_add(struct owners *owners, struct owner owner);
-/* Call it once all owners are added, and before the functions below. */
+/* Computes the derived fields. Call it after the last owners_add and before the functions below. */
 void owners_finish(struct owners *owners);
 
-/* For a file in which no program is named after the system: takes the containers that have been
- * marked `assumed` for the system's, and the others of the same images. */
+/* Treats the containers marked `assumed`, and all others with the same images, as the system's. Use
+ * it for a file in which no program is named after the system. */
 void owners_assume(struct owners *owners);
 
-/* The owner because of which a setting under `index` is not the system's, or NULL. `prefixed`: the
- * setting's own name says that it is, which outweighs sections. */
+/* Returns the foreign owner that encloses owner `index`, or NULL if a setting there belongs to the
+ * system. `prefixed` means that the setting has the system's prefix, which outweighs sections. */
 const struct owner *owners_other(const struct owners *owners, uint32_t index, bool prefixed);
-/* The nearest owner of this kind from `index` upwards, or NULL. */
+/* Returns the nearest owner of this kind from `index` upwards, or NULL. */
 struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind);
 
-/* Notes settings that are in force under `index`, and a role. */
+/* Records settings and a role on the program or node that encloses owner `index`. */
 void owners_mark(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role);
 
 struct owner_difference {
     const struct owner *with, *without;
-    size_t setting; /* its bit */
+    size_t setting; /* the setting's bit number */
 };
-/* Is there a setting that one node has and another node of the same role has not? */
+/* Returns true, and fills `difference`, if one node has a setting that another node of the same
+ * role lacks. */
 bool owners_differ(const struct owners *owners, struct owner_difference *difference);
 
 #endif

@@ -81,7 +81,7 @@ bool clue_is_in_place(const struct outline_walk *walk, const struct clue *clue)
 
 /* ---- sums ---- */
 
-static void add_to(struct shape_fact *sum, struct shape_fact count)
+static void add_to_sum(struct shape_fact *sum, struct shape_fact count)
 {
     enum { SUM_MAX = 1000000 };
     if (sum->state == SHAPE_UNREADABLE)
@@ -110,9 +110,9 @@ static void add_servers(const struct outline_walk *walk, struct server_count *se
         roles = SERVER_IS_BOTH;
     }
     if (roles & SERVER_IS_BROKER)
-        add_to(&servers->brokers, count);
+        add_to_sum(&servers->brokers, count);
     if (roles & SERVER_VOTES)
-        add_to(&servers->voters, count);
+        add_to_sum(&servers->voters, count);
     if (!(roles & SERVER_VOTES) || !count.value || !has_key(walk, CLUE_ROLES))
         return;
     count.value = roles == SERVER_IS_BOTH;
@@ -187,7 +187,7 @@ static void check_one_cluster(const struct outline_walk *walk, struct server_cou
 
 /* ---- containers ---- */
 
-/* What the settings of one container say. */
+/* The kind of server or client that a container's settings indicate. */
 struct container {
     bool is_server, is_client, states_roles;
     unsigned roles;
@@ -210,9 +210,10 @@ static bool command_has(const struct entry *container, const char *words)
 
 enum verdict { NO_SERVER, MAYBE_SERVER, SERVER };
 
-/* Clients and one-off jobs often use the servers' image. */
-static enum verdict judge_container(const struct outline_walk *walk, const struct owner *owner,
-                                    const char *name, const struct container *settings)
+/* Decides whether a container is a server. The image is not enough, because clients and one-off
+ * jobs often use it too. */
+static enum verdict classify_container(const struct outline_walk *walk, const struct owner *owner,
+                                       const char *name, const struct container *settings)
 {
     const struct entry *entry = owner->entry;
     enum kinship by_name = kinship_of_word(walk, name);
@@ -287,7 +288,8 @@ static const struct owner *workload_of(const struct outline_walk *walk, uint32_t
                : NULL;
 }
 
-static struct shape_fact copies_of(const struct outline_walk *walk, const struct owner *workload)
+static struct shape_fact replica_count_of(const struct outline_walk *walk,
+                                          const struct owner *workload)
 {
     const struct entry *spec = entry_member(workload->entry, "spec deploy");
     const struct entry *replicas = entry_member(spec, "replicas");
@@ -318,10 +320,10 @@ static void count_containers(const struct outline_walk *walk, struct server_coun
         const struct owner *owner = &walk->owners.items[i];
         bool stateful = is_one_of("StatefulSet", entry_text(workload->entry, "kind"));
         enum verdict verdict =
-            judge_container(walk, owner, stateful ? owner->name : workload->name, &all[i]);
+            classify_container(walk, owner, stateful ? owner->name : workload->name, &all[i]);
         if (verdict == NO_SERVER)
             continue;
-        struct shape_fact count = copies_of(walk, workload);
+        struct shape_fact count = replica_count_of(walk, workload);
         if (count.value && verdict == MAYBE_SERVER && !(stateful && workload->kinship == KIN_OURS))
             count = fact_unreadable(count, "includes a container that may not be a server");
         unsigned roles =

@@ -56,7 +56,8 @@ void shape_add_facts(const struct cluster_shape *shape, struct text *text)
 
 /* ---- settings that are not simulated ---- */
 
-static const struct unsimulated_setting *find(const struct cluster_shape *shape, const char *key)
+static const struct unsimulated_setting *find_unsimulated(const struct cluster_shape *shape,
+                                                          const char *key)
 {
     for (uint32_t i = 0; i < shape->unsimulated_count; i++)
         if (strcmp(shape->unsimulated[i].key, key) == 0)
@@ -84,17 +85,17 @@ void shape_leave_out(struct cluster_shape *shape, const char *key, const char *v
     bool is_copies = counts_copies(key, value);
     escape_into(first.key, sizeof first.key, key);
     escape_into(first.value, sizeof first.value, value ? value : "set");
-    /* The last place stands for all settings that do not fit. */
-    if (!find(shape, first.key) && shape->unsimulated_count >= UNSIMULATED_MAX - 1) {
+    /* The last slot collects all settings that do not fit. */
+    if (!find_unsimulated(shape, first.key) && shape->unsimulated_count >= UNSIMULATED_MAX - 1) {
         snprintf(first.key, sizeof first.key, "other settings");
         *first.value = '\0';
         hash += name_hash(key);
         is_copies = false;
     }
-    if (!find(shape, first.key))
+    if (!find_unsimulated(shape, first.key))
         shape->unsimulated[shape->unsimulated_count++] = first;
     struct unsimulated_setting *setting =
-        &shape->unsimulated[find(shape, first.key) - shape->unsimulated];
+        &shape->unsimulated[find_unsimulated(shape, first.key) - shape->unsimulated];
     uint64_t copies = is_copies && value ? strtoull(value, NULL, 10) : 0;
     setting->count++;
     setting->hash += hash;
@@ -134,7 +135,8 @@ static void compare_facts(struct shape_pair *pair, size_t part)
 {
     const struct shape_fact *old = &pair->a->facts[part];
     const struct shape_fact *new = &pair->b->facts[part];
-    /* An assumption replaces a removed value, and may equal it by chance. */
+    /* A removed value counts as a difference: raftsim assumes one instead, which may be equal by
+     * chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
     /* A lower bound of two may be the whole cluster, which is no gain. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
@@ -190,8 +192,8 @@ static bool raises_min_isr_safely(const struct shape_pair *pair,
 
 static void compare_settings(struct shape_pair *pair, const char *key)
 {
-    const struct unsimulated_setting *a = find(pair->a, key);
-    const struct unsimulated_setting *b = find(pair->b, key);
+    const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
+    const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
     if (!settings_differ(pair, a, b) ||
         (pair->comparison == SHAPE_RISKS_ONLY &&
          (only_adds_copies(a, b) || raises_min_isr_safely(pair, a, b))))
@@ -215,7 +217,7 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
     for (uint32_t i = 0; i < a->unsimulated_count; i++)
         compare_settings(&pair, a->unsimulated[i].key);
     for (uint32_t i = 0; i < b->unsimulated_count; i++)
-        if (!find(a, b->unsimulated[i].key))
+        if (!find_unsimulated(a, b->unsimulated[i].key))
             compare_settings(&pair, b->unsimulated[i].key);
     return pair.count;
 }

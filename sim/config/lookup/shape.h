@@ -1,5 +1,5 @@
-/* The shape of the cluster that a settings file states. A shape owns no memory, and {0} states
- * nothing. */
+/* A cluster's shape is its numbers of voters, brokers, zones and replicas, as a settings file
+ * states them. A shape owns no memory, and {0} is an empty one. */
 #ifndef SIM_CONFIG_LOOKUP_SHAPE_H
 #define SIM_CONFIG_LOOKUP_SHAPE_H
 
@@ -9,7 +9,7 @@ enum shape_part {
     SHAPE_VOTERS,   /* for Kafka, the controllers */
     SHAPE_BROKERS,  /* including those that are also controllers */
     SHAPE_COMBINED, /* 1: the controllers are also brokers; 0: they are separate */
-    SHAPE_ZONES,    /* or racks */
+    SHAPE_ZONES,    /* zones or racks */
     SHAPE_REPLICAS,
     SHAPE_MIN_ISR,
     SHAPE_OFFSETS_REPLICAS,
@@ -32,7 +32,7 @@ struct shape_fact {
     /* A phrase that follows the key, such as "depends on a variable". For a fact that is readable,
      * it is a caveat or empty. */
     char why[120];
-    uint64_t hash;      /* of the value's text */
+    uint64_t hash;      /* a hash of the value's text */
     bool is_overridden; /* the scenario has the value `simulated` instead */
     uint32_t simulated;
 };
@@ -52,7 +52,7 @@ struct unsimulated_setting {
 
 struct cluster_shape {
     char file[256];
-    uint64_t digest; /* of its text */
+    uint64_t digest; /* a hash of the file's text */
     struct shape_fact facts[SHAPE_PARTS];
     /* Settings that seem to affect elections or replication, but are not simulated. */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
@@ -64,10 +64,10 @@ static inline bool shape_is_known(const struct shape_fact *fact)
     return fact->state == SHAPE_STATED || fact->state == SHAPE_DEFAULT;
 }
 
-/* Adds "; 3 voters (initial-cluster, line 4)" and so on. Min ISR and offsets replicas are left out,
- * because they are listed as settings. */
+/* Appends the facts to `text`, as in "; 3 voters (initial-cluster, line 4)". Min ISR and offsets
+ * replicas are left out, because they are listed as settings. */
 void shape_add_facts(const struct cluster_shape *shape, struct text *text);
-/* Notes a setting that is not simulated. `value` may be NULL. */
+/* Records a setting that is not simulated. `value` may be NULL. */
 void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value,
                      uint32_t line);
 

@@ -1,4 +1,4 @@
-/* The keys with which a system's files state the cluster's shape. */
+/* Describes the keys from which a cluster's shape is read, such as etcd's initial-cluster. */
 #ifndef SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 #define SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 
@@ -6,7 +6,7 @@
 
 enum clue_kind {
     CLUE_MEMBERS,  /* a list of all voters */
-    CLUE_EXPECTED, /* how many voters found the cluster; more may join */
+    CLUE_EXPECTED, /* the initial number of voters; more may join */
     CLUE_JOIN,     /* the addresses of some voters */
     CLUE_FOUNDS,   /* this server starts a cluster that others may join */
     CLUE_NUMBER,   /* the value of `part` */
@@ -15,7 +15,8 @@ enum clue_kind {
     CLUE_SERVER, /* only a server has this key, unless its value is false */
     CLUE_ZONE,
     CLUE_CLUSTER, /* a name that all servers of one cluster share */
-    CLUE_DOUBT    /* the voters cannot be counted (`note` says why), unless it contains `needs` */
+    /* The key makes the voters uncountable (`note` says why), unless its value contains `needs`. */
+    CLUE_DOUBT
 };
 
 enum { SERVER_VOTES = 1, SERVER_IS_BROKER = 2, SERVER_IS_BOTH = 3 };
@@ -28,14 +29,14 @@ struct shape_key {
      * count. */
     const char *paths;
     const char *within; /* a section of the system's own that holds the key, or NULL */
-    /* CLUE_MEMBERS: shown if the list has fewer than three members. CLUE_ZONE: why the value is
-     * not the name of a zone. */
+    /* For CLUE_MEMBERS, a caveat shown if the list has fewer than three members. For CLUE_ZONE, the
+     * reason why the value is not the name of a zone. */
     const char *note;
-    /* CLUE_NUMBER: */
+    /* For CLUE_NUMBER only: */
     enum shape_part part;
     uint32_t by_default;
-    /* CLUE_REPLICAS: */
-    unsigned roles;    /* 0: the servers vote */
+    /* For CLUE_REPLICAS only: */
+    unsigned roles;    /* SERVER_* bits; 0 means SERVER_VOTES */
     const char *needs; /* the section beside the key that must be enabled; "": its own section */
     bool is_fallback;  /* any other count of these roles replaces it */
 };

@@ -15,18 +15,18 @@ enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 }
 /* Keys that bring settings from other files. */
 #define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
 
-/* Where the walk is. */
+/* The walk's current position in the outline. */
 struct context {
     uint32_t owner;
     const struct context *outer;
-    const char *key; /* under which it is, or NULL */
+    const char *key; /* the key of the current value, or NULL */
     unsigned depth;
-    unsigned nesting; /* how many texts around it were parsed again */
+    unsigned nesting; /* how many enclosing strings were parsed as commands or files */
     bool in_command;  /* under a key whose value is a command line */
     bool in_variables;
-    /* Of the innermost document: */
+    /* These fields describe the innermost document: */
     enum syntax syntax;
-    unsigned level; /* of keys; 0: the document itself */
+    unsigned level; /* the depth within the document; 0 at its top */
     bool own_file, has_sections;
 };
 
@@ -40,7 +40,7 @@ static struct owner *owner_at(const struct outline_walk *walk, const struct cont
     return &walk->owners.items[context->owner];
 }
 
-/* Prose owns all that is within it. */
+/* Adds an owner and makes it the current one, unless the walk is inside prose. */
 static void add_owner(struct outline_walk *walk, struct context *context, struct owner owner)
 {
     owner.parent = context->owner;
@@ -53,7 +53,7 @@ static enum kinship kinship_of_name(const struct outline_walk *walk, const char 
     return name ? kinship_of(walk->programs, walk->program, name, strlen(name)) : KIN_NEUTRAL;
 }
 
-/* The context of a value under `key`. */
+/* Returns the context for a value under `key`. */
 static struct context context_under(const struct context *outer, const char *key)
 {
     struct context context = *outer;
@@ -68,9 +68,10 @@ static struct context context_under(const struct context *outer, const char *key
 
 /* ---- names ---- */
 
-/* Sets `setting` and `prefix` by the longest name that the word ends in. */
-static bool identify(const struct outline_walk *walk, const char *word, size_t size,
-                     struct mention *mention)
+/* Sets the mention's `setting` and `prefix` from the longest name that the word ends in. Returns
+ * true if that is a wanted setting. */
+static bool identify_setting(const struct outline_walk *walk, const char *word, size_t size,
+                             struct mention *mention)
 {
     const struct program *program = walk->program;
     size_t prefix;
@@ -90,7 +91,8 @@ static bool identify(const struct outline_walk *walk, const char *word, size_t s
     return false;
 }
 
-/* Does it seem to change elections, by its name and a number, a time or a switch as its value? */
+/* Returns true if an unknown setting may affect elections: it includes another file, or has a
+ * suggestive name and a number, duration or boolean as its value. */
 static bool seems_relevant(const struct mention *mention)
 {
     static const char *const stems[] = {
@@ -149,7 +151,7 @@ static void search_text(struct outline_walk *walk, struct excerpt text,
     for (size_t at = 0; at < text.size; at++) {
         size_t dashes = strspn(text.text + at, "-"), end = at + name_size(text.text + at);
         struct mention mention = {.form = FORM_TEXT, .line = text.lines[at]};
-        if (identify(walk, text.text + at + dashes, end - at - dashes, &mention)) {
+        if (identify_setting(walk, text.text + at + dashes, end - at - dashes, &mention)) {
             mention.word = excerpt_trimmed(walk->outline, text, at + dashes, end).text;
             add_mention(walk, mention, context);
         }
@@ -166,16 +168,17 @@ static void search_key(struct outline_walk *walk, const struct entry *member,
     search_text(walk, draft_finish(&key, walk->outline, member->line), context);
 }
 
-/* Notes a name with its value (or NULL). False: it is no wanted one, so its value may hold some. */
-static bool note(struct outline_walk *walk, struct mention mention, const struct excerpt *value,
-                 const struct context *context)
+/* Records a name and its value, which may be NULL. Returns false if the name is not a wanted
+ * setting; the caller then searches the value for settings. */
+static bool record_mention(struct outline_walk *walk, struct mention mention,
+                           const struct excerpt *value, const struct context *context)
 {
     walk->any_content = true;
     if (mention.form != FORM_FLAG &&
         (context->in_variables || is_capitals(mention.word, strlen(mention.word))) &&
         !mention.in_own_file)
         mention.form = FORM_VARIABLE;
-    bool wanted = identify(walk, mention.word, strlen(mention.word), &mention);
+    bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
     if (value) {
         struct excerpt trimmed = *value;
         if (value->size && (isspace((unsigned char)*value->text) ||
@@ -190,7 +193,7 @@ static bool note(struct outline_walk *walk, struct mention mention, const struct
     return wanted;
 }
 
-/* A value under a name that is no setting: --etcd-arg=VALUE, JAVA_OPTS=VALUE. */
+/* Searches the value of a name that is not a setting, as in --etcd-arg=VALUE or JAVA_OPTS=VALUE. */
 static void visit_value(struct outline_walk *walk, const char *name, struct excerpt value,
                         const struct context *outer)
 {
@@ -202,7 +205,8 @@ static void visit_value(struct outline_walk *walk, const char *name, struct exce
 
 /* ---- command lines ---- */
 
-/* A list is a command if it stands where one is expected, or has a flag or an assignment. */
+/* A list is a command if it is under a key such as "command", or has a flag or a shell
+ * assignment. */
 static bool is_command(const struct entry *words, const struct context *context)
 {
     for (const struct entry *item = words->first; item && !context->in_command; item = item->next)
@@ -212,7 +216,7 @@ static bool is_command(const struct entry *words, const struct context *context)
     return context->in_command;
 }
 
-/* The broker that a kafka-configs command is about; NULL: all of them, or none. */
+/* Returns the single broker that a kafka-configs command changes, or NULL. */
 static const char *single_broker(const struct entry *words)
 {
     return is_one_of("brokers", flag_value(words, "--entity-type"))
@@ -239,7 +243,7 @@ static void add_command(struct outline_walk *walk, const struct entry *words,
     if (owner.kinship == KIN_OURS && flag_value(words, "--version -version version --help"))
         owner.kinship = KIN_NEAR;
     walk->any_content |= owner.kinship == KIN_OURS;
-    /* `k3s server` and `k3s agent` are no peers, nor are containers that run different programs. */
+    /* Do not compare `k3s server` with `k3s agent`, or containers that run different programs. */
     const char *next = word_of(program->next);
     if (*next && !next[strspn(next, "abcdefghijklmnopqrstuvwxyz")])
         owner.peers = name_hash(next);
@@ -254,7 +258,8 @@ static void add_command(struct outline_walk *walk, const struct entry *words,
                   (struct owner){.kind = OWNER_BROKER, .name = single_broker(words)});
 }
 
-/* --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last word used. */
+/* Visits a flag: --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last
+ * word used. */
 static const struct entry *visit_flag(struct outline_walk *walk, const struct entry *item,
                                       const struct context *context)
 {
@@ -266,26 +271,26 @@ static const struct entry *visit_flag(struct outline_walk *walk, const struct en
                               .line = word.lines[0]};
     if (word.text[end] == '=') {
         struct excerpt value = excerpt_from(word, end + 1);
-        if (!note(walk, mention, &value, context))
+        if (!record_mention(walk, mention, &value, context))
             visit_value(walk, mention.word, value, context);
         return item;
     }
     const char *next = word_of(item->next);
     bool negated = strncmp(mention.word, "no", 2) == 0 &&
-                   identify(walk, mention.word + 2, end - begin - 2, &mention) &&
+                   identify_setting(walk, mention.word + 2, end - begin - 2, &mention) &&
                    walk->wanted[mention.setting].is_switch;
     mention.word += negated ? 2 : 0;
-    bool wanted = identify(walk, mention.word, strlen(mention.word), &mention);
+    bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
     if (wanted && walk->wanted[mention.setting].is_switch) {
         /* A switch takes no next word: "--pre-vote false" does not turn it off. */
         mention.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
                         : negated                                       ? "false"
                                                                         : "true";
-        note(walk, mention, NULL, context);
+        record_mention(walk, mention, NULL, context);
         return item;
     }
     bool has_value = *next && !is_flag(next);
-    if (note(walk, mention, has_value ? &item->next->value : NULL, context))
+    if (record_mention(walk, mention, has_value ? &item->next->value : NULL, context))
         return has_value ? item->next : item;
     if (!has_value || !is_assignment(next) || end - begin == 1)
         return item;
@@ -293,7 +298,7 @@ static const struct entry *visit_flag(struct outline_walk *walk, const struct en
     return item->next;
 }
 
-/* A word without white space in its name. Returns the last word used. */
+/* Visits one word of a command. Returns the last word used. */
 static const struct entry *visit_word(struct outline_walk *walk, const struct entry *item,
                                       const char *before, const struct context *context)
 {
@@ -305,17 +310,18 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
     if (is_assignment(word.text)) {
         struct excerpt value = excerpt_from(word, size + 1);
         mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
-        if (!note(walk, mention, &value, context))
+        if (!record_mention(walk, mention, &value, context))
             visit_value(walk, mention.word, value, context);
         return item;
     }
-    /* "ENV NAME value" in a Dockerfile, and "name: value" in a template that is not YAML. */
+    /* Recognise "ENV NAME value" in a Dockerfile, and "name: value" in a non-YAML template. */
     bool keyed =
         size && (strcmp(before, "ENV") == 0 ? !word.text[size]
                                             : !*before && strcmp(word.text + size, ":") == 0);
-    if (keyed && item->next && !item->next->next && identify(walk, word.text, size, &mention)) {
+    if (keyed && item->next && !item->next->next &&
+        identify_setting(walk, word.text, size, &mention)) {
         mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
-        note(walk, mention, &item->next->value, context);
+        record_mention(walk, mention, &item->next->value, context);
         return item->next;
     }
     if (strcmp(before, "export") != 0)
@@ -323,7 +329,8 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
     return item;
 }
 
-/* Is the text one word of a command: a flag or an assignment, whatever its value is? */
+/* Returns true if the text is one word of a command. Unless it stands `alone`, a flag or an
+ * assignment may have spaces in its value. */
 static bool is_one_word(const char *text, bool alone)
 {
     size_t size = name_size(text);
@@ -334,16 +341,16 @@ static bool is_one_word(const char *text, bool alone)
            !(isdigit((unsigned char)*value) && strpbrk(value, " \n")) && !strchr(value, '\n');
 }
 
-/* What came before a command of a script. */
+/* The state carried from one command of a shell script to the next. */
 struct script {
-    unsigned branches; /* that are open */
+    unsigned branches; /* the number of open `if` and `case` blocks */
     bool after_program;
 };
 
-/* Is it unknown whether the words reach a program? Flags on the line after a command lack the
- * backslash that would give them to it, and an assignment in a branch may not be carried out. */
-static bool is_in_doubt(const struct outline_walk *walk, const struct entry *command,
-                        struct script *script, const struct context *context)
+/* Returns true if the command's words may never reach a program. That applies to flags after a line
+ * that lacks its trailing backslash, and to assignments in a branch. */
+static bool may_not_reach_program(const struct outline_walk *walk, const struct entry *command,
+                                  struct script *script, const struct context *context)
 {
     const struct entry *first = command->first;
     if (is_one_of("then else do", word_of(first)))
@@ -380,7 +387,7 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
         /* Without a shell, "--name value" in one item is a flag that no program knows. */
         bool glued = context.in_command && context.syntax != SYNTAX_SHELL && is_flag(word) &&
                      word[name_size(word)] == ' ' && walk->program && walk->program->exact_flags;
-        if (context.syntax == SYNTAX_SHELL && is_in_doubt(walk, item, &script, &context))
+        if (context.syntax == SYNTAX_SHELL && may_not_reach_program(walk, item, &script, &context))
             for (const struct entry *part = item->first; part; part = part->next)
                 search_text(walk, part->value, &context);
         else if (item->kind != ENTRY_TEXT)
@@ -397,7 +404,8 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
 
 /* ---- maps ---- */
 
-/* "controller: {quorum: ..}" for a name with dots. Returns the member's key if it is none. */
+/* Returns the wanted dotted name that nested keys spell, as in "controller: {quorum: ..}". If they
+ * spell none, returns the innermost key. */
 static const char *dotted_key(const struct outline_walk *walk, const struct context *context)
 {
     const char *key = context->key;
@@ -430,7 +438,7 @@ static bool is_misplaced(const struct outline_walk *walk, const char *key,
                          const struct context *map)
 {
     struct mention mention = {.form = FORM_KEY};
-    const char *section = identify(walk, key, strlen(key), &mention)
+    const char *section = identify_setting(walk, key, strlen(key), &mention)
                               ? section_of(walk->program, &walk->wanted[mention.setting])
                               : NULL;
     if (!section || !*section)
@@ -453,9 +461,9 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
                                   .in_own_file = map->own_file,
                                   .misplaced = map->own_file && is_misplaced(walk, key, map)};
         bool text = member->kind == ENTRY_TEXT;
-        if (note(walk, mention, text ? &member->value : NULL, map) && text)
+        if (record_mention(walk, mention, text ? &member->value : NULL, map) && text)
             return;
-        if (key[name_size(key)] && !identify(walk, key, strlen(key), &mention))
+        if (key[name_size(key)] && !identify_setting(walk, key, strlen(key), &mention))
             search_key(walk, member, map);
     }
     visit(walk, member, &context);
@@ -465,12 +473,12 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
                       const struct context *context)
 {
     const struct entry *name = entry_member(map, "name"), *value = entry_member(map, "value");
-    /* {name: .., value: ..}, as containers list their variables and Hadoop its properties. */
+    /* Containers list variables, and Hadoop lists properties, as {name: .., value: ..}. */
     bool pair = name && name->kind == ENTRY_TEXT && (value || context->in_variables);
     if (pair) {
         struct mention mention = {.form = FORM_PAIR, .word = name->value.text, .line = name->line};
         bool text = value && value->kind == ENTRY_TEXT;
-        if (note(walk, mention, text ? &value->value : NULL, context))
+        if (record_mention(walk, mention, text ? &value->value : NULL, context))
             return;
         if (text)
             visit_value(walk, name->value.text, value->value, context);
@@ -479,7 +487,8 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
     }
     bool compose = context->level == 0 && entry_member(map, "services");
     for (const struct entry *member = map->first; member; member = member->next) {
-        bool title = member == name && strchr(member->value.text, ' '); /* of a task or a step */
+        /* The title of a task or a step. */
+        bool title = member == name && strchr(member->value.text, ' ');
         /* Compose's x- keys only hold anchors: they count where a service uses them. */
         bool fragment = compose && member->key && strncmp(member->key, "x-", 2) == 0;
         if (!title && !fragment && !(pair && member == value) && walk->work <= WORK_MAX)
@@ -490,7 +499,7 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
 
 /* ---- owners ---- */
 
-/* The key of the list or map in which the context is. */
+/* Returns the key of the enclosing list or map, or NULL. */
 static const char *outer_key(const struct context *context)
 {
     return context->outer ? context->outer->key : NULL;
@@ -532,7 +541,7 @@ static bool ends_with(const char *text, const char *ending)
     return text && ends_in_name(text, strlen(text), ending, &prefix);
 }
 
-/* What a value is to the settings within it. */
+/* Returns the owner that an entry represents for the settings inside it. */
 static struct owner owner_of(const struct outline_walk *walk, const struct entry *entry,
                              const struct context *context)
 {
@@ -606,8 +615,9 @@ static void visit(struct outline_walk *walk, const struct entry *entry, const st
 
 /* ---- documents ---- */
 
-/* YAML is also what deploys a system. It is the system's own file if it has one of its marks or a
- * setting in its spelling, or is flat and like neither variables nor the values of a chart. */
+/* Returns true if the system reads this document itself. YAML may also be a deployment file, so it
+ * must have one of the program's `marks` or an exactly spelled setting, or be flat and resemble
+ * neither variables nor chart values. */
 static bool is_own_file(const struct outline_walk *walk, const struct entry *document,
                         enum syntax syntax)
 {
@@ -655,7 +665,7 @@ static void visit_documents(struct outline_walk *walk, const struct entry *docum
     }
 }
 
-/* A text is a word, or a command or a file of its own. */
+/* Visits a string, which may be a single word, a command or an embedded file. */
 static void visit_text(struct outline_walk *walk, struct excerpt text, const struct context *outer)
 {
     struct context context = *outer;

@@ -1,5 +1,5 @@
-/* The walk through a file's outline that notes each place where a setting is named, and what it
- * stands under. It parses the texts in the outline again: commands, and files within the file. */
+/* Walks a file's outline and records each mention of a setting, with the owners that enclose it.
+ * Strings that hold commands or embedded files are parsed and walked too. */
 #ifndef SIM_CONFIG_LOOKUP_WALK_H
 #define SIM_CONFIG_LOOKUP_WALK_H
 
@@ -10,7 +10,8 @@
 struct wanted {
     const char *name; /* as the system spells it */
     bool is_switch;
-    /* In the system's own file. NULL: the program's section, and `name`. */
+    /* The setting's place in the system's own configuration file. If NULL, they default to the
+     * program's section and to `name`. */
     const char *section, *key;
 };
 
@@ -27,32 +28,33 @@ enum form {
     FORM_TEXT      /* anywhere else */
 };
 
-/* Values of mention.setting that are no index of a wanted one. */
+/* Values of mention.setting from WANTED_MAX up are special; lower ones index the wanted
+ * settings. */
 enum { WANTED_MAX = 60, MENTION_CONFIG_FILE = WANTED_MAX, MENTION_ROLE, MENTION_UNKNOWN };
 
 struct mention {
     size_t setting;
     enum form form;
     const char *word;          /* the name as it is written */
-    size_t prefix;             /* how much of it stands before the setting's name */
-    const char *value;         /* NULL: none was read */
-    const struct entry *items; /* the first, if the value is a list or a map */
+    size_t prefix;             /* the length of the prefix before the setting's name */
+    const char *value;         /* NULL if no value was read */
+    const struct entry *items; /* the first item, if the value is a list or a map */
     uint32_t line, owner;
-    bool in_own_file; /* which the system reads itself */
-    bool misplaced;   /* there, but not in the section from which the system reads it */
+    bool in_own_file; /* in a configuration file that the system reads itself */
+    bool misplaced;   /* in that file, but in the wrong section */
 };
 
 /* A mention of a key that states the cluster's shape. */
 struct clue {
     const struct shape_key *key;
     struct mention mention;
-    bool is_ignored; /* by the system, or it belongs to another program */
+    bool is_ignored; /* the system ignores it, or it belongs to another program */
 };
 
 struct outline_walk {
     struct outline *outline;
     struct program_table programs;
-    const struct program *program; /* NULL: a library */
+    const struct program *program; /* NULL for a library */
     const struct wanted *wanted;
     size_t wanted_count;
     const struct shape_key *const *shape_keys;
@@ -64,11 +66,11 @@ struct outline_walk {
     struct mention *mentions;
     size_t mention_count, mention_room;
     bool any_content;  /* the file has a key, a flag or a command of the system */
-    bool any_own_file; /* of a node */
-    size_t work;       /* entries and characters visited, which aliases multiply */
+    bool any_own_file; /* the file contains a node's own configuration file */
+    size_t work;       /* counts visited entries and characters, to limit alias expansion */
 };
 
-/* False: aliases make the file too large or too deep. */
+/* Fills the results in `walk`. Returns false if aliases make the file too large or too deep. */
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax);
 
 #endif

@@ -1,20 +1,22 @@
-/* The words of a command line, which are the items of a list. */
+/* Helpers for command lines. A command line is a list entry whose items are its words. */
 #ifndef SIM_CONFIG_LOOKUP_WORDS_H
 #define SIM_CONFIG_LOOKUP_WORDS_H
 
 #include "sim/config/lookup/names.h"
 
-/* -name or --name */
+/* Returns true for "-name" or "--name". */
 bool is_flag(const char *word);
-/* name=value */
+/* Returns true for "name=value". */
 bool is_assignment(const char *word);
-/* The text of an item, which may be NULL; "" if it has none. */
+/* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item);
-/* What follows the last slash. */
+/* Returns the part of the path after the last slash. */
 const char *base_name(const char *path);
-/* The word after one of these flags, or after its '='; NULL: no such flag. */
+/* Returns the value of the first of `flags` in the command (the next word, or the part after '='),
+ * or NULL if there is no such flag. */
 const char *flag_value(const struct entry *words, const char *flags);
-/* The word that names what a command runs: not `exec`, `sudo` or `docker run`. NULL: none does. */
+/* Returns the word that names the command's program, or NULL. Skips wrappers such as `exec`, `sudo`
+ * and `docker run`. */
 const struct entry *program_word(struct program_table programs, const struct program *system,
                                  const struct entry *words);
 

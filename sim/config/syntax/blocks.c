@@ -1,5 +1,5 @@
-/* The scanner of HCL and TOML: assignments, within blocks in braces or under [headers]. It knows
- * each one's comments and quotes, and evaluates nothing: an expression stays text. */
+/* Parses HCL and TOML: assignments within blocks in braces or under [headers]. It handles comments
+ * and quotes, but evaluates nothing: an expression stays text. */
 #include <string.h>
 
 #include "sim/config/syntax/syntax.h"
@@ -12,7 +12,7 @@ struct scanner {
     bool failed; /* parse->error says why */
 };
 
-static bool sees(const struct scanner *scanner, const char *mark)
+static bool looking_at(const struct scanner *scanner, const char *mark)
 {
     return strncmp(scanner->text + scanner->at, mark, strlen(mark)) == 0;
 }
@@ -38,9 +38,10 @@ static void fail(struct scanner *scanner, size_t at, const char *why)
 
 /* ---- comments and strings ---- */
 
-static bool sees_comment(const struct scanner *scanner)
+static bool at_comment(const struct scanner *scanner)
 {
-    return sees(scanner, "#") || (!scanner->toml && (sees(scanner, "//") || sees(scanner, "/*")));
+    return looking_at(scanner, "#") ||
+           (!scanner->toml && (looking_at(scanner, "//") || looking_at(scanner, "/*")));
 }
 
 /* Skips comments and these characters. */
@@ -49,9 +50,9 @@ static void skip(struct scanner *scanner, const char *characters)
     const char *text = scanner->text;
     for (;;) {
         scanner->at += strspn(text + scanner->at, characters);
-        if (!sees_comment(scanner))
+        if (!at_comment(scanner))
             return;
-        if (!sees(scanner, "/*")) {
+        if (!looking_at(scanner, "/*")) {
             scanner->at += strcspn(text + scanner->at, "\n");
             continue;
         }
@@ -65,22 +66,23 @@ static void skip(struct scanner *scanner, const char *characters)
     }
 }
 
-static bool sees_string(const struct scanner *scanner)
+static bool at_string(const struct scanner *scanner)
 {
-    return sees(scanner, "\"") || sees(scanner, "'");
+    return looking_at(scanner, "\"") || looking_at(scanner, "'");
 }
 
-/* A string in one quote ends with its line at the latest, one in three quotes has no such limit. */
-static struct excerpt take_string(struct scanner *scanner)
+/* Reads a quoted string. Only a triple-quoted string may span several lines. */
+static struct excerpt scan_string(struct scanner *scanner)
 {
     struct excerpt source = scanner->parse->source;
     struct excerpt_builder string = {0};
     size_t begin = scanner->at;
     bool escapes = peek(scanner) == '"';
     const char *three = escapes ? "\"\"\"" : "'''";
-    const char *quote = sees(scanner, three) ? three : three + 2;
+    const char *quote = looking_at(scanner, three) ? three : three + 2;
     scanner->at += strlen(quote);
-    while (peek(scanner) && !sees(scanner, quote) && (quote == three || peek(scanner) != '\n')) {
+    while (peek(scanner) && !looking_at(scanner, quote) &&
+           (quote == three || peek(scanner) != '\n')) {
         char character = scanner->text[scanner->at++];
         if (escapes && character == '\\' && peek(scanner)) {
             character = scanner->text[scanner->at++];
@@ -92,18 +94,18 @@ static struct excerpt take_string(struct scanner *scanner)
         }
         draft_add(&string, character, source.lines[scanner->at - 1]);
     }
-    if (sees(scanner, quote))
+    if (looking_at(scanner, quote))
         scanner->at += strlen(quote);
     else if (quote == three)
         fail(scanner, begin, "this string is not closed");
     return draft_finish(&string, scanner->parse->outline, source.lines[begin]);
 }
 
-/* A string, a name, or else one character. */
-static struct excerpt take_token(struct scanner *scanner)
+/* Reads a string, a name, or else one character. */
+static struct excerpt scan_token(struct scanner *scanner)
 {
-    if (sees_string(scanner))
-        return take_string(scanner);
+    if (at_string(scanner))
+        return scan_string(scanner);
     size_t begin = scanner->at;
     scanner->at += max_u64(name_size(scanner->text + begin), 1);
     return excerpt_trimmed(scanner->parse->outline, scanner->parse->source, begin, scanner->at);
@@ -114,9 +116,9 @@ static struct excerpt take_token(struct scanner *scanner)
 static void scan_members(struct scanner *scanner, struct entry *map, unsigned depth);
 static struct entry *scan_value(struct scanner *scanner, struct entry *parent, unsigned depth);
 
-static bool ends_value(const struct scanner *scanner)
+static bool at_end_of_value(const struct scanner *scanner)
 {
-    return strchr("\n,;}])", peek(scanner)) || sees_comment(scanner);
+    return strchr("\n,;}])", peek(scanner)) || at_comment(scanner);
 }
 
 static struct entry *scan_list(struct scanner *scanner, struct entry *parent, unsigned depth)
@@ -130,18 +132,18 @@ static struct entry *scan_list(struct scanner *scanner, struct entry *parent, un
     return list;
 }
 
-/* A string, a number or an expression, up to the end of the value or to a block within it. */
-static struct excerpt take_expression(struct scanner *scanner)
+/* Reads a string, number or expression, up to the end of the value or to an opening brace. */
+static struct excerpt scan_expression(struct scanner *scanner)
 {
     size_t begin = scanner->at, end = begin;
-    bool quoted = sees_string(scanner);
-    for (bool first = true; !ends_value(scanner) && !sees(scanner, "{"); first = false) {
-        bool url = !sees_string(scanner) && sees(scanner, "://");
-        struct excerpt token = take_token(scanner);
+    bool quoted = at_string(scanner);
+    for (bool first = true; !at_end_of_value(scanner) && !looking_at(scanner, "{"); first = false) {
+        bool url = !at_string(scanner) && looking_at(scanner, "://");
+        struct excerpt token = scan_token(scanner);
         scanner->at += url ? 2 : 0;
         end = scanner->at;
         skip(scanner, " \t");
-        if (first && quoted && ends_value(scanner))
+        if (first && quoted && at_end_of_value(scanner))
             return token;
     }
     return excerpt_trimmed(scanner->parse->outline, scanner->parse->source, begin, end);
@@ -152,16 +154,16 @@ static struct entry *scan_value(struct scanner *scanner, struct entry *parent, u
     struct outline *outline = scanner->parse->outline;
     if (depth > OUTLINE_DEPTH_MAX)
         fail(scanner, scanner->at, "the file is nested too deeply");
-    if (sees(scanner, "["))
+    if (looking_at(scanner, "["))
         return scan_list(scanner, parent, depth);
-    if (sees(scanner, "{")) {
+    if (looking_at(scanner, "{")) {
         struct entry *map = outline_add(outline, parent, ENTRY_MAP, line_of(scanner));
         scanner->at++;
         scan_members(scanner, map, depth + 1);
         return map;
     }
-    if (!sees(scanner, "<<"))
-        return outline_add_text(outline, parent, take_expression(scanner));
+    if (!looking_at(scanner, "<<"))
+        return outline_add_text(outline, parent, scan_expression(scanner));
     size_t begin = scanner->at + strspn(scanner->text + scanner->at, "<-");
     scanner->at = begin + strcspn(scanner->text + begin, "\n");
     struct excerpt delimiter = excerpt_trimmed(outline, scanner->parse->source, begin, scanner->at);
@@ -178,7 +180,7 @@ static struct entry *add_section(struct outline *outline, struct entry *map, str
     return section;
 }
 
-/* [a.b] or [[a.b]] is the map b in the map a. */
+/* Reads a TOML header. For [a.b] or [[a.b]], returns a new map b inside a new map a. */
 static struct entry *scan_header(struct scanner *scanner, struct entry *map)
 {
     const struct parse *parse = scanner->parse;
@@ -193,25 +195,27 @@ static struct entry *scan_header(struct scanner *scanner, struct entry *map)
     return map;
 }
 
-/* `key = value`, or a block: `storage "raft" { .. }` is the map raft in the map storage. */
+/* Reads `key = value` or a block. `storage "raft" { .. }` becomes the map raft inside the map
+ * storage. */
 static void scan_member(struct scanner *scanner, struct entry *map, unsigned depth)
 {
     struct outline *outline = scanner->parse->outline;
     struct excerpt names[4];
     size_t count = 0;
-    while (count < countof(names) && !ends_value(scanner) && !strchr("=:{[", peek(scanner))) {
-        names[count++] = take_token(scanner);
+    while (count < countof(names) && !at_end_of_value(scanner) && !strchr("=:{[", peek(scanner))) {
+        names[count++] = scan_token(scanner);
         skip(scanner, " \t");
     }
-    bool block = sees(scanner, "{"), assigned = sees(scanner, "=") || sees(scanner, ":");
-    /* TOML has one name before the sign. More are a host and its variable, as Ansible has them. */
+    bool block = looking_at(scanner, "{"),
+         assigned = looking_at(scanner, "=") || looking_at(scanner, ":");
+    /* TOML has one name before the '='. Several names are an Ansible host and its variable. */
     bool keyed = count && (block || (assigned && (count == 1 || !scanner->toml)));
     for (size_t i = 0; i + keyed < count; i++)
         if (block)
             map = add_section(outline, map, names[i]);
         else
             outline_add_unparsed(outline, map, names[i]);
-    if (!assigned && !block && !sees(scanner, "["))
+    if (!assigned && !block && !looking_at(scanner, "["))
         return;
     scanner->at += assigned;
     skip(scanner, " \t");
@@ -222,20 +226,20 @@ static void scan_member(struct scanner *scanner, struct entry *map, unsigned dep
     }
 }
 
-/* Up to the closing brace; at depth 0 to the end of the text. */
+/* Reads members up to the closing brace or, at depth 0, to the end of the text. */
 static void scan_members(struct scanner *scanner, struct entry *map, unsigned depth)
 {
     struct entry *section = map;
     size_t begin = scanner->at;
     const char *between = scanner->toml ? " \t\n,])" : " \t\n,]);";
     for (skip(scanner, between); peek(scanner); skip(scanner, between)) {
-        if (sees(scanner, "}")) {
+        if (looking_at(scanner, "}")) {
             scanner->at++;
             if (depth)
                 return;
-        } else if (sees(scanner, ";")) { /* a comment in INI files, which pass as TOML */
+        } else if (looking_at(scanner, ";")) { /* a comment in INI files, which pass as TOML */
             scanner->at += strcspn(scanner->text + scanner->at, "\n");
-        } else if (scanner->toml && !depth && sees(scanner, "[")) {
+        } else if (scanner->toml && !depth && looking_at(scanner, "[")) {
             section = scan_header(scanner, map);
         } else {
             scan_member(scanner, section, depth);
@@ -245,7 +249,7 @@ static void scan_members(struct scanner *scanner, struct entry *map, unsigned de
         fail(scanner, begin - 1, "this brace is not closed");
 }
 
-static bool scan(const struct parse *parse, bool toml)
+static bool parse_hcl_or_toml(const struct parse *parse, bool toml)
 {
     struct scanner scanner = {.parse = parse, .text = parse->source.text, .toml = toml};
     scan_members(&scanner,
@@ -255,10 +259,10 @@ static bool scan(const struct parse *parse, bool toml)
 
 bool parse_hcl(const struct parse *parse)
 {
-    return scan(parse, false);
+    return parse_hcl_or_toml(parse, false);
 }
 
 bool parse_toml(const struct parse *parse)
 {
-    return scan(parse, true);
+    return parse_hcl_or_toml(parse, true);
 }

@@ -49,7 +49,7 @@ static void set_label(struct bucket_sample *sample, const char *key, const char 
     }
 }
 
-/* Takes the sample over. */
+/* Adds the sample, and takes ownership of its strings. */
 static void add_sample(struct bucket_samples *samples, struct bucket_sample sample)
 {
     static const char ending[] = "_bucket";
@@ -68,7 +68,8 @@ static void add_sample(struct bucket_samples *samples, struct bucket_sample samp
     samples->items[samples->count++] = sample;
 }
 
-/* The points of a range may be counters, rates or overlapping increases: no sum suits all. */
+/* Refuses a range query. Its points may be counters, rates or overlapping increases, so there is no
+ * one correct way to sum them. */
 static bool refuse_range(const struct source *source)
 {
     return refuse(source->error,
@@ -84,20 +85,20 @@ static const char *skip(const char *at, const char *characters)
     return at + strspn(at, characters);
 }
 
-static bool is_word(char character)
+static bool is_word_character(char character)
 {
     return isalnum((unsigned char)character) || character == '_' || character == ':';
 }
 
-/* A word, or a text in quotes within one line. */
-static bool take_token(const char **at, struct text *token)
+/* Reads a word, or a quoted string that ends on the same line. */
+static bool read_token(const char **at, struct text *token)
 {
     const char *begin = skip(*at, " \t"), *end = begin;
     bool quoted = *begin == '"';
     if (quoted)
         for (end = ++begin; !strchr("\"\n", *end); end++)
             end += *end == '\\' && end[1];
-    while (!quoted && is_word(*end))
+    while (!quoted && is_word_character(*end))
         end++;
     text_clear(token);
     text_bytes(token, begin, (size_t)(end - begin));
@@ -105,17 +106,17 @@ static bool take_token(const char **at, struct text *token)
     return quoted ? *end == '"' : end > begin;
 }
 
-/* The labels after a brace. Prometheus 3 may put the metric's name among them, in quotes. */
-static bool take_labels(const char **at, struct bucket_sample *sample)
+/* Reads the labels after a '{'. Prometheus 3 may put the metric's name among them, in quotes. */
+static bool read_labels(const char **at, struct bucket_sample *sample)
 {
     struct text key = {0}, value = {0};
-    for (; take_token(at, &key); *at = skip(*at, ", ")) {
+    for (; read_token(at, &key); *at = skip(*at, ", ")) {
         if (**at != '=') {
             set_label(sample, "__name__", text_of(&key));
             continue;
         }
         ++*at;
-        if (take_token(at, &value))
+        if (read_token(at, &value))
             set_label(sample, text_of(&key), text_of(&value));
     }
     text_close(&key);
@@ -128,8 +129,8 @@ static char *copy_part(const char *at, size_t size)
     return memcpy(allocate(size + 1, 1), at, size);
 }
 
-/* What follows a count: promtool's `@[SECONDS]`, or a time in milliseconds (Prometheus's format) or
- * in seconds (OpenMetrics). */
+/* Returns the timestamp after a count in nanoseconds, or 0. It may be promtool's `@[SECONDS]`,
+ * milliseconds (Prometheus's format) or seconds (OpenMetrics). */
 static uint64_t timestamp_of(const char *at)
 {
     struct decimal number;
@@ -139,8 +140,8 @@ static uint64_t timestamp_of(const char *at)
     return seconds < (uint64_t)SECONDS_MAX ? seconds * NS_PER_S : 0;
 }
 
-/* `Date: Sat, 26 Dec 2026 12:50:13 GMT`, as `curl -i` saves it. */
-static void take_date(const struct source *source, const char *line)
+/* Reads a header such as `Date: Sat, 26 Dec 2026 12:50:13 GMT`, which `curl -i` saves. */
+static void read_date_header(const struct source *source, const char *line)
 {
     if (strncmp(line, "Date:", strlen("Date:")) != 0 &&
         strncmp(line, "date:", strlen("date:")) != 0)
@@ -151,22 +152,22 @@ static void take_date(const struct source *source, const char *line)
                                       .count = copy_part(date, strcspn(date, "\n"))});
 }
 
-/* `NAME{..} 812`, `{..} => 812 @[TIME]` or `NAME 812`; a bucket's count may also stand on the next
- * line. */
+/* Parses lines of the forms `NAME{..} 812`, `{..} => 812 @[TIME]` and `NAME 812`. A bucket's count
+ * may also be on the next line. */
 static bool parse_text(const struct source *source, const char *at)
 {
     for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
         const char *end = at + strcspn(at, "{#\n"), *name = end;
         bool labelled = *end == '{';
-        take_date(source, at);
+        read_date_header(source, at);
         if (!labelled)
-            for (name = end = at; is_word(*end);)
+            for (name = end = at; is_word_character(*end);)
                 end++;
-        while (name > at && is_word(name[-1]))
+        while (name > at && is_word_character(name[-1]))
             name--;
         struct bucket_sample sample = {.name = copy_part(name, (size_t)(end - name))};
         at = end + labelled;
-        if (labelled ? !take_labels(&at, &sample) : name == end || end[-1] == ':') {
+        if (labelled ? !read_labels(&at, &sample) : name == end || end[-1] == ':') {
             close_sample(&sample);
             continue;
         }
@@ -183,8 +184,8 @@ static bool parse_text(const struct source *source, const char *at)
 
 /* ---- JSON ---- */
 
-/* {"metric": {"le": "0.001"}, "value": [TIME, "812"]} */
-static bool take_series(const struct source *source, const cJSON *series, const cJSON *labels)
+/* Parses one series, such as {"metric": {"le": "0.001"}, "value": [TIME, "812"]}. */
+static bool parse_series(const struct source *source, const cJSON *series, const cJSON *labels)
 {
     if (json_member(series, "histogram") || json_member(series, "histograms"))
         return refuse(source->error, "%.200s: expected buckets with \"le\", got a native histogram",
@@ -203,8 +204,8 @@ static bool take_series(const struct source *source, const cJSON *series, const 
     return true;
 }
 
-/* A whole answer, or a part that jq or promtool has taken from one. */
-static bool take_answer(const struct source *source, const cJSON *value)
+/* Parses a whole API response, or a part that jq or promtool extracted from one. */
+static bool parse_response(const struct source *source, const cJSON *value)
 {
     const char *why = cJSON_GetStringValue(json_member(value, "error"));
     const cJSON *labels = json_member(value, "metric");
@@ -212,27 +213,27 @@ static bool take_answer(const struct source *source, const cJSON *value)
         return refuse(source->error, "%.200s: Prometheus returned an error: %s", source->file,
                       text_shown(why).text);
     if (cJSON_IsObject(labels))
-        return take_series(source, value, labels);
+        return parse_series(source, value, labels);
     for (const cJSON *child = value->child; child; child = child->next)
-        if (!take_answer(source, child))
+        if (!parse_response(source, child))
             return false;
     return true;
 }
 
-static bool parse_answers(const struct source *source, const char *at)
+static bool parse_responses(const struct source *source, const char *at)
 {
     bool ok = true;
     for (const char *end = at + strlen(at); ok && *(at = skip(at, BLANKS ","));) {
         cJSON *answer = cJSON_ParseWithLengthOpts(at, (size_t)(end - at), &at, false);
         ok = answer
-                 ? take_answer(source, answer)
+                 ? parse_response(source, answer)
                  : refuse(source->error, "%.200s: the JSON is damaged or truncated", source->file);
         cJSON_Delete(answer);
     }
     return ok;
 }
 
-/* Where the first line of JSON begins, which headers of HTTP may precede; NULL: there is none. */
+/* Returns the start of the JSON, which may follow HTTP headers, or NULL if there is none. */
 static const char *find_json(const char *at)
 {
     for (; *(at = skip(at, BLANKS)); at += strcspn(at, "\n")) {
@@ -252,5 +253,5 @@ bool buckets_parse(const char *file, const char *text, struct bucket_samples *sa
 {
     const struct source source = {file, samples, error};
     const char *json = find_json(text);
-    return json ? parse_answers(&source, json) : parse_text(&source, text);
+    return json ? parse_responses(&source, json) : parse_text(&source, text);
 }

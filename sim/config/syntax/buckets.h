@@ -1,24 +1,24 @@
-/* The buckets of Prometheus histograms in a text, and its other samples: a page of metrics, what
- * promtool prints, or the JSON that Prometheus's API answers. */
+/* Parses Prometheus histogram buckets and other samples from a metrics page, promtool's output, or
+ * a JSON response of the Prometheus API. */
 #ifndef SIM_CONFIG_SYNTAX_BUCKETS_H
 #define SIM_CONFIG_SYNTAX_BUCKETS_H
 
 #include "sim/base/text.h"
 
-/* NAME_bucket{le="0.001"} 812 */
+/* One sample, such as NAME_bucket{le="0.001"} 812. */
 struct bucket_sample {
-    char *name;  /* without "_bucket"; "": the query has dropped it */
-    char *bound; /* NULL: it is no bucket */
+    char *name;  /* without "_bucket"; "" if the query dropped the name */
+    char *bound; /* the "le" label; NULL if the sample is not a bucket */
     char *count;
-    uint64_t at_ns;  /* its timestamp, since 1970; 0: none */
+    uint64_t at_ns;  /* its timestamp since 1970, or 0 if it has none */
     uint64_t series; /* a hash of its other labels */
     bool to_peer;    /* it has the label "To" of etcd's round trips */
 };
 
-/* The HTTP header Date before a page is a sample of this name, whose count is its text. */
+/* An HTTP Date header is stored as a sample of this name, with the header's text in `count`. */
 #define SAMPLE_DATE "Date:"
 
-/* {0} is empty. */
+/* A list of samples; {0} is an empty one. */
 struct bucket_samples {
     struct bucket_sample *items;
     size_t count, room;
@@ -26,8 +26,8 @@ struct bucket_samples {
     size_t plain_count, plain_room;
 };
 
-/* False: the text is an error of Prometheus, the answer to a range query, or broken JSON. Close
- * `samples` whatever came of it. */
+/* Returns false if the text is a Prometheus error, the result of a range query, or invalid JSON.
+ * Close `samples` in either case. */
 bool buckets_parse(const char *file, const char *text, struct bucket_samples *samples,
                    struct error *error);
 void buckets_close(struct bucket_samples *samples);

@@ -1,4 +1,4 @@
-/* JSON, from the tree of cJSON and the places that sim/base/json.h adds to it. */
+/* Converts JSON to an outline, using cJSON's tree and the positions that sim/base/json.h adds. */
 #include "sim/base/json.h"
 
 #include <stdlib.h>
@@ -8,10 +8,10 @@
 struct converter {
     struct outline *outline;
     const struct json *json;
-    const uint32_t *lines; /* of the file, by the line of the JSON text */
+    const uint32_t *lines; /* maps a line of the JSON text to its line in the file */
 };
 
-static struct excerpt in_line(struct outline *outline, const char *text, uint32_t line)
+static struct excerpt excerpt_at_line(struct outline *outline, const char *text, uint32_t line)
 {
     struct excerpt_builder draft = {0};
     for (; *text; text++)
@@ -19,7 +19,8 @@ static struct excerpt in_line(struct outline *outline, const char *text, uint32_
     return draft_finish(&draft, outline, line);
 }
 
-static void convert(const struct converter *converter, const cJSON *value, struct entry *parent)
+static void convert_value(const struct converter *converter, const cJSON *value,
+                          struct entry *parent)
 {
     struct outline *outline = converter->outline;
     const struct json_mark *mark = &converter->json->marks[value->valueint];
@@ -30,14 +31,14 @@ static void convert(const struct converter *converter, const cJSON *value, struc
     } else {
         struct shown shown = json_shown(value);
         const char *text = value->valuestring ? value->valuestring : shown.text;
-        entry = outline_add_text(outline, parent, in_line(outline, text, line));
+        entry = outline_add_text(outline, parent, excerpt_at_line(outline, text, line));
     }
     if (value->string) {
         entry->line = converter->lines[mark->key.line];
-        entry->key = in_line(outline, value->string, entry->line).text;
+        entry->key = excerpt_at_line(outline, value->string, entry->line).text;
     }
     for (const cJSON *child = value->child; child; child = child->next)
-        convert(converter, child, entry);
+        convert_value(converter, child, entry);
 }
 
 bool parse_json(const struct parse *parse)
@@ -52,7 +53,8 @@ bool parse_json(const struct parse *parse)
                 line++;
             else
                 lines[line] = source.lines[at];
-        convert(&(struct converter){parse->outline, &json, lines}, json.root, parse->documents);
+        convert_value(&(struct converter){parse->outline, &json, lines}, json.root,
+                      parse->documents);
         free(lines);
     }
     json_close(&json);

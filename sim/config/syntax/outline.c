@@ -7,7 +7,7 @@
 
 /* ---- memory ---- */
 
-static void *keep(struct outline *outline, void *block)
+static void *own_block(struct outline *outline, void *block)
 {
     outline->blocks = make_room(outline->blocks, &outline->block_room, outline->block_count + 1,
                                 sizeof *outline->blocks);
@@ -17,7 +17,7 @@ static void *keep(struct outline *outline, void *block)
 
 void *outline_allocate(struct outline *outline, size_t count, size_t size)
 {
-    return keep(outline, allocate(count, size));
+    return own_block(outline, allocate(count, size));
 }
 
 void outline_close(struct outline *outline)

@@ -1,5 +1,5 @@
-/* Java's properties, by the rules of java.util.Properties.load: '=', ':' or a blank ends the key;
- * a comment is a whole line that begins with '#' or '!'; a backslash continues a line. */
+/* Parses Java properties by the rules of java.util.Properties.load: '=', ':' or a blank ends the
+ * key; a comment is a whole line that begins with '#' or '!'; a backslash continues a line. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,8 +20,8 @@ static size_t skip_blanks(const char *text, size_t at)
     return skip_continuations(text, at + strspn(text + at, BLANKS));
 }
 
-/* The character that follows a backslash at *at. No name or value of a setting needs more than
- * ASCII. */
+/* Decodes the escape at *at, just after its backslash. Characters outside ASCII become '?', because
+ * no setting needs them. */
 static char unescape(const char *text, size_t *at)
 {
     char character = text[(*at)++], digits[5] = "";
@@ -35,8 +35,8 @@ static char unescape(const char *text, size_t *at)
     return code > 0 && code < 128 ? (char)code : '?';
 }
 
-/* The text up to one of `ends` that no backslash escapes. */
-static struct excerpt take(const struct parse *parse, size_t *at, const char *ends)
+/* Reads up to the first unescaped character that is in `ends`. */
+static struct excerpt read_until(const struct parse *parse, size_t *at, const char *ends)
 {
     struct excerpt source = parse->source;
     struct excerpt_builder draft = {0};
@@ -59,11 +59,11 @@ bool parse_properties(const struct parse *parse)
             at += strcspn(text + at, "\n");
             continue;
         }
-        struct excerpt key = take(parse, &at, BLANKS "=:\n");
+        struct excerpt key = read_until(parse, &at, BLANKS "=:\n");
         at = skip_blanks(text, at);
         if (text[at] == '=' || text[at] == ':')
             at = skip_blanks(text, at + 1);
-        struct entry *member = outline_add_text(parse->outline, map, take(parse, &at, "\n"));
+        struct entry *member = outline_add_text(parse->outline, map, read_until(parse, &at, "\n"));
         member->key = key.text;
         member->line = key.lines[0];
     }

@@ -12,7 +12,7 @@ static bool is_gzip(const void *bytes, size_t size)
 }
 
 /* Replaces the bytes of one or more gzip files with their contents. Stops after `limit` bytes. */
-static bool unpack(struct text *bytes, size_t limit)
+static bool gunzip(struct text *bytes, size_t limit)
 {
     enum { GZIP_WINDOW = MAX_WBITS + 16 };
     unsigned char block[16384];
@@ -37,13 +37,13 @@ static bool read_bytes(const char *path, size_t limit, struct text *bytes, struc
 {
     if (!input_read_bytes(path, limit, bytes, error))
         return false;
-    if (bytes->count <= limit && is_gzip(text_of(bytes), bytes->count) && !unpack(bytes, limit))
+    if (bytes->count <= limit && is_gzip(text_of(bytes), bytes->count) && !gunzip(bytes, limit))
         return refuse(error, "%.300s: the gzip file is damaged or truncated", path);
     return bytes->count <= limit ||
            refuse(error, "%.300s: the file is larger than the limit of %zu MiB", path, limit >> 20);
 }
 
-/* No setting's name or value has a character that takes two units of UTF-16: each becomes '?'. */
+/* Appends a character as UTF-8. UTF-16 surrogates become '?', because no setting needs them. */
 static void add_character(struct text *text, unsigned code)
 {
     if (code >= 0xd800 && code < 0xe000)
@@ -56,7 +56,7 @@ static void add_character(struct text *text, unsigned code)
     text_bytes(text, (const char *)bytes, size);
 }
 
-static void decode(const struct text *bytes, struct text *text)
+static void decode_to_utf8(const struct text *bytes, struct text *text)
 {
     const unsigned char *at = (const unsigned char *)text_of(bytes);
     if (is_utf16(text_of(bytes), bytes->count)) {
@@ -72,8 +72,9 @@ static void decode(const struct text *bytes, struct text *text)
     }
 }
 
-/* Files that were joined have a byte order mark at the beginning of each. */
-static void drop_marks_and_returns(struct text *text)
+/* Removes byte order marks and normalises line endings. Concatenated files may have a mark in the
+ * middle. */
+static void strip_boms_and_carriage_returns(struct text *text)
 {
     size_t kept = 0;
     for (size_t i = 0; i < text->count; i++)
@@ -93,8 +94,8 @@ bool saved_read(const char *path, size_t limit, struct text *text, struct error 
     struct text bytes = {0};
     bool ok = read_bytes(path, limit, &bytes, error);
     if (ok) {
-        decode(&bytes, text);
-        drop_marks_and_returns(text);
+        decode_to_utf8(&bytes, text);
+        strip_boms_and_carriage_returns(text);
     }
     text_close(&bytes);
     return ok && (strlen(text_of(text)) == text->count ||

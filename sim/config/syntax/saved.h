@@ -1,12 +1,12 @@
-/* Text that other programs wrote: an export of settings, a page of metrics. */
+/* Reads text files that other programs saved, such as exported settings or a metrics page. */
 #ifndef SIM_CONFIG_SYNTAX_SAVED_H
 #define SIM_CONFIG_SYNTAX_SAVED_H
 
 #include "sim/base/text.h"
 
-/* Reads a file as UTF-8 with '\n' at the ends of lines, also if it is packed by gzip, is UTF-16 (as
- * PowerShell redirects output) or Latin-1, or has a byte order mark. The caller closes `text`
- * whatever came of it. False: it cannot be read, is no text, or unpacks to more than `limit`. */
+/* Reads a file and converts it to UTF-8 with '\n' line endings. Accepts gzip, UTF-16 (which
+ * PowerShell writes), Latin-1 and byte order marks. Returns false if the file cannot be read, is
+ * not text, or unpacks to more than `limit` bytes. The caller closes `text` in either case. */
 bool saved_read(const char *path, size_t limit, struct text *text, struct error *error);
 
 #endif

@@ -1,6 +1,6 @@
-/* Command lines, split as a POSIX shell splits them: a list of commands, each a list of words.
- * Nothing is expanded. A here-document is a word of its command; so is ">", for any output that
- * goes to a file or a pipe. */
+/* Parses a shell script into a list of commands, each a list of words, as a POSIX shell would.
+ * Nothing is expanded. A here-document becomes one word of its command, and any output to a file or
+ * a pipe becomes the word ">". */
 #include <string.h>
 
 #include "sim/config/syntax/syntax.h"
@@ -19,8 +19,8 @@ static size_t copy_expansion(struct excerpt_builder *word, struct excerpt source
     return end;
 }
 
-/* The word at *at, up to one of `ends` outside quotes. */
-static struct excerpt take_word(struct outline *outline, struct excerpt source, size_t *at,
+/* Reads the word at *at, up to the first unquoted character that is in `ends`. */
+static struct excerpt read_word(struct outline *outline, struct excerpt source, size_t *at,
                                 const char *ends)
 {
     const char *text = source.text;
@@ -49,7 +49,7 @@ static struct excerpt take_word(struct outline *outline, struct excerpt source, 
 void split_words(struct outline *outline, struct excerpt line, struct entry *list)
 {
     for (size_t at = 0; line.text[at += strspn(line.text + at, BLANKS)];)
-        outline_add_text(outline, list, take_word(outline, line, &at, BLANKS));
+        outline_add_text(outline, list, read_word(outline, line, &at, BLANKS));
 }
 
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter)
@@ -71,9 +71,9 @@ struct excerpt here_document(const struct parse *parse, size_t *at, const char *
 struct shell {
     const struct parse *parse;
     size_t at;
-    struct entry *script, *command; /* command NULL: the next word begins one */
-    struct entry *delimiter;        /* of a here-document that begins after this line, or NULL */
-    bool in_array;                  /* NAME=( .. ), whose lines are one command */
+    struct entry *script, *command; /* `command` is NULL between commands */
+    struct entry *delimiter;        /* the delimiter of a pending here-document, or NULL */
+    bool in_array;                  /* inside NAME=( .. ), whose lines are one command */
 };
 
 static struct entry *add_word(struct shell *shell, struct excerpt word)
@@ -84,14 +84,14 @@ static struct entry *add_word(struct shell *shell, struct excerpt word)
     return outline_add_text(outline, shell->command, word);
 }
 
-static struct entry *take_argument(struct shell *shell)
+static struct entry *read_argument(struct shell *shell)
 {
     const struct parse *parse = shell->parse;
-    return add_word(shell, take_word(parse->outline, parse->source, &shell->at, BLANKS OPERATORS));
+    return add_word(shell, read_word(parse->outline, parse->source, &shell->at, BLANKS OPERATORS));
 }
 
-/* A Dockerfile's CMD ["etcd", "--name", "a"]. */
-static bool sees_exec_form(const struct shell *shell)
+/* Returns true at the '[' of a Dockerfile's exec form, such as CMD ["etcd", "--name", "a"]. */
+static bool at_exec_form(const struct shell *shell)
 {
     const struct entry *command = shell->command;
     return shell->parse->source.text[shell->at] == '[' && command &&
@@ -99,7 +99,7 @@ static bool sees_exec_form(const struct shell *shell)
            is_one_of("CMD ENTRYPOINT", command->first->value.text);
 }
 
-static void take_exec_form(struct shell *shell)
+static void read_exec_form(struct shell *shell)
 {
     const struct parse *parse = shell->parse;
     const char *text = parse->source.text;
@@ -108,18 +108,18 @@ static void take_exec_form(struct shell *shell)
         if (text[shell->at] == '\\' && text[shell->at + 1] == '\n')
             shell->at += 2;
         else if (text[shell->at] == '"')
-            add_word(shell, take_word(parse->outline, parse->source, &shell->at, BLANKS ",]"));
+            add_word(shell, read_word(parse->outline, parse->source, &shell->at, BLANKS ",]"));
         else
             return;
     }
 }
 
-static void take_operator(struct shell *shell)
+static void read_operator(struct shell *shell)
 {
     const char *text = shell->parse->source.text + shell->at;
     if (strncmp(text, "<<", 2) == 0 && text[2] != '<') {
         shell->at += 2 + strspn(text + 2, "- \t");
-        shell->delimiter = take_argument(shell);
+        shell->delimiter = read_argument(shell);
         return;
     }
     if (*text == '>' || (*text == '|' && text[1] != '|'))
@@ -152,14 +152,14 @@ bool parse_shell(const struct parse *parse)
             shell.command = shell.delimiter = NULL;
         } else if (first == '\\' && text[shell.at + 1] == '\n') {
             shell.at += 2;
-        } else if (first == '#' || (first == ';' && fresh)) { /* ';': in systemd's files */
+        } else if (first == '#' || (first == ';' && fresh)) { /* systemd comments use ';' */
             shell.at += strcspn(text + shell.at, "\n");
         } else if (strchr(OPERATORS, first)) {
-            take_operator(&shell);
-        } else if (sees_exec_form(&shell)) {
-            take_exec_form(&shell);
+            read_operator(&shell);
+        } else if (at_exec_form(&shell)) {
+            read_exec_form(&shell);
         } else {
-            take_argument(&shell);
+            read_argument(&shell);
         }
         fresh = first == '\n';
     }

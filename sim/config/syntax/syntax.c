@@ -23,14 +23,14 @@ bool refuse_syntax(const struct parse *parse, size_t at, const char *why)
                   why);
 }
 
-/* ---- which syntax ---- */
+/* ---- detecting the syntax ---- */
 
-static bool begins(const char *text, const char *beginning)
+static bool starts_with(const char *text, const char *beginning)
 {
     return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
-/* A line that begins with a bracket: a header, or a list. */
+/* Guesses the syntax from a line that begins with '[': a header, a shell test or a JSON list. */
 static enum syntax syntax_of_header(const char *line)
 {
     size_t size = name_size(line + 1);
@@ -44,7 +44,8 @@ static enum syntax syntax_of_header(const char *line)
                : SYNTAX_JSON;
 }
 
-/* A line that begins with a name. `likely` is set where several syntaxes have such lines. */
+/* Guesses the syntax from a line that begins with a name. If several syntaxes fit, sets `likely`
+ * and returns SYNTAX_UNKNOWN. */
 static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
 {
     size_t quote = *line == '"' || *line == '\'', size = name_size(line + quote);
@@ -52,10 +53,10 @@ static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
     const char *sign = end + strspn(end, " \t"), *stop = line + strcspn(line, "\n");
     const char *value = sign + strspn(sign, "= \t");
     bool dotted = isalpha((unsigned char)*line) && memchr(line, '.', size) &&
-                  !begins(end - min_u64(size, 3), ".sh");
+                  !starts_with(end - min_u64(size, 3), ".sh");
     if (*sign == ':' && strchr(" \t\n", sign[1]))
         return SYNTAX_YAML;
-    if (*end == '=' && (begins(line, "Exec") || begins(line, "Environment")))
+    if (*end == '=' && (starts_with(line, "Exec") || starts_with(line, "Environment")))
         return SYNTAX_UNIT;
     if (*line == '-' || (*end == '=' && is_capitals(line, size)))
         return SYNTAX_SHELL;
@@ -74,13 +75,14 @@ static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
 
 static enum syntax syntax_of_line(const char *line, enum syntax *likely)
 {
-    if (begins(line, "#!/"))
+    if (starts_with(line, "#!/"))
         return SYNTAX_SHELL;
     if (strchr("#;\n", *line))
         return SYNTAX_UNKNOWN;
-    if (begins(line, "---") || begins(line, "%YAML") || (*line == '-' && strchr(" \n", line[1])))
+    if (starts_with(line, "---") || starts_with(line, "%YAML") ||
+        (*line == '-' && strchr(" \n", line[1])))
         return SYNTAX_YAML;
-    if (begins(line, "//") || begins(line, "/*"))
+    if (starts_with(line, "//") || starts_with(line, "/*"))
         return SYNTAX_HCL;
     switch (*line) {
     case '!':
@@ -116,10 +118,10 @@ static bool parse_as(struct parse *parse, enum syntax syntax)
     return syntaxes[syntax].parse(parse);
 }
 
-/* The syntax of a text that begins like JSON or YAML and is not; SYNTAX_UNKNOWN: none. */
-static enum syntax second_guess(enum syntax syntax, const char *text)
+/* Returns the syntax to try after parsing as JSON or YAML failed, or SYNTAX_UNKNOWN. */
+static enum syntax fallback_syntax(enum syntax syntax, const char *text)
 {
-    if (syntax == SYNTAX_JSON) /* YAML would take a comment of JavaScript for a key */
+    if (syntax == SYNTAX_JSON) /* YAML would read a JavaScript comment as a key */
         return strstr(text, " //") || strstr(text, "\n//") || strstr(text, "/*") ? SYNTAX_HCL
                                                                                  : SYNTAX_YAML;
     while (*(text += strspn(text, " \t\n")) == '#')
@@ -133,14 +135,15 @@ enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
     if (parse_as(parse, syntax))
         return syntax;
     struct error first = *parse->error;
-    syntax = second_guess(syntax, parse->source.text);
+    syntax = fallback_syntax(syntax, parse->source.text);
     if (syntax && parse_as(parse, syntax))
         return syntax;
     *parse->error = first;
     return SYNTAX_UNKNOWN;
 }
 
-/* Such a file is a program. A message about the syntax that it resembles would mislead. */
+/* Replaces the error if the file is a program in a language such as Nix or Jsonnet. An error about
+ * the syntax that it resembles would mislead. */
 static void refuse_program(const struct parse *parse)
 {
     static const struct {

@@ -1,9 +1,7 @@
-/* The syntaxes in which systems are configured and deployed: a parser each, and which one a text is
- * written in.
+/* Detects the syntax of a configuration or deployment file, and parses it into an outline.
  *
- * A parser drops comments and punctuation and nothing else: text that it does not understand stays
- * in the outline as ENTRY_UNPARSED, so that no name in it is lost. Each takes time in proportion to
- * the size of its text. */
+ * A parser drops only comments and punctuation. Text that it does not understand stays in the
+ * outline as ENTRY_UNPARSED, so that no name in it is lost. Each parser runs in linear time. */
 #ifndef SIM_CONFIG_SYNTAX_SYNTAX_H
 #define SIM_CONFIG_SYNTAX_SYNTAX_H
 
@@ -21,7 +19,7 @@ enum syntax {
     SYNTAX_XML
 };
 
-/* One text that is parsed. */
+/* The input and output of one parser run. */
 struct parse {
     struct outline *outline;
     struct excerpt source;
@@ -29,16 +27,17 @@ struct parse {
     struct error *error;
 };
 
-/* By the ending of a file's name (or NULL), and else by the first line that tells. */
+/* Guesses the syntax from the extension of `name`, which may be NULL, or else from the first
+ * distinctive line. */
 enum syntax syntax_of(const char *name, const char *text);
 
-/* Fills parse->documents, and returns the syntax that the text turned out to have. SYNTAX_UNKNOWN:
- * parse->error names the line that breaks it. */
+/* Fills parse->documents and returns the actual syntax, which may differ from the guess. On
+ * failure, returns SYNTAX_UNKNOWN and names the bad line in parse->error. */
 enum syntax syntax_parse(struct parse *parse, enum syntax syntax);
-/* The same for the whole file of the outline, which may be a template. */
+/* Like syntax_parse, but for the outline's whole file, which may be a template. */
 enum syntax syntax_parse_file(struct parse *parse);
 
-/* What an expression of a template becomes in the outline begins so. */
+/* In the outline, a template expression is replaced by a word that begins with this marker. */
 #define TEMPLATE_EXPRESSION "$template~"
 
 /* ---- the parsers ---- */
@@ -52,15 +51,17 @@ bool parse_hcl(const struct parse *parse);
 bool parse_toml(const struct parse *parse);
 bool parse_xml(const struct parse *parse);
 
-/* Adds the words of a line to `list`: quotes and backslashes count, comments and operators not. */
+/* Adds the words of a line to `list`. Handles quotes and backslashes, but not comments or
+ * operators. */
 void split_words(struct outline *outline, struct excerpt line, struct entry *list);
-/* The text of a here-document that begins at *at, which moves to the end of the closing line. */
+/* Returns the here-document that begins at *at, and moves *at to the end of its closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter);
-/* Replaces parse->source by the text around the actions of a Go or Jinja template. False: it has
+/* Removes the actions of a Go or Jinja template from parse->source. Returns false if there are
  * none. */
 bool strip_template(struct parse *parse);
 
-/* "FILE:LINE: why", for the character `at` of the source. Returns false. */
+/* Sets the error to "FILE:LINE: why", with the line of the source's character `at`. Returns
+ * false. */
 bool refuse_syntax(const struct parse *parse, size_t at, const char *why);
 
 #endif

@@ -1,22 +1,22 @@
-/* Templates of Go (Helm) and Jinja (Ansible). Nothing is evaluated: comments and control actions
- * are dropped, an expression becomes one word, and the lines in a branch are marked, since only the
- * rendered file shows whether they are in force. */
+/* Strips Go (Helm) and Jinja (Ansible) templates without evaluating them. Comments and control
+ * actions are dropped, and an expression becomes one word. Lines in a branch are marked, since only
+ * the rendered file shows whether they take effect. */
 #include <string.h>
 
 #include "sim/config/syntax/syntax.h"
 
 struct stripper {
     const struct parse *parse;
-    struct excerpt_builder text; /* what is left */
+    struct excerpt_builder text; /* the text without the actions */
     bool *conditional;
-    uint32_t depth;     /* of branches */
-    uint32_t outermost; /* 1 while a branch is open that began before all text: "if enabled" */
+    uint32_t depth;     /* the number of open branches */
+    uint32_t outermost; /* 1 inside a branch that wraps the whole file, like "if enabled" */
     size_t ends[3];     /* how far the search for the end of each kind of action has come */
     bool any_text, line_has_text;
 };
 
-/* The end of the action that begins at `at`; 0: none does. Only one that begins its line may span
- * several: braces in a comment must not hide what follows. */
+/* Returns the end of the action that begins at `at`, or 0 if none begins there. Only an action at
+ * the start of a line may span lines, so that braces in a comment cannot hide what follows. */
 static size_t action_end(struct stripper *stripper, size_t at)
 {
     static const char opening[] = "{%#", closing[] = "}%#";
@@ -54,7 +54,7 @@ static void add_expression(struct stripper *stripper, size_t begin, size_t end)
     stripper->line_has_text = true;
 }
 
-static void take_action(struct stripper *stripper, size_t begin, size_t end)
+static void strip_action(struct stripper *stripper, size_t begin, size_t end)
 {
     const char *action = stripper->parse->source.text + begin;
     const char *word = action + 2 + strspn(action + 2, "-+ \t\n");
@@ -86,7 +86,7 @@ bool strip_template(struct parse *parse)
     for (size_t at = 0; at < source.size;) {
         size_t end = action_end(&stripper, at);
         if (end) {
-            take_action(&stripper, at, end);
+            strip_action(&stripper, at, end);
             any = true;
             at = end;
             continue;

@@ -1,5 +1,5 @@
-/* Units of systemd, by the rules of systemd.syntax(7): a comment is a whole line that begins with
- * '#' or ';', also between continued lines. The sections of a unit are one map, since all are about
+/* Parses systemd units by the rules of systemd.syntax(7): a comment is a whole line that begins
+ * with '#' or ';', even between continued lines. All sections go into one map, since they describe
  * one service. */
 #include <ctype.h>
 #include <string.h>
@@ -8,8 +8,8 @@
 #include "sim/base/quantity.h"
 #include "sim/config/syntax/syntax.h"
 
-/* The line at *at with those that continue it. */
-static struct excerpt take_line(const struct parse *parse, size_t *at)
+/* Reads the line at *at, joined with its continuation lines. */
+static struct excerpt read_logical_line(const struct parse *parse, size_t *at)
 {
     struct excerpt source = parse->source;
     struct excerpt_builder line = {0};
@@ -49,7 +49,7 @@ static void add_line(struct outline *outline, struct entry *unit, struct excerpt
     }
 }
 
-/* "ExecStart=" without a value drops the earlier ones: so a drop-in replaces the command. */
+/* An empty "ExecStart=" clears the earlier values; that is how a drop-in replaces the command. */
 static void apply_resets(struct entry *unit)
 {
     struct map resets = {0}; /* hash of a key -> the position of its last reset */
@@ -71,7 +71,7 @@ bool parse_unit(const struct parse *parse)
     struct entry *unit =
         outline_add(parse->outline, parse->documents, ENTRY_MAP, parse->source.lines[0]);
     for (size_t at = 0; parse->source.text[at];)
-        add_line(parse->outline, unit, take_line(parse, &at));
+        add_line(parse->outline, unit, read_logical_line(parse, &at));
     apply_resets(unit);
     return true;
 }

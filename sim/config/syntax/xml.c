@@ -1,5 +1,5 @@
-/* XML, as far as ClickHouse and Hadoop use it for settings: an element is a map of its elements, or
- * its text. Attributes stay unparsed. */
+/* Parses the XML that ClickHouse and Hadoop use for settings. An element becomes a map of its
+ * children, or else its text. Attributes stay unparsed. */
 #include <string.h>
 
 #include "sim/config/syntax/syntax.h"
@@ -34,7 +34,7 @@ static void close_element(struct outline *outline, struct element *element)
     }
 }
 
-/* The tag [begin, end), without its brackets. */
+/* Starts an element for the tag at [begin, end), which excludes the angle brackets. */
 static struct element open_element(const struct parse *parse, struct entry *parent, size_t begin,
                                    size_t end)
 {

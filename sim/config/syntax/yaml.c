@@ -1,4 +1,5 @@
-/* YAML, from the events of libyaml: documents, anchors, aliases and merge keys. */
+/* Builds an outline from libyaml's events. Supports multiple documents, anchors, aliases and merge
+ * keys. */
 #include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
@@ -15,15 +16,16 @@ enum { DIGITS_SIZE = 72 };
 struct loader {
     const struct parse *parse;
     yaml_parser_t parser;
-    yaml_event_t event;     /* the current one */
+    yaml_event_t event;     /* the current event */
     size_t line, offset;    /* a line of the source, from 0, and where it begins */
-    size_t column, reached; /* a column of that line, and where it is */
+    size_t column, reached; /* a column of that line, and its byte offset */
     struct map anchors;     /* hash of a name -> index of `anchored` */
     const struct entry **anchored;
     size_t anchored_count, anchored_room;
 };
 
-/* Where a mark of libyaml is in the source. Marks come in order, so this only moves on. */
+/* Returns the byte offset of a libyaml mark. Marks come in order, so the search only moves
+ * forward. */
 static size_t offset_of(struct loader *loader, yaml_mark_t mark)
 {
     const char *text = loader->parse->source.text;
@@ -61,9 +63,9 @@ static bool next_event(struct loader *loader)
                          why);
 }
 
-/* An integer that YAML writes as 2_000, 0x7d0, 0o3720, 0b11 or +2000, in plain digits. False: the
- * scalar is something else. */
-static bool integer_of(const yaml_event_t *event, char digits[static DIGITS_SIZE])
+/* Converts a YAML integer such as 2_000, 0x7d0, 0o3720, 0b11 or +2000 to decimal digits. Returns
+ * false if the scalar is not an integer. */
+static bool normalize_integer(const yaml_event_t *event, char digits[static DIGITS_SIZE])
 {
     const char *at = (const char *)event->data.scalar.value;
     char *end;
@@ -85,8 +87,8 @@ static bool integer_of(const yaml_event_t *event, char digits[static DIGITS_SIZE
     return true;
 }
 
-/* Folding and escapes change white space and drop characters, so each other character of the value
- * gets the line of the next one like it in the source. */
+/* Returns the current scalar with line numbers. Folding and escapes alter the text, so each visible
+ * character gets the line of its next occurrence in the source. */
 static struct excerpt scalar_of(struct loader *loader)
 {
     const yaml_event_t *event = &loader->event;
@@ -95,7 +97,7 @@ static struct excerpt scalar_of(struct loader *loader)
     size_t at = offset_of(loader, event->start_mark), end = offset_of(loader, event->end_mark);
     uint32_t line = source.lines[at];
     char digits[DIGITS_SIZE];
-    if (integer_of(event, digits)) {
+    if (normalize_integer(event, digits)) {
         for (const char *digit = digits; *digit; digit++)
             draft_add(&draft, *digit, line);
         return draft_finish(&draft, loader->parse->outline, line);
@@ -131,12 +133,12 @@ static void merge_members(struct outline *outline, struct entry *map, const stru
         if (keys->count > known || !member->key)
             add_copy(outline, map, member);
         else
-            outline->entry_count++; /* the limit is on work, too */
+            outline->entry_count++; /* skipped members also count towards the limit */
     }
 }
 
-/* "<<: *a" or "<<: [*a, *b]": the map's own keys win, then those that were merged first. */
-static void merge(struct outline *outline, struct entry *map, const struct entry *merges)
+/* Applies "<<: *a" or "<<: [*a, *b]". The map's own keys win, then those merged first. */
+static void apply_merge_keys(struct outline *outline, struct entry *map, const struct entry *merges)
 {
     struct map keys = {0};
     for (const struct entry *member = map->first; member; member = member->next)
@@ -153,7 +155,7 @@ static void merge(struct outline *outline, struct entry *map, const struct entry
     map_close(&keys);
 }
 
-static bool load(struct loader *loader, struct entry *parent, unsigned depth);
+static bool load_entry(struct loader *loader, struct entry *parent, unsigned depth);
 
 static bool load_members(struct loader *loader, struct entry *map, unsigned depth)
 {
@@ -163,16 +165,16 @@ static bool load_members(struct loader *loader, struct entry *map, unsigned dept
         struct entry keys = {0};
         if (loader->event.type == YAML_MAPPING_END_EVENT) {
             if (merges.first)
-                merge(outline, map, &merges);
+                apply_merge_keys(outline, map, &merges);
             return true;
         }
-        if (!load(loader, &keys, depth) || !next_event(loader))
+        if (!load_entry(loader, &keys, depth) || !next_event(loader))
             return false;
         const struct entry *key = keys.first;
         struct entry *parent = strcmp(key->value.text, "<<") == 0 ? &merges : map;
         if (key->kind != ENTRY_TEXT)
             add_copy(outline, map, key);
-        if (!load(loader, parent, depth))
+        if (!load_entry(loader, parent, depth))
             return false;
         parent->last->key = key->value.text;
         parent->last->line = key->line;
@@ -185,7 +187,7 @@ static bool load_items(struct loader *loader, struct entry *list, unsigned depth
     while (next_event(loader)) {
         if (loader->event.type == YAML_SEQUENCE_END_EVENT)
             return true;
-        if (!load(loader, list, depth))
+        if (!load_entry(loader, list, depth))
             return false;
     }
     return false;
@@ -202,7 +204,8 @@ static bool load_alias(struct loader *loader, struct entry *parent)
     return true;
 }
 
-/* To YAML, "!" is a tag. At the beginning of a line it is meant as a comment. */
+/* Returns true for a "!" at the start of a line. YAML reads it as a tag, but it is meant as a
+ * comment in a properties file. */
 static bool is_comment_of_properties(struct loader *loader)
 {
     const char *tag = (const char *)loader->event.data.scalar.tag;
@@ -214,7 +217,7 @@ static bool is_comment_of_properties(struct loader *loader)
 
 /* Adds the entry that begins with the current event. An anchor counts once its entry is complete,
  * so the outline has no cycles. */
-static bool load(struct loader *loader, struct entry *parent, unsigned depth)
+static bool load_entry(struct loader *loader, struct entry *parent, unsigned depth)
 {
     const yaml_event_t *event = &loader->event;
     struct outline *outline = loader->parse->outline;
@@ -253,7 +256,7 @@ bool parse_yaml(const struct parse *parse)
     while (ok && loader.event.type != YAML_STREAM_END_EVENT) {
         ok = next_event(&loader);
         if (ok && loader.event.type == YAML_DOCUMENT_START_EVENT)
-            ok = next_event(&loader) && load(&loader, parse->documents, 0);
+            ok = next_event(&loader) && load_entry(&loader, parse->documents, 0);
     }
     yaml_event_delete(&loader.event);
     yaml_parser_delete(&loader.parser);
