@@ -6,7 +6,7 @@
 #include "sim/base/terminal.h"
 #include "sim/scenario/settings.h"
 
-static bool changes_until(const struct settings *changes)
+static bool overrides_until(const struct settings *changes)
 {
     for (uint32_t i = 0; changes && i < changes->count; i++)
         if (setting_has_key(changes->items[i], "until"))
@@ -20,7 +20,7 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     if (!text) {
         bool read = scenario_read(variant, file, changes, error);
         return expectations_check(variant, error) && read &&
-               (changes_until(changes) || objectives_check_measured(variant, error));
+               (overrides_until(changes) || objectives_check_measured(variant, error));
     }
     struct json json;
     *variant = (struct scenario){0};
@@ -31,7 +31,7 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
-/* Packets step no node but take time, and so do the opening and the judging of a run. */
+/* Packets that step no node also take CPU time, and so do setting up and judging a run. */
 uint64_t run_cost(const struct run *run)
 {
     enum { EVENTS_A_NODE = 50 };
@@ -39,10 +39,10 @@ uint64_t run_cost(const struct run *run)
     return events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count;
 }
 
-struct running {
+struct batch_state {
     const struct job_batch *batch;
     struct run *worlds[SIDES_MAX]; /* each worker has its own copy */
-    struct bytes *waiting; /* [job]: results until it is their turn; NULL: order does not matter */
+    struct bytes *waiting; /* results by job, buffered for in-order delivery; NULL if unordered */
     uint64_t done;
     bool enough;
     struct progress progress;
@@ -50,85 +50,86 @@ struct running {
 
 static void work(void *context, void *state, uint64_t job, struct bytes *result)
 {
-    struct running *running = context;
+    struct batch_state *batch_state = context;
     (void)state;
-    if (!running->worlds[0])
-        running->worlds[0] = run_new();
-    running->batch->work(running->batch->context, running->worlds, job, result);
+    if (!batch_state->worlds[0])
+        batch_state->worlds[0] = run_new();
+    batch_state->batch->work(batch_state->batch->context, batch_state->worlds, job, result);
 }
 
 static void take(void *context, uint64_t job, const struct bytes *result)
 {
-    struct running *running = context;
-    running->enough =
-        running->enough || !running->batch->take(running->batch->context, job, result);
-    running->done++;
+    struct batch_state *batch_state = context;
+    batch_state->enough =
+        batch_state->enough || !batch_state->batch->take(batch_state->batch->context, job, result);
+    batch_state->done++;
 }
 
-static void take_in_order(void *context, uint64_t job, const struct bytes *result)
+static void deliver_in_order(void *context, uint64_t job, const struct bytes *result)
 {
-    struct running *running = context;
+    struct batch_state *batch_state = context;
     must(result->size > 0);
-    bytes_add(&running->waiting[job], result->data, result->size);
-    while (running->done < running->batch->count && running->waiting[running->done].size)
-        take(running, running->done, &running->waiting[running->done]);
+    bytes_add(&batch_state->waiting[job], result->data, result->size);
+    while (batch_state->done < batch_state->batch->count &&
+           batch_state->waiting[batch_state->done].size)
+        take(batch_state, batch_state->done, &batch_state->waiting[batch_state->done]);
 }
 
 static void lose(void *context, uint64_t job, const char *why)
 {
-    struct running *running = context;
-    bool may_lose_a_run = !running->waiting;
+    struct batch_state *batch_state = context;
+    bool may_lose_a_run = !batch_state->waiting;
     must(may_lose_a_run);
-    running->batch->lost(running->batch->context, job, why);
-    running->done++;
+    batch_state->batch->lost(batch_state->batch->context, job, why);
+    batch_state->done++;
 }
 
 static enum workers_stop tick(void *context)
 {
-    struct running *running = context;
-    const struct job_batch *batch = running->batch;
-    progress_show(&running->progress, running->done, batch->count);
-    if (running->enough)
+    struct batch_state *batch_state = context;
+    const struct job_batch *batch = batch_state->batch;
+    progress_show(&batch_state->progress, batch_state->done, batch->count);
+    if (batch_state->enough)
         return WORKERS_ENOUGH;
     return batch->tick ? batch->tick(batch->context) : WORKERS_GO_ON;
 }
 
-static void run_forked(struct running *running)
+static void run_forked(struct batch_state *batch_state)
 {
-    progress_show(&running->progress, 0, running->batch->count);
-    workers_run(&(struct workers){.count = running->batch->workers,
-                                  .jobs = running->batch->count,
-                                  .context = running,
+    progress_show(&batch_state->progress, 0, batch_state->batch->count);
+    workers_run(&(struct workers){.count = batch_state->batch->workers,
+                                  .jobs = batch_state->batch->count,
+                                  .context = batch_state,
                                   .work = work,
-                                  .take = running->waiting ? take_in_order : take,
+                                  .take = batch_state->waiting ? deliver_in_order : take,
                                   .lost = lose,
                                   .tick = tick});
 }
 
 void batch_run(const struct job_batch *batch)
 {
-    struct running running = {.batch = batch, .progress = progress_begin(batch->what)};
-    run_forked(&running);
-    progress_end(&running.progress);
+    struct batch_state batch_state = {.batch = batch, .progress = progress_begin(batch->what)};
+    run_forked(&batch_state);
+    progress_end(&batch_state.progress);
 }
 
 void batch_run_in_order(const struct job_batch *batch)
 {
-    struct running running = {.batch = batch,
-                              .waiting = allocate(batch->count, sizeof(struct bytes)),
-                              .progress = progress_begin(batch->what)};
+    struct batch_state batch_state = {.batch = batch,
+                                      .waiting = allocate(batch->count, sizeof(struct bytes)),
+                                      .progress = progress_begin(batch->what)};
     if (batch->workers != 1 && batch->count > 1)
-        run_forked(&running);
+        run_forked(&batch_state);
     else
-        for (uint64_t job = 0; job < batch->count && tick(&running) == WORKERS_GO_ON; job++) {
-            work(&running, NULL, job, &running.waiting[job]);
-            take(&running, job, &running.waiting[job]);
+        for (uint64_t job = 0; job < batch->count && tick(&batch_state) == WORKERS_GO_ON; job++) {
+            work(&batch_state, NULL, job, &batch_state.waiting[job]);
+            take(&batch_state, job, &batch_state.waiting[job]);
         }
-    progress_end(&running.progress);
+    progress_end(&batch_state.progress);
     for (uint32_t i = 0; i < SIDES_MAX; i++)
-        if (running.worlds[i])
-            run_free(running.worlds[i]);
+        if (batch_state.worlds[i])
+            run_free(batch_state.worlds[i]);
     for (uint64_t job = 0; job < batch->count; job++)
-        free(running.waiting[job].data);
-    free(running.waiting);
+        free(batch_state.waiting[job].data);
+    free(batch_state.waiting);
 }

@@ -1,4 +1,5 @@
-/* Variants of a scenario, run over many seeds on all processors, with a line of progress. */
+/* Reads variants of a scenario, and runs batches of jobs on all processors while showing a progress
+ * line. */
 #ifndef SIM_ANALYSIS_BATCH_BATCH_H
 #define SIM_ANALYSIS_BATCH_BATCH_H
 
@@ -7,33 +8,35 @@
 
 enum { SIDES_MAX = 64, BATCH_SEEDS_MAX = 100000000 };
 
-/* Reads a scenario from `text`, or from the file if that is NULL, applies the changes (NULL: none)
- * and checks its expectations. The caller closes it, also after a refusal. */
+/* Reads a scenario from `text`, or from the file if `text` is NULL, applies `changes` (which may be
+ * NULL) and validates its expectations. The caller closes `variant` even on failure. */
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error);
 
-/* What a finished run took to simulate, in events. */
+/* Returns the cost of simulating a finished run, measured in events. */
 uint64_t run_cost(const struct run *run);
 
 struct job_batch {
-    const char *what; /* the jobs, in the line of progress: "seeds" */
-    uint64_t count;   /* jobs, numbered from 0 */
-    uint32_t workers; /* 0: one for each processor */
+    const char *what; /* what the progress line calls the jobs, such as "seeds" */
+    uint64_t count;   /* number of jobs; they are numbered from 0 */
+    uint32_t workers; /* 0 means one per processor */
     void *context;
-    /* In a worker: does the job and appends its result. `worlds` has SIDES_MAX places that last
-     * from job to job; the first is ready, the others are NULL until a job fills them. */
+    /* Runs one job in a worker and appends its result. `worlds` has SIDES_MAX slots that persist
+     * between jobs; the first is allocated, and the others are NULL until a job fills them. */
     void (*work)(void *context, struct run **worlds, uint64_t job, struct bytes *result);
-    /* Takes a result, whose bytes need not be aligned. False: no further result is wanted. */
+    /* Receives a job's result, whose bytes may be unaligned. Returns false to stop the batch. */
     bool (*take)(void *context, uint64_t job, const struct bytes *result);
-    /* As in struct workers; for batch_run only. `tick` may be NULL. */
+    /* These callbacks work as in struct workers. Only batch_run calls `lost`; `tick` may be
+     * NULL. */
     void (*lost)(void *context, uint64_t job, const char *why);
     enum workers_stop (*tick)(void *context);
 };
 
-/* Takes results as they come. A job that kills its worker is lost, and the others go on. */
+/* Runs the jobs and delivers results as they arrive. A job that kills its worker is reported to
+ * `lost`, and the other jobs continue. */
 void batch_run(const struct job_batch *batch);
-/* Takes results in the order of jobs, so where `take` stops does not depend on the number of
- * workers. No job may be lost. A single worker is this process itself. */
+/* Runs the jobs and delivers results in job order, so the job at which the batch stops does not
+ * depend on the number of workers. No job may crash. With one worker, nothing is forked. */
 void batch_run_in_order(const struct job_batch *batch);
 
 #endif

@@ -7,8 +7,8 @@
 #include "sim/analysis/batch/loss.h"
 #include "sim/analysis/batch/quiet.h"
 
-/* Ranges that are drawn less often than once in 10^15 are left to chance. */
-#define RANGE_LEAST (UINT64_MAX / 1000000000000000)
+/* Ranges with a probability below 10^-15 are not oversampled. */
+#define MIN_RANGE_WIDTH (UINT64_MAX / 1000000000000000)
 /* TCP resends after at least this time, and then after twice the time that has passed. */
 #define RESEND_NS (250 * NS_PER_MS)
 
@@ -31,7 +31,7 @@ static bool syncs_hold_heartbeats(const struct scenario *scenario)
     return false;
 }
 
-/* The most that a snapshot adds to a sync. */
+/* Returns the longest delay that a snapshot adds to a sync. */
 static uint64_t snapshot_delay_ns(const struct scenario *scenario)
 {
     uint64_t most_ns = 0;
@@ -42,13 +42,15 @@ static uint64_t snapshot_delay_ns(const struct scenario *scenario)
     return most_ns;
 }
 
-/* A few of the largest commands in a row, on the slowest link and to all other voters. */
+/* Returns the time to send a few of the largest commands to all other voters over the slowest
+ * link. */
 static uint64_t queueing_ns(const struct scenario *scenario)
 {
     enum { IN_A_ROW = 4 };
     uint64_t least = UINT64_MAX;
     for (uint32_t i = 0; i < scenario->class_count; i++)
-        least = min_u64(least, scenario->classes[i].bandwidth - 1); /* 0 is no limit */
+        /* 0 (unlimited) wraps to the maximum. */
+        least = min_u64(least, scenario->classes[i].bandwidth - 1);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         least = min_u64(least, scenario->nodes[id].bandwidth - 1);
     double bits = 8.0 * IN_A_ROW * (double)scenario->command_bytes_max *
@@ -56,21 +58,21 @@ static uint64_t queueing_ns(const struct scenario *scenario)
     return (uint64_t)fmin(bits * NS_PER_S / ((double)least + 1), (double)NS_MAX);
 }
 
-/* What faults add to each message or step while they overlap. One fault whose own delay is long is
- * left out, because it is sampled. */
-static uint64_t stacked_ns(const struct scenario *quiet, uint64_t slack_ns)
+/* Returns the total delay that overlapping faults add to a message or step. If a fault's own delay
+ * is long, one instance is left out, because it is sampled. */
+static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slack_ns)
 {
     double sum = 0;
     for (uint32_t i = 0; i < quiet->item_count; i++) {
         const struct item *item = &quiet->items[i];
         uint64_t ns = item_added_ns(quiet, item);
-        sum += (double)ns * (item_overlaps(item) - (ns > slack_ns / 2));
+        sum += (double)ns * (item_max_overlaps(item) - (ns > slack_ns / 2));
     }
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
 /* Short runs never contain this delay, so subtract it from the slack as if it were always there. */
-static void allow_for(struct delays *delays, uint64_t ns, const char *what)
+static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *what)
 {
     delays->assumes |= ns > delays->margins.slack_ns / 4;
     if (ns > delays->margins.slack_ns / 4 * 3)
@@ -113,15 +115,18 @@ static void find_margins(struct delays *delays, const struct scenario *quiet, bo
     margins->slack_ns -= min_u64(margins->slack_ns, margins->answer_ns);
     if (!margins->slack_ns)
         delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
-    allow_for(delays, stacked_ns(quiet, margins->slack_ns),
-              "chaos faults can overlap and add up to the timeout");
-    allow_for(delays, queueing_ns(quiet), "heartbeats can wait too long behind large commands");
-    allow_for(delays, snapshot_delay_ns(quiet), "a sync during a snapshot can outlast the timeout");
+    subtract_from_slack(delays, overlapping_delay_ns(quiet, margins->slack_ns),
+                        "chaos faults can overlap and add up to the timeout");
+    subtract_from_slack(delays, queueing_ns(quiet),
+                        "heartbeats can wait too long behind large commands");
+    subtract_from_slack(delays, snapshot_delay_ns(quiet),
+                        "a sync during a snapshot can outlast the timeout");
 }
 
 /* ---- ranges of draws ---- */
 
-/* The first draw of `within` that gives at least `ns`, or its end. Samples must ascend in it. */
+/* Returns the first random value in `within` that gives a delay of at least `ns`, or the end of the
+ * range. Delays must ascend within the range. */
 static uint64_t first_draw(const struct distribution *distribution, struct delay_range within,
                            uint64_t ns)
 {
@@ -136,9 +141,9 @@ static uint64_t first_draw(const struct distribution *distribution, struct delay
     return low;
 }
 
-/* All delays that are cut give the same run, so only their mean length matters. It counts up to a
- * month. */
-static void add_cut_lengths(struct delay_source *source, struct delay_range cut)
+/* All truncated delays give the same run, so only their mean length matters. Each length is capped
+ * at a month. */
+static void add_truncated_lengths(struct delay_source *source, struct delay_range cut)
 {
     for (uint64_t left = cut.width; left > 0;) {
         uint64_t step = left / 8 + 1, middle = cut.from + cut.width - left + step / 2;
@@ -149,7 +154,7 @@ static void add_cut_lengths(struct delay_source *source, struct delay_range cut)
     }
 }
 
-/* Splits the long delays by length. Returns the longest that is not too rare. */
+/* Splits the long delays into ranges by length. Returns the longest delay that is not too rare. */
 static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
                            const struct distribution *part, struct delay_range within)
 {
@@ -172,12 +177,12 @@ static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
                                   : min_u64(cut, first_draw(source->distribution, within,
                                                             source->usual_ns + excess_ns));
         if (from >= cut)
-            add_cut_lengths(source, (struct delay_range){from, end - from});
-        if (to - from >= RANGE_LEAST) {
+            add_truncated_lengths(source, (struct delay_range){from, end - from});
+        if (to - from >= MIN_RANGE_WIDTH) {
             delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
                                        sizeof *delays->ranges);
             delays->ranges[delays->range_count++] = (struct delay_range){from, to - from};
-            longest_ns = distribution_sample(source->distribution, to - RANGE_LEAST / 2);
+            longest_ns = distribution_sample(source->distribution, to - MIN_RANGE_WIDTH / 2);
         }
         from = to;
     }
@@ -186,7 +191,7 @@ static uint64_t add_ranges(struct delays *delays, struct delay_source *source,
 
 /* ---- sources ---- */
 
-static void keep_source(struct delays *delays, struct delay_source source)
+static void append_source(struct delays *delays, struct delay_source source)
 {
     source.range_count = delays->range_count - source.first_range;
     delays->sources = make_room(delays->sources, &delays->source_room, delays->source_count + 1,
@@ -195,7 +200,7 @@ static void keep_source(struct delays *delays, struct delay_source source)
 }
 
 /* A delay is long if it exceeds the usual one by a quarter of the slack. A distribution that never
- * reaches half of the slack is no source. */
+ * reaches half of the slack is not added. */
 static void add_source(struct delays *delays, struct delay_source source, uint64_t slack_ns)
 {
     source.usual_ns = source.item ? 0 : distribution_median(source.distribution);
@@ -204,19 +209,20 @@ static void add_source(struct delays *delays, struct delay_source source, uint64
     uint64_t longest_ns =
         add_ranges(delays, &source, source.distribution, (struct delay_range){0, UINT64_MAX});
     if (source.role == DELAY_LENGTH || longest_ns > source.usual_ns + slack_ns / 2)
-        keep_source(delays, source);
+        append_source(delays, source);
     else
         delays->range_count = source.first_range;
 }
 
-/* A gap has one range, which depends on the run: the gaps that let two faults overlap. */
+/* Adds the interval between a chaos item's faults as a source. Its one range is computed during the
+ * run, and holds the intervals that make two faults overlap. */
 static void add_gap(struct delays *delays, struct item *item)
 {
     delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
                                sizeof *delays->ranges);
     delays->ranges[delays->range_count] = (struct delay_range){0};
-    keep_source(delays, (struct delay_source){DELAY_GAP, &item->every, item,
-                                              .first_range = delays->range_count++});
+    append_source(delays, (struct delay_source){DELAY_GAP, &item->every, item,
+                                                .first_range = delays->range_count++});
 }
 
 /* Is the item harmless unless a long chain of its faults overlaps, and is such a chain unlikely?
@@ -234,7 +240,7 @@ static bool is_negligible(const struct delays *delays, const struct scenario *qu
            (silence_ns < slack_ns / CHAIN &&
             distribution_median(&item->every) > 3 * silence_ns / 2 &&
             distribution_share_above(&item->length, max_u64(high_ns, slack_ns / CHAIN / 2)) <
-                RANGE_LEAST);
+                MIN_RANGE_WIDTH);
 }
 
 static bool is_constant(const struct distribution *distribution)
@@ -254,9 +260,10 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
         if (field->kind == FIELD_PROBABILITY)
             by_chance |= *(uint64_t *)param > 0 && *(uint64_t *)param < UINT64_MAX;
         if (field->kind == FIELD_DISTRIBUTION && !(item->action->on_step && is_constant(param)))
-            add_source(delays,
-                       (struct delay_source){DELAY_DRAWN, param, item, .silence_max_ns = NS_MAX},
-                       slack_ns);
+            add_source(
+                delays,
+                (struct delay_source){DELAY_PER_EVENT, param, item, .silence_max_ns = NS_MAX},
+                slack_ns);
     }
     if (sources < delays->source_count && by_chance)
         delays->unseen = "a long delay applies to only a random share of messages";
@@ -270,7 +277,7 @@ static void add_item(struct delays *delays, const struct scenario *quiet, struct
     add_source(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item}, slack_ns);
 }
 
-/* The most by which an item multiplies the time of steps, rounded up. */
+/* Returns the largest factor by which any item multiplies the step time, rounded up. */
 static uint64_t step_factor(const struct scenario *quiet)
 {
     uint64_t most = 1;
@@ -290,7 +297,8 @@ static bool loses_packets(const struct scenario *quiet)
     return false;
 }
 
-static void find_unseen(struct delays *delays, const struct scenario *quiet, bool of_elector)
+static void find_unsampled_causes(struct delays *delays, const struct scenario *quiet,
+                                  bool of_elector)
 {
     for (size_t i = 0; i < quiet->measurement_count; i++)
         if (quiet->measurements[i].open_ended)
@@ -305,7 +313,7 @@ void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
     find_margins(delays, quiet, of_elector);
     if (delays->obstacle)
         return;
-    find_unseen(delays, quiet, of_elector);
+    find_unsampled_causes(delays, quiet, of_elector);
     uint64_t slack_ns = delays->margins.slack_ns;
     for (uint32_t i = 0; i < quiet->class_count; i++) {
         /* The next heartbeat overtakes a late one. KRaft's followers wait for their fetch. */
@@ -344,10 +352,10 @@ uint64_t item_silence_ns(const struct delays *delays, const struct scenario *qui
         return length_ns + delays->margins.slack_ns / 2;
     if (loss_is_heavy(item) || item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return quiet->tcp ? 2 * length_ns + RESEND_NS : length_ns;
-    /* Nothing is known of these, so they count as the worst. */
+    /* The silence from these faults is unknown, so assume the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))
         return delays->margins.longest_ns;
-    return 0; /* its own draws delay messages, if anything does */
+    return 0; /* any delay from this fault is sampled as a separate source */
 }
 
 static void link_text(const struct scenario *quiet, const struct distribution *latency,

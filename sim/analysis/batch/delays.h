@@ -11,34 +11,35 @@
  * Elections in between are extrapolated to its full length. */
 enum { STEADY_TIMEOUTS = 3, DELAY_TIMEOUTS_MAX = 4 };
 
-/* The timers that a delay must outlast, over all voters. */
+/* The timers that a delay must outlast to cause an election, combined over all voters. */
 struct margins {
     uint64_t least_ns, longest_ns, heartbeat_ns, answer_ns;
-    /* What is left of least_ns after a heartbeat interval, a usual answer and the delays that
-     * short runs do not have. Delays that add up to less cause no election. */
+    /* The time left of least_ns after subtracting a heartbeat interval, a typical reply time and
+     * the delays that short runs never contain. Delays that add up to less cause no election. */
     uint64_t slack_ns;
-    bool spare_link; /* one silent link causes no election either */
+    bool spare_link; /* a single silent link cannot cause an election */
 };
 
-/* Draws [from, from + width) of 64 bits give delays of about the same length. */
+/* The 64-bit random values in [from, from + width), which all give delays of similar length. */
 struct delay_range {
     uint64_t from, width;
 };
 
 enum delay_role {
-    DELAY_DRAWN,  /* for each message, sync or step */
-    DELAY_LENGTH, /* the "for" of an item of chaos */
-    DELAY_GAP     /* its "every"; the next source is its length */
+    DELAY_PER_EVENT, /* drawn for each message, sync or step */
+    DELAY_LENGTH,    /* the duration ("for") of a chaos fault */
+    DELAY_GAP        /* the interval ("every") of a chaos fault; the next source is its duration */
 };
 
 struct delay_source {
     enum delay_role role;
-    struct distribution *distribution; /* in the scenario */
-    const struct item *item;           /* or NULL */
-    uint64_t usual_ns, long_ns;        /* a delay of at least long_ns is a long one */
-    uint64_t silence_max_ns;           /* for so long at most, heartbeats wait for one delay */
+    struct distribution *distribution; /* points into the scenario */
+    const struct item *item;           /* the fault that causes the delay, or NULL */
+    uint64_t usual_ns, long_ns;        /* delays of long_ns or more count as long */
+    uint64_t silence_max_ns;           /* the longest time that one delay can hold up heartbeats */
     bool of_link;
-    /* The share of delays that are cut, and the sum of their lengths, each times its share. */
+    /* The probability of the delays that are truncated, and their probability-weighted total
+     * length. */
     double cut_share, cut_ns;
     uint32_t first_range, range_count;
 };
@@ -49,24 +50,26 @@ struct delays {
     struct delay_range *ranges;
     uint32_t source_count, range_count;
     size_t source_room, range_room;
-    const char *obstacle; /* why they cannot be sampled; NULL: they can */
-    bool assumes;         /* a delay that no run has takes over a quarter of the slack */
-    bool long_steps;      /* a fault makes steps take over half of the slack */
-    const char *unseen;   /* what may cause elections that sampling does not find; or NULL */
+    const char *obstacle; /* why the delays cannot be sampled, or NULL */
+    /* A delay that is assumed, not simulated, uses over a quarter of the slack. */
+    bool assumes;
+    bool long_steps;    /* a fault makes steps take over half of the slack */
+    const char *unseen; /* a cause of elections that sampling cannot find, or NULL */
 };
 
-/* `of_elector`: the timeout of partition leaders counts too. */
+/* Finds the sources of long delays in `quiet`. With `of_elector`, the timeout of partition leaders
+ * counts too. */
 void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector);
 void delays_close(struct delays *delays);
-/* For how long a fault of this length can keep a node from hearing another. */
+/* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
 uint64_t item_silence_ns(const struct delays *delays, const struct scenario *quiet,
                          const struct item *item, uint64_t length_ns);
-/* Adds "slow syncs", or "slow messages from n1 to n2". */
+/* Appends a description of the source, such as "slow syncs" or "slow messages from n1 to n2". */
 void delay_source_text(const struct scenario *quiet, const struct delay_source *source,
                        struct text *text);
 
-/* How long a node waits for the answers of a quorum: a round trip and a write, medians; of the
- * voter that waits longest. */
+/* Returns how long the slowest voter waits for replies from a quorum: a median round trip plus a
+ * median disk write. */
 uint64_t answer_ns(const struct scenario *scenario);
 
 #endif

@@ -22,7 +22,8 @@ void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
     deposals->fewer += after < before;
 }
 
-/* Other timers elect other leaders, so a fault of a named node hits the leader in other seeds, and
+/* Different timers elect different leaders, so a fault on a named node hits the leader in different
+ * seeds, and elect other leaders, so a fault of a named node hits the leader in other seeds, and
  * pairs differ in both directions by chance. If many pairs improved, only a significant excess of
  * worse ones forbids the change; otherwise one worse pair does. */
 bool deposals_forbid(const struct deposals *deposals)

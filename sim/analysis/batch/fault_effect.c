@@ -16,13 +16,14 @@ bool item_does(const struct item *item, uint64_t effects)
     return action_does(action, effects);
 }
 
-static uint64_t step_under(const struct item *item, uint64_t draw, uint64_t step_ns)
+static uint64_t step_time_with_fault(const struct item *item, uint64_t draw, uint64_t step_ns)
 {
     const struct deed deed = {.action = item->action, .params = item->params};
     return item->action->on_step ? item->action->on_step(&deed, 1, draw, step_ns) : step_ns;
 }
 
-static uint64_t delay_under(const struct item *item, uint64_t draw, enum raft_message_kind kind)
+static uint64_t message_delay_with_fault(const struct item *item, uint64_t draw,
+                                         enum raft_message_kind kind)
 {
     const struct deed deed = {.action = item->action, .params = item->params};
     struct fate fate = {.copies = 1, .number = draw};
@@ -39,8 +40,9 @@ uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
     for (enum raft_message_kind kind = 0; kind < (delays ? RAFT_MSG_KINDS : 1); kind++) {
         double added[DRAWS];
         for (uint64_t i = 0; i < DRAWS; i++)
-            added[i] = (double)(delays ? delay_under(item, i, kind)
-                                       : max_u64(step_under(item, i, step_ns), step_ns) - step_ns);
+            added[i] = (double)(delays ? message_delay_with_fault(item, i, kind)
+                                       : max_u64(step_time_with_fault(item, i, step_ns), step_ns) -
+                                             step_ns);
         statistics_sort(added, DRAWS);
         most_ns = max_u64(most_ns, (uint64_t)added[DRAWS * 99 / 100]);
     }
@@ -49,7 +51,8 @@ uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
 
 uint64_t item_step_factor(const struct item *item)
 {
-    uint64_t growth_ns = step_under(item, 0, 2 * NS_PER_MS) - step_under(item, 0, NS_PER_MS);
+    uint64_t growth_ns =
+        step_time_with_fault(item, 0, 2 * NS_PER_MS) - step_time_with_fault(item, 0, NS_PER_MS);
     return (growth_ns + NS_PER_MS - 1) / NS_PER_MS;
 }
 

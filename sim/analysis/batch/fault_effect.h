@@ -1,15 +1,16 @@
-/* What a fault does, however the scenario spells it. The answers come from the action's own hooks,
- * or from a run. */
+/* Determines what a fault does, regardless of how the scenario expresses it, by calling the
+ * action's hooks or by running the scenario. */
 #ifndef SIM_ANALYSIS_BATCH_FAULT_EFFECT_H
 #define SIM_ANALYSIS_BATCH_FAULT_EFFECT_H
 
 #include "sim/scenario/scenario.h"
 
-/* Like action_does, but a partition and a loss of all packets count only as CUTS_LINKS. */
+/* Works like action_does, except that a partition or 100 % packet loss counts only as
+ * CUTS_LINKS. */
 bool item_does(const struct item *item, uint64_t effects);
-/* The p99 of the time that the fault adds to a step or a message. */
+/* Returns the p99 of the time that the fault adds to a step or a message. */
 uint64_t item_added_ns(const struct scenario *scenario, const struct item *item);
-/* The factor by which the fault multiplies the time of a step, rounded up. */
+/* Returns the factor by which the fault multiplies the time of a step, rounded up. */
 uint64_t item_step_factor(const struct item *item);
 /* Is the item a timeline fault that never ends, either by its duration or by a heal? */
 bool item_never_ends(const struct scenario *scenario, const struct item *item);

@@ -12,18 +12,19 @@
 #include "sim/base/quantity.h"
 
 enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 25000 };
-/* Fewer elections, or fewer equal weights, give no rate: one run could hold most of it. */
-enum { HITS_LEAST = 10 };
-/* So many counted elections say more than a bound does. */
-enum { HITS_FEW = 4 };
-/* Tilted runs: of the first round, and the fewest that may show a rate to be low. */
-enum { FIRST_RUNS = 48, RUNS_LEAST = 250 };
-/* Seeds of estimates whose own seeds differ by one are so far apart. */
+/* A rate needs at least this many (effective) elections; with fewer, one run could dominate it. */
+enum { MIN_HITS = 10 };
+/* With this many counted elections, the count is more informative than a bound. */
+enum { MIN_COUNTED_HITS = 4 };
+/* The number of tilted runs in the first round, and the minimum for concluding that a rate is
+ * low. */
+enum { FIRST_RUNS = 48, MIN_TILTED_RUNS = 250 };
+/* Estimates with consecutive seeds use run seeds that are this far apart. */
 #define SEED_STRIDE (UINT64_C(1) << 32)
 
 static uint32_t wanted_hits(const struct needless_request *request)
 {
-    return (uint32_t)max_u64(request->hits, HITS_LEAST);
+    return (uint32_t)max_u64(request->hits, MIN_HITS);
 }
 
 /* ---- ordinary runs ---- */
@@ -48,27 +49,27 @@ static void run_plain(void *context, struct run **worlds, uint64_t job, struct b
     bytes_add(result, &one, sizeof one);
 }
 
-static bool take_plain(void *context, uint64_t job, const struct bytes *result)
+static bool receive_plain_run(void *context, uint64_t job, const struct bytes *result)
 {
     struct plain *plain = context;
     memcpy(&plain->runs[job], result->data, sizeof plain->runs[job]);
     return true;
 }
 
-static void lose_plain(void *context, uint64_t job, const char *why)
+static void count_crashed_run(void *context, uint64_t job, const char *why)
 {
     struct plain *plain = context;
     (void)job, (void)why;
     plain->lost++;
 }
 
-/* Adds the runs from `first` up to `end`. */
-static void add_plain(const struct needless_request *request, struct tilt *tilt, uint64_t first,
-                      uint64_t end, struct needless *needless)
+/* Executes the ordinary runs from `first` up to `end`, and adds their counts to `needless`. */
+static void add_plain_runs(const struct needless_request *request, struct tilt *tilt,
+                           uint64_t first, uint64_t end, struct needless *needless)
 {
     struct plain plain = {.tilt = tilt, .seed = request->seed * SEED_STRIDE + first};
     batch_run(&(struct job_batch){"runs without a crash", end - first, request->jobs, &plain,
-                                  run_plain, take_plain, .lost = lose_plain});
+                                  run_plain, receive_plain_run, .lost = count_crashed_run});
     for (size_t i = 0; i < end - first; i++) {
         run_hits_add(&needless->seen, plain.runs[i].elections, 1);
         needless->days += (double)plain.runs[i].ns / (double)DAY_NS;
@@ -79,30 +80,30 @@ static void add_plain(const struct needless_request *request, struct tilt *tilt,
 
 /* A run lasts many timeouts, so a long timeout makes it expensive. If the bound for packet loss
  * already exceeds the limit, more runs only narrow the interval, and the budget limits them. */
-static void count_plain(const struct needless_request *request, struct tilt *tilt,
-                        struct needless *needless)
+static void count_in_plain_runs(const struct needless_request *request, struct tilt *tilt,
+                                struct needless *needless)
 {
     uint64_t done = needless->loss_bound > request->limit ? 1 : PLAIN_RUNS, runs = PLAIN_RUNS;
     uint64_t events = max_u64(request->events, (uint64_t)2 * PLAIN_RUNS * PLAIN_EVENTS);
-    add_plain(request, tilt, 0, done, needless);
+    add_plain_runs(request, tilt, 0, done, needless);
     if (needless->days > 0)
         runs = min_u64(runs, events / max_u64(needless->events, 1));
     if (runs > done)
-        add_plain(request, tilt, done, runs, needless);
+        add_plain_runs(request, tilt, done, runs, needless);
 }
 
 /* Sampling cannot find chains of lost packets, so they are counted if the budget can show one. */
-static void count_longer(const struct needless_request *request, struct tilt *tilt,
-                         struct needless *needless)
+static void count_loss_elections(const struct needless_request *request, struct tilt *tilt,
+                                 struct needless *needless)
 {
     double days = needless->days * (double)request->events / (double)(needless->events + 1);
     if (needless->loss_bound <= request->limit || needless->loss_bound * days < 1)
         return;
     for (uint64_t first = SEED_STRIDE / 2;
-         needless->seen.hits < HITS_LEAST && needless->events < request->events &&
-         !needless->lost && !interrupt_signal();
+         needless->seen.hits < MIN_HITS && needless->events < request->events && !needless->lost &&
+         !interrupt_signal();
          first += PLAIN_RUNS)
-        add_plain(request, tilt, first, first + PLAIN_RUNS, needless);
+        add_plain_runs(request, tilt, first, first + PLAIN_RUNS, needless);
 }
 
 static struct confidence plain_bounds(const struct needless *needless)
@@ -115,31 +116,34 @@ static struct confidence plain_bounds(const struct needless *needless)
 
 /* ---- tilted runs ---- */
 
-/* `left`: how many times the events so far may still be spent. */
-static bool is_settled(const struct needless_request *request, const struct sampled_rate *found,
-                       double limit, double left)
+/* Returns true if sampling can stop. `left` is the remaining budget, as a multiple of the events
+ * spent so far. */
+static bool can_stop_sampling(const struct needless_request *request,
+                              const struct sampled_rate *found, double limit, double left)
 {
     uint32_t hits = wanted_hits(request);
     if (found->bounds.high <= limit)
         return found->hits >= hits || found->bounds.high <= limit / 10 || found->hits == 0;
     if (found->bounds.low > limit)
         return found->hits >= hits;
-    return found->hits == 0 && found->unseen > limit * (1 + left) * 4; /* it cannot get below */
+    /* The budget is too small to prove a low rate. */
+    return found->hits == 0 && found->unseen > limit * (1 + left) * 4;
 }
 
-static struct sampled_rate sample(const struct needless_request *request, struct sampler *sampler,
-                                  const struct needless *needless)
+static struct sampled_rate sample_until_settled(const struct needless_request *request,
+                                                struct sampler *sampler,
+                                                const struct needless *needless)
 {
-    /* If loss alone may exceed the limit, sampling still tells how much the delays add. */
+    /* If loss alone may exceed the limit, sampling still measures how much the delays add. */
     double limit =
         request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
     const struct tilt_sums *all = &sampler->all;
     struct sampled_rate found = sampler_rate(sampler);
     for (uint64_t runs = FIRST_RUNS; !found.obstacle && !interrupt_signal(); runs *= 2) {
-        bool enough = sampler->last[0].runs + sampler->last[1].runs >= RUNS_LEAST;
+        bool enough = sampler->last[0].runs + sampler->last[1].runs >= MIN_TILTED_RUNS;
         uint64_t events = max_u64(request->events, enough ? 0 : NEEDLESS_EVENTS);
         double left = (double)events / all->events - 1;
-        if ((enough || found.bounds.low > limit) && is_settled(request, &found, limit, left))
+        if ((enough || found.bounds.low > limit) && can_stop_sampling(request, &found, limit, left))
             break;
         if (left * all->runs < (double)runs / 2) {
             if (!enough && found.bounds.low <= limit)
@@ -182,7 +186,7 @@ static struct sampled_rate run_tilted(const struct needless_request *request, st
         return (struct sampled_rate){0};
     struct sampler sampler;
     sampler_open(&sampler, tilt, request->seed * SEED_STRIDE + PLAIN_RUNS, request->jobs);
-    struct sampled_rate found = sample(request, &sampler, needless);
+    struct sampled_rate found = sample_until_settled(request, &sampler, needless);
     needless->tilted_runs = (uint64_t)sampler.all.runs;
     needless->events += (uint64_t)sampler.all.events;
     needless->lost += sampler.lost;
@@ -210,20 +214,22 @@ static const char *why_unknown(const struct sampled_rate *found)
                            : "no run had an election, but delays often come close to the timeout";
 }
 
-static void conclude(struct needless *needless, const struct sampled_rate *found, double limit)
+static void combine_estimates(struct needless *needless, const struct sampled_rate *found,
+                              double limit)
 {
     const struct confidence plain = plain_bounds(needless);
     uint64_t counted = needless->seen.hits;
     double high = found->bounds.high + needless->loss_bound;
-    /* Ordinary runs have every cause, so they overrule the rest. */
+    /* Ordinary runs include every cause of elections, so their count overrules the other
+     * estimates. */
     bool refuted = plain.low > high;
-    bool has_rate = found->hits >= HITS_LEAST && !found->vague && !refuted &&
+    bool has_rate = found->hits >= MIN_HITS && !found->vague && !refuted &&
                     needless->loss_bound <= found->rate / 10;
     if (has_rate && (double)counted <= found->hits) {
         needless->method = NEEDLESS_SAMPLED;
         needless->rate = found->rate;
         needless->bounds = (struct confidence){found->bounds.low, high};
-    } else if (counted >= HITS_FEW) {
+    } else if (counted >= MIN_COUNTED_HITS) {
         needless->method = NEEDLESS_COUNTED;
         needless->rate = (double)counted / needless->days;
         needless->bounds = plain;
@@ -279,12 +285,12 @@ struct needless needless_estimate(const struct needless_request *request)
     }
     needless.loss_bound = loss_bound_of_voters(&quiet);
     needless.obstacle = NULL;
-    const struct item *left_out = quiet_left_out(request->scenario);
+    const struct item *left_out = quiet_omitted_fault(request->scenario);
     needless.left_out = left_out ? left_out->action->name : NULL;
     struct tilt *tilt = tilt_new(&quiet, request->of_elector);
-    count_plain(request, tilt, &needless);
+    count_in_plain_runs(request, tilt, &needless);
     if (request->counts_longer)
-        count_longer(request, tilt, &needless);
+        count_loss_elections(request, tilt, &needless);
     struct sampled_rate found = {.bounds.high = INFINITY};
     if (needless.days == 0)
         found.obstacle = "no leader is ever elected";
@@ -296,7 +302,7 @@ struct needless needless_estimate(const struct needless_request *request)
             .obstacle = tilt_delays(tilt)->unseen
                             ? tilt_delays(tilt)->unseen
                             : "a fault drops most packets for longer than the timeout"};
-    conclude(&needless, &found, request->limit);
+    combine_estimates(&needless, &found, request->limit);
     scenario_close(&quiet);
     tilt_free(tilt);
     return needless;

@@ -1,6 +1,6 @@
-/* How often a scenario replaces a healthy leader: the one estimate, for `tune` and for the veto on
- * shorter timeouts. Ordinary runs count frequent elections, tilted runs (tilt.h) measure rare ones,
- * and loss.h bounds those that neither finds. Rates are per day. */
+/* Estimates how often a scenario replaces a healthy leader, for `tune` and for the veto on shorter
+ * timeouts. Ordinary runs count frequent elections, importance sampling (tilt.h) measures rare
+ * ones, and loss.h bounds those that neither finds. Rates are per day. */
 #ifndef SIM_ANALYSIS_BATCH_NEEDLESS_H
 #define SIM_ANALYSIS_BATCH_NEEDLESS_H
 
@@ -9,12 +9,12 @@
 #include "sim/observe/run/objective.h"
 
 /* The default limit: one needless election per month. `tune --spurious` changes it. */
-#define NEEDLESS_A_DAY (1.0 / DAYS_A_MONTH)
+#define NEEDLESS_PER_DAY (1.0 / DAYS_A_MONTH)
 
-/* An estimate may always take so many events for the fewest runs that give an answer. */
+/* An estimate may exceed its budget up to this many events to reach the minimum number of runs. */
 enum { NEEDLESS_EVENTS = 10000000 };
 
-/* X(id, name) */
+/* The methods by which a rate can be obtained, as X(id, name). */
 #define NEEDLESS_METHODS(X)                                                                        \
     X(UNKNOWN, "unknown")       /* only `high` holds, and it is above the limit */                 \
     X(BOUND, "bound")           /* too few elections for a rate, but `high` is within the limit */ \
@@ -28,36 +28,37 @@ enum needless_method { NEEDLESS_METHODS(X) };
 
 struct needless {
     enum needless_method method;
-    double rate;              /* only if it is measured */
-    struct confidence bounds; /* 95 % */
-    struct run_hits seen;     /* in ordinary runs, */
-    double days;              /* which lasted so long */
+    double rate;              /* valid only if needless_is_measured */
+    struct confidence bounds; /* 95 % confidence interval */
+    struct run_hits seen;     /* elections counted in ordinary runs */
+    double days;              /* simulated time of those ordinary runs */
     double loss_bound;        /* included in bounds.high, unless the rate is counted */
     uint64_t tilted_runs, events;
-    uint64_t lost;        /* runs at which raftsim itself ended */
+    uint64_t lost;        /* runs on which raftsim crashed */
     const char *obstacle; /* why the rate is unknown */
-    const char *left_out; /* the action of quiet_left_out, or NULL */
-    char cause[120];      /* of most elections: "slow syncs"; "": not known */
+    const char *left_out; /* action name of a fault that the estimate omits, or NULL */
+    char cause[120];      /* main cause, such as "slow syncs"; empty if unknown */
 };
 
-/* One of the elections, in a run that is made again with these observers. */
+/* A request to replay one needless election in `run`, with the observers in `options`. */
 struct needless_replay {
     struct run *run;
     struct run_options options;
-    /* Is called if there is one. `delays` has a sentence for each long delay that the run has. */
+    /* Called after the replay, if an election was found. `delays` lists the run's long delays. */
     void (*show)(void *context, const char *delays);
 };
 
 struct needless_request {
     const struct scenario *scenario;
     bool of_elector; /* needless elections of partition leaders count too */
-    double limit;    /* sampling goes on until the rate is known to be above or below it, */
-    uint32_t hits;   /* and is as precise as a count of so many elections, at least ten, */
-    uint64_t events; /* or until about so many events have been simulated */
+    double limit;    /* sampling continues until the rate is known to be above or below this */
+    uint32_t hits;   /* required precision, as an equivalent count of elections (at least 10) */
+    uint64_t events; /* budget: sampling stops after about this many events */
     uint64_t seed;
-    uint32_t jobs;                        /* 0: one for each processor; changes no result */
-    const struct needless_replay *replay; /* or NULL */
-    bool counts_longer; /* more ordinary runs look for the elections that packet loss causes */
+    /* Workers, 0 for one per processor; never affects the result. */
+    uint32_t jobs;
+    const struct needless_replay *replay; /* NULL for no replay */
+    bool counts_longer; /* add ordinary runs to count the elections that packet loss causes */
 };
 
 struct needless needless_estimate(const struct needless_request *request);
@@ -84,12 +85,13 @@ static inline enum needless_verdict needless_verdict(const struct needless *need
 
 /* ---- needless_objective.c ---- */
 
-/* The scenario's limit per day: its objective, or else NEEDLESS_A_DAY. */
+/* Returns the allowed elections per day: the scenario's objective, or else the default. */
 double needless_limit(const struct scenario *scenario);
 /* Removes the upper bound if the estimate cannot show that the scenario meets its objective.
  * Returns whether it did so; `obstacle` then has the reason. */
-bool needless_doubt(struct needless *found, const struct scenario *scenario);
-/* Answers the objective needless_per_month, if there is one. The answer depends on no seed. */
+bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario);
+/* Evaluates the objective needless_per_month, if there is one. The result does not depend on the
+ * user's seed. */
 void needless_answer(struct objective_answers *answers, const struct scenario *scenario,
                      uint32_t jobs);
 
@@ -100,11 +102,11 @@ void needless_answer(struct objective_answers *answers, const struct scenario *s
     "the scenario's distributions."
 
 const char *needless_method_name(enum needless_method method);
-/* A rate per day as a number per month, to two digits: "0.44", "1,200". */
+/* Formats a daily rate as a monthly one with two significant digits, such as "0.44" or "1,200". */
 struct short_text per_month(double a_day);
-/* Adds "4.7 [3.1, 6.8]", "at most 0.3" or "unknown", per month. */
+/* Appends the monthly rate, such as "4.7 [3.1, 6.8]", "at most 0.3" or "unknown". */
 void needless_figure(const struct needless *needless, struct text *text);
-/* Adds what follows "A timeout of 1 s ", up to the end of the sentence. */
+/* Appends the rest of a sentence that begins like "A timeout of 1 s ". */
 void needless_text(const struct needless *needless, bool with_cause, struct text *text);
 
 #endif

@@ -1,4 +1,4 @@
-/* The rate of needless elections that an objective is judged by. */
+/* Evaluates a scenario's objective on the rate of needless elections. */
 #include <math.h>
 #include <stdio.h>
 
@@ -6,10 +6,10 @@
 #include "sim/analysis/batch/quiet.h"
 #include "sim/analysis/batch/shorter.h"
 
-/* Why no estimate can show that this scenario's rate is low, or NULL. */
-static const char *blind_spot(const struct scenario *scenario)
+/* Returns the reason why no estimate can show that this scenario's rate is low, or NULL. */
+static const char *why_unprovable(const struct scenario *scenario)
 {
-    if (quiet_left_out(scenario))
+    if (quiet_omitted_fault(scenario))
         return "the estimate leaves out a recurring or lasting fault";
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }
@@ -17,12 +17,12 @@ static const char *blind_spot(const struct scenario *scenario)
 double needless_limit(const struct scenario *scenario)
 {
     double limit = objectives_needless_limit(scenario);
-    return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_A_DAY;
+    return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
 }
 
-bool needless_doubt(struct needless *found, const struct scenario *scenario)
+bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario)
 {
-    const char *reason = objectives_needless_limit(scenario) > 0 ? blind_spot(scenario) : NULL;
+    const char *reason = objectives_needless_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
     if (!reason)
         return false;
     found->method = NEEDLESS_UNKNOWN;
@@ -39,7 +39,7 @@ void needless_answer(struct objective_answers *answers, const struct scenario *s
     struct needless found = needless_estimate(
         &(struct needless_request){scenario, scenario->elector != NULL, needless_limit(scenario),
                                    .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
-    const char *reason = needless_doubt(&found, scenario) ? found.obstacle : NULL;
+    const char *reason = needless_drop_unproven_bound(&found, scenario) ? found.obstacle : NULL;
     struct text figure = {0};
     needless_figure(&found, &figure);
     objectives_answer_needless(

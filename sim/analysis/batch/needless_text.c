@@ -33,7 +33,7 @@ static bool is_tiny(const struct needless *needless)
 
 static bool is_lower_bound(const struct needless *needless)
 {
-    return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_A_DAY;
+    return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;
 }
 
 void needless_figure(const struct needless *needless, struct text *text)

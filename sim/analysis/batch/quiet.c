@@ -9,19 +9,19 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
-static void drop(cJSON *object, const char *name)
+static void remove_member(cJSON *object, const char *name)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
 }
 
-static void put(cJSON *object, const char *name, cJSON *value)
+static void set_member(cJSON *object, const char *name, cJSON *value)
 {
-    drop(object, name);
+    remove_member(object, name);
     cJSON_AddItemToObject(object, name, value);
 }
 
-/* Drops "from" and "until" of what recurs. The "from" of a link is a node, which may be called 1d.
- */
+/* Removes the "from" and "until" times of a recurring item or client. The "from" of a link names a
+ * node, and stays even if the name looks like a duration, such as "1d". */
 static void drop_times(const struct scenario *scenario, cJSON *object)
 {
     static const char *const names[] = {"from", "until"};
@@ -30,7 +30,7 @@ static void drop_times(const struct scenario *scenario, cJSON *object)
         const cJSON *value = json_member(object, names[i]);
         if (cJSON_IsString(value) && duration_parse(value->valuestring, &ns) &&
             !scenario_node(scenario, value->valuestring))
-            drop(object, names[i]);
+            remove_member(object, names[i]);
     }
     for (cJSON *child = object->child; child; child = child->next)
         if (cJSON_IsObject(child))
@@ -39,7 +39,7 @@ static void drop_times(const struct scenario *scenario, cJSON *object)
 
 /* ---- items ---- */
 
-bool item_is_standing(const struct scenario *scenario, const struct item *item)
+bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item)
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
                      EFFECT(LOSES_PACKETS) | EFFECT(REORDERS) | EFFECT(FLAPS_LINKS);
@@ -58,13 +58,13 @@ static bool is_recurring_slowdown(const struct item *item)
 bool item_is_everyday(const struct scenario *scenario, const struct item *item)
 {
     if (!item->chaos)
-        return item_is_standing(scenario, item);
+        return item_is_permanent_slowdown(scenario, item);
     if (item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return distribution_share_above(&item->length, SHORT_CUT_NS) < UINT64_MAX / 100 * 99;
     return is_recurring_slowdown(item) || item_does(item, EFFECT(FLAPS_LINKS));
 }
 
-const struct item *quiet_left_out(const struct scenario *scenario)
+const struct item *quiet_omitted_fault(const struct scenario *scenario)
 {
     uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
                        EFFECT(SILENCES_BROKER);
@@ -81,7 +81,7 @@ const struct item *quiet_left_out(const struct scenario *scenario)
 
 /* The number of overlapping faults is Poisson-distributed, and capped if the gaps have a minimum.
  */
-uint32_t item_overlaps(const struct item *item)
+uint32_t item_max_overlaps(const struct item *item)
 {
     enum { MOST = 1000 };
     if (!item->chaos)
@@ -108,8 +108,9 @@ static bool are_alike(const struct item *a, const struct item *b)
            distribution_median(&a->length) == distribution_median(&b->length);
 }
 
-/* An item's id keys its random draws. This one depends neither on its position nor on names. */
-static void rename_item(const struct scenario *scenario, const struct item *item, cJSON *tree)
+/* An item's id seeds its random draws, so give it one that depends on neither its position nor any
+ * name. */
+static void assign_stable_id(const struct scenario *scenario, const struct item *item, cJSON *tree)
 {
     struct text id = {0};
     uint32_t before = 0;
@@ -117,11 +118,12 @@ static void rename_item(const struct scenario *scenario, const struct item *item
         before += are_alike(item, other);
     text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", kind_of(item), distribution_median(&item->every),
              distribution_median(&item->length), before);
-    put(tree, "id", cJSON_CreateString(text_of(&id)));
+    set_member(tree, "id", cJSON_CreateString(text_of(&id)));
     text_close(&id);
 }
 
-/* A standing slowdown begins with the first leader, which it may name. */
+/* Removes all faults except slowdowns. A permanent slowdown is moved to start when the first leader
+ * is elected, because it may target the leader. */
 static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON *root)
 {
     cJSON *timeline = json_member(root, "timeline"), *chaos = json_member(root, "chaos");
@@ -135,27 +137,28 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
             cJSON_DeleteItemFromArray(list, at);
             continue;
         }
-        rename_item(scenario, item, tree);
+        assign_stable_id(scenario, item, tree);
         drop_times(scenario, tree);
         if (item->chaos)
             continue;
-        drop(tree, "at");
-        drop(tree, "for");
-        drop(tree, "after");
-        put(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
-        put(tree, "optional", cJSON_CreateTrue());
+        remove_member(tree, "at");
+        remove_member(tree, "for");
+        remove_member(tree, "after");
+        set_member(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
+        set_member(tree, "optional", cJSON_CreateTrue());
     }
 }
 
 /* ---- clients and topics ---- */
 
-/* Can a sync take 20 ms once in a million, or 100 ms ever? */
+/* Returns true if a fault slows writes, or if a sync can take 20 ms once in a million times or 100
+ * ms at all. */
 static bool disk_is_slow(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (action_does(item->action, EFFECTS_DELAYING_WRITES) &&
-            (item->chaos || item_is_standing(scenario, item)))
+            (item->chaos || item_is_permanent_slowdown(scenario, item)))
             return true;
     }
     const struct distribution *fsync = &scenario->fsync;
@@ -217,8 +220,8 @@ uint64_t quiet_started_ns(const struct scenario *scenario)
     return latest_ns;
 }
 
-static bool read_with(const struct scenario *scenario, const struct quiet_plan *plan, bool topics,
-                      struct scenario *quiet)
+static bool build_quiet_scenario(const struct scenario *scenario, const struct quiet_plan *plan,
+                                 bool topics, struct scenario *quiet)
 {
     static const char *const parts[] = {"until", "windows",  "expect",
                                         "sweep", STRICT_KEY, OBJECTIVES_KEY};
@@ -227,14 +230,15 @@ static bool read_with(const struct scenario *scenario, const struct quiet_plan *
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
     must(ok);
     for (size_t i = 0; i < countof(parts); i++)
-        drop(json.root, parts[i]);
+        remove_member(json.root, parts[i]);
     if (!topics) {
-        drop(json.root, "topics");
-        drop(json.root, "elector");
+        remove_member(json.root, "topics");
+        remove_member(json.root, "elector");
     }
     keep_slowdowns(scenario, plan->standing, json.root);
     keep_clients(scenario, topics, json.root);
-    put(json.root, "duration",
+    set_member(
+        json.root, "duration",
         cJSON_CreateString(duration_write(quiet_started_ns(scenario) + plan->duration_ns).text));
     char *text = json_text(json.root);
     ok = variant_read(quiet, scenario->file, text, &plan->changes, &error);
@@ -247,10 +251,10 @@ bool quiet_read(const struct scenario *scenario, const struct quiet_plan *plan,
                 struct scenario *quiet)
 {
     bool topics = scenario->elector && (plan->topics || topics_slow_voters(scenario));
-    bool ok = read_with(scenario, plan, topics, quiet);
-    if (!ok && scenario->elector && !topics) { /* an item or a node's option needs them */
+    bool ok = build_quiet_scenario(scenario, plan, topics, quiet);
+    if (!ok && scenario->elector && !topics) { /* a fault or a node option needs the topics */
         scenario_close(quiet);
-        ok = read_with(scenario, plan, true, quiet);
+        ok = build_quiet_scenario(scenario, plan, true, quiet);
     }
     if (ok)
         stop_observers(quiet);

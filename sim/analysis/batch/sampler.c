@@ -8,24 +8,24 @@
 
 /* A round has the same jobs on any number of workers, so its sums are the same. */
 enum { ROUND_JOBS = 8 };
-/* Before anything is learned: the long delays that are added to a window, or to a timeout's time of
- * an incident. */
+/* The initial number of long delays to add in each stage: per window in the first stage, and per
+ * election timeout during an incident. */
 static const double first_delays[TILT_STAGES] = {1.5, 0.7, 0.5};
 /* Caps on the probability of biasing a draw, and on the two learning rates. They bound the weights.
  */
 #define CHANCE_MAX 0.8
-#define FROM_ELECTIONS 0.6
-#define FROM_DANGER 0.25
+#define ELECTION_LEARNING_RATE 0.6
+#define NEAR_MISS_LEARNING_RATE 0.25
 
-/* What a job returns: this, and doubles as in struct layout. */
+/* The start of a job's result. An array of doubles, arranged by struct layout, follows it. */
 struct job_head {
     struct tilt_sums sums;
     double largest;
     uint64_t largest_seed;
 };
 
-/* Sums of the incidents' `draws` and then their `taken`, once weighted by elections and once by
- * danger; and of the elections by source. */
+/* Offsets into a job's array of sums. It holds the incidents' `draws` and `taken` weighted by
+ * elections, then the same weighted by `danger`, then the elections per source. */
 struct layout {
     size_t draw_count, range_count;
     size_t by_elections, by_danger, causes, count;
@@ -63,7 +63,7 @@ struct round {
     double *weighted; /* [ROUND_JOBS * layout.count] */
 };
 
-/* The first round has no tilt. It sums the draws of each source, and the runs that had any. */
+/* The first round is unbiased. It counts the draws of each source, and the runs that had any. */
 static void add_draws(const struct sampler *sampler, const struct tilted_result *incident,
                       double *sums)
 {
@@ -98,7 +98,7 @@ static void add_incident(const struct sampler *sampler, const struct tilted_resu
     sums[at.causes + longest->source] += incident->elections;
 }
 
-static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct round *round = context;
     const struct sampler *sampler = round->sampler;
@@ -128,7 +128,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     free(weighted);
 }
 
-static bool take(void *context, uint64_t job, const struct bytes *result)
+static bool receive_result(void *context, uint64_t job, const struct bytes *result)
 {
     struct round *round = context;
     size_t count = layout_of(round->sampler->tilt).count;
@@ -138,7 +138,7 @@ static bool take(void *context, uint64_t job, const struct bytes *result)
     return true;
 }
 
-static void lose(void *context, uint64_t job, const char *why)
+static void count_crashed_job(void *context, uint64_t job, const char *why)
 {
     struct round *round = context;
     (void)why;
@@ -152,7 +152,7 @@ static void run_round(struct sampler *sampler, uint64_t runs)
     struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
                           .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
     batch_run(&(struct job_batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs,
-                                  &round, work, take, .lost = lose});
+                                  &round, run_job, receive_result, .lost = count_crashed_job});
     struct tilt_sums sums = {0};
     const struct job_head *largest = round.heads;
     for (size_t job = 0; job < ROUND_JOBS; job++) {
@@ -176,7 +176,7 @@ static void run_round(struct sampler *sampler, uint64_t runs)
 
 /* ---- chances ---- */
 
-static void limit_chances(double *chances, uint32_t count)
+static void cap_probabilities(double *chances, uint32_t count)
 {
     double total = 0;
     for (uint32_t i = 0; i < count; i++)
@@ -185,14 +185,15 @@ static void limit_chances(double *chances, uint32_t count)
         chances[i] *= CHANCE_MAX / total;
 }
 
-/* Each source that is drawn gets the same share of the added delays, and each of its ranges too. */
-static void set_first_chances(struct sampler *sampler)
+/* Divides the added delays equally among the per-event sources, and then among each source's
+ * ranges. */
+static void set_initial_probabilities(struct sampler *sampler)
 {
     const struct delays *delays = tilt_delays(sampler->tilt);
     const struct layout at = layout_of(sampler->tilt);
     double drawn = 0;
     for (uint32_t id = 0; id < delays->source_count; id++)
-        drawn += delays->sources[id].role == DELAY_DRAWN;
+        drawn += delays->sources[id].role == DELAY_PER_EVENT;
     for (size_t stage = 0; stage < TILT_STAGES; stage++)
         for (uint32_t id = 0; id < delays->source_count; id++) {
             const struct delay_source *source = &delays->sources[id];
@@ -200,21 +201,23 @@ static void set_first_chances(struct sampler *sampler)
                 sampler->first_chances + stage * delays->range_count + source->first_range;
             double draws = sampler->learned[id] / fmax(sampler->learned[at.causes + id], 1);
             draws = fmax(draws / (stage ? tilt_window_ratio(sampler->tilt) : 1), 1);
-            double total = first_delays[stage] / (source->role == DELAY_DRAWN ? drawn * draws : 1);
+            double total =
+                first_delays[stage] / (source->role == DELAY_PER_EVENT ? drawn * draws : 1);
             for (uint32_t i = 0; i < source->range_count; i++)
                 chances[i] = total / source->range_count;
-            limit_chances(chances, source->range_count);
+            cap_probabilities(chances, source->range_count);
         }
 }
 
-static double hits_of(double sum, double squares)
+static double effective_sample_size(double sum, double squares)
 {
     return sum > 0 ? sum * sum / squares : 0;
 }
 
-/* The best chance of a range is its share of the draws in the runs that count. The sums of a few
- * runs are trusted less. */
-static void move_chances(struct sampler *sampler, const double *sums, double hits, double share)
+/* Moves each range's probability towards its weighted share of the draws, which is the optimum. The
+ * step is smaller if `hits` is small. */
+static void shift_probabilities(struct sampler *sampler, const double *sums, double hits,
+                                double share)
 {
     enum { HITS_HALF_TRUSTED = 4 };
     const struct delays *delays = tilt_delays(sampler->tilt);
@@ -230,21 +233,22 @@ static void move_chances(struct sampler *sampler, const double *sums, double hit
         }
 }
 
-static void learn_chances(struct sampler *sampler)
+static void update_probabilities(struct sampler *sampler)
 {
     const struct layout at = layout_of(sampler->tilt);
     const struct tilt_sums *all = &sampler->all;
     const struct delays *delays = tilt_delays(sampler->tilt);
     memcpy(sampler->chances, sampler->first_chances, at.range_count * sizeof(double));
-    move_chances(sampler, sampler->learned + at.by_elections, hits_of(all->sum, all->squares),
-                 FROM_ELECTIONS);
-    move_chances(sampler, sampler->learned + at.by_danger,
-                 hits_of(all->danger, all->danger_squares), FROM_DANGER);
+    shift_probabilities(sampler, sampler->learned + at.by_elections,
+                        effective_sample_size(all->sum, all->squares), ELECTION_LEARNING_RATE);
+    shift_probabilities(sampler, sampler->learned + at.by_danger,
+                        effective_sample_size(all->danger, all->danger_squares),
+                        NEAR_MISS_LEARNING_RATE);
     for (size_t stage = 0; stage < TILT_STAGES; stage++)
         for (uint32_t id = 0; id < delays->source_count; id++)
-            limit_chances(sampler->chances + stage * delays->range_count +
-                              delays->sources[id].first_range,
-                          delays->sources[id].range_count);
+            cap_probabilities(sampler->chances + stage * delays->range_count +
+                                  delays->sources[id].first_range,
+                              delays->sources[id].range_count);
 }
 
 /* ---- the sampler ---- */
@@ -261,7 +265,7 @@ void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uin
                                 .learned = allocate(at.count, sizeof(double)),
                                 .example.chances = allocate(count, sizeof(double))};
     run_round(sampler, ROUND_JOBS + (uint64_t)2 * tilt_delays(tilt)->source_count);
-    set_first_chances(sampler);
+    set_initial_probabilities(sampler);
     memset(sampler->learned, 0, at.count * sizeof(double));
     sampler->last[1] = (struct tilt_sums){0};
 }
@@ -276,22 +280,24 @@ void sampler_close(struct sampler *sampler)
 
 void sampler_round(struct sampler *sampler, uint64_t runs)
 {
-    learn_chances(sampler);
+    update_probabilities(sampler);
     run_round(sampler, runs);
 }
 
-/* A sum of weights as if it were a Poisson count of equal ones. */
+/* Returns a confidence interval for a sum of weights, treating it as a Poisson count of equal
+ * weights. */
 static struct confidence gamma_interval(double sum, double squares)
 {
     if (sum <= 0)
         return (struct confidence){0, 0};
-    double hits = fmax(floor(hits_of(sum, squares) + 1e-9), 1);
+    double hits = fmax(floor(effective_sample_size(sum, squares) + 1e-9), 1);
     return (struct confidence){count_interval((uint64_t)hits).low * sum / hits,
                                count_interval((uint64_t)hits - 1).high * sum / hits};
 }
 
-/* The upper bound allows for one election more (Fay and Feuer 1997), with the weight of a run whose
- * delays were long enough for one. So heavy runs that happened to have none cannot hide a rate. */
+/* The upper bound allows for one more election (Fay and Feuer 1997), with the weight of a run whose
+ * delays were long enough to cause one. Heavily weighted runs that happened to have no election
+ * therefore cannot hide a high rate. */
 struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct tilt_sums sums = sampler->last[0];
@@ -308,10 +314,11 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
                        sums.sum > 0 ? sums.squares / sums.sum : 0);
     found.rate = (sums.sum + sums.least) / 2 / windows;
     found.vague = sums.sum > 4 * sums.least;
-    found.hits = hits_of(sums.sum, sums.squares);
+    found.hits = effective_sample_size(sums.sum, sums.squares);
     found.bounds.low = gamma_interval(sums.least, sums.least_squares).low / windows;
     found.bounds.high = gamma_interval(sums.sum + more, sums.squares + more * more).high / windows;
-    if (tilt_delays(sampler->tilt)->assumes) /* that delay might make any of these an election */
+    /* The assumed delay could turn near misses into elections. */
+    if (tilt_delays(sampler->tilt)->assumes)
         found.bounds.high += sums.danger / windows;
     found.unseen = count_interval(0).high * more / windows;
     return found;

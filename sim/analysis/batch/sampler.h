@@ -1,12 +1,14 @@
-/* Rounds of tilted runs (tilt.h). Each round learns from those before it which delays cause
- * elections, and draws them more often (the cross-entropy method, Rubinstein 1997). */
+/* Estimates an election rate from rounds of importance-sampled runs (tilt.h). Each round draws more
+ * often the delays that caused elections in earlier rounds (the cross-entropy method, Rubinstein
+ * 1997). */
 #ifndef SIM_ANALYSIS_BATCH_SAMPLER_H
 #define SIM_ANALYSIS_BATCH_SAMPLER_H
 
 #include "sim/analysis/batch/tilt.h"
 #include "sim/base/statistics.h"
 
-/* Sums over runs. `sum` and `squares` are of weighted elections. */
+/* Totals of struct tilted_result over many runs. `sum` and `squares` add up the weighted elections
+ * and their squares. */
 struct tilt_sums {
     double runs, events, cut_short, found_busy;
     double sum, squares;
@@ -17,15 +19,16 @@ struct tilt_sums {
 
 struct sampler {
     struct tilt *tilt;
-    uint64_t seed; /* the next */
+    uint64_t seed; /* seed of the next run */
     uint32_t jobs;
     uint32_t rounds;
-    uint64_t lost;            /* jobs at which raftsim itself ended */
-    struct tilt_sums last[2]; /* the last two rounds, on which the estimate rests */
+    uint64_t lost;            /* jobs on which raftsim crashed */
+    struct tilt_sums last[2]; /* the last two rounds, from which the rate is estimated */
     struct tilt_sums all;
-    /* [TILT_STAGES * range_count] */
+    /* The initial and current sampling probabilities, each with TILT_STAGES * range_count
+     * entries. */
     double *first_chances, *chances;
-    /* Laid out as the sums of a job: see sampler.c. */
+    /* Weighted sums of all rounds so far, arranged by struct layout in sampler.c. */
     double *learned;
     /* The election with the largest weight in the last round that had any. */
     struct {
@@ -38,19 +41,20 @@ struct sampler {
 struct sampled_rate {
     double rate;
     struct confidence bounds;
-    double hits;          /* as many equal weights would be as precise */
-    double unseen;        /* bounds.high if no run had had an election */
-    bool vague;           /* it depends too much on what follows in stalls that were cut */
-    const char *obstacle; /* why not even the bounds hold; or NULL */
+    double hits;          /* effective sample size of the weighted elections */
+    double unseen;        /* the upper bound that would apply if no run had an election */
+    bool vague;           /* the rate depends too much on extrapolating truncated stalls */
+    const char *obstacle; /* why even the bounds are invalid, or NULL */
 };
 
-/* Counts in a few runs how often each source draws. */
+/* Initialises the sampler, with a few runs that count how often each source is drawn. */
 void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uint32_t jobs);
 void sampler_close(struct sampler *sampler);
-/* About so many runs more. */
+/* Updates the sampling probabilities and executes a round of about `runs` runs. */
 void sampler_round(struct sampler *sampler, uint64_t runs);
 struct sampled_rate sampler_rate(const struct sampler *sampler);
-/* The source of the longest delay before most elections; NULL: there was no election. */
+/* Returns the source of the longest delay before most elections, or NULL if there was no
+ * election. */
 const struct delay_source *sampler_cause(const struct sampler *sampler);
 
 #endif

@@ -14,7 +14,8 @@
 
 /* ---- placeholders ---- */
 
-/* The jitter and the disk that `raftsim new` writes where it has no metrics. */
+/* Returns true if the scenario has the jitter and disk times that `raftsim new` writes when it has
+ * no metrics. */
 static bool has_starter_delays(const struct scenario *scenario)
 {
     const struct distribution *latency = &scenario->classes[0].latency, *fsync = &scenario->fsync;
@@ -55,32 +56,33 @@ void placeholders_text(const struct scenario *scenario, struct text *text)
 
 /* ---- the timeouts that get shorter ---- */
 
-struct cut {
-    uint64_t timeout_ns; /* the least that is drawn; 0: no timeout gets shorter */
+struct reduced_timeout {
+    uint64_t timeout_ns; /* the new minimum timeout, or 0 if no timeout gets shorter */
     uint64_t heartbeat_ns;
-    uint64_t was_ns, was_longest_ns; /* the range that it had */
+    uint64_t was_ns, was_longest_ns; /* the old range of the timeout */
     uint64_t was_heartbeat_ns;
     bool of_elector;
 };
 
-/* A longer delay, at the end of a heartbeat's interval, outlasts the timeout. */
-static uint64_t cut_silence_ns(const struct cut *cut)
+/* Returns the longest heartbeat delay that the shortened timeout tolerates. */
+static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
 {
-    return cut->timeout_ns - min_u64(cut->heartbeat_ns, cut->timeout_ns / 2);
+    return reduced->timeout_ns - min_u64(reduced->heartbeat_ns, reduced->timeout_ns / 2);
 }
 
-static void keep_shortest(struct cut *shortest, struct cut cut)
+static void keep_shortest(struct reduced_timeout *shortest, struct reduced_timeout reduced)
 {
-    uint64_t ns = cut_silence_ns(&cut), least_ns = cut_silence_ns(shortest);
-    if (cut.timeout_ns && cut.timeout_ns < cut.was_ns &&
+    uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);
+    if (reduced.timeout_ns && reduced.timeout_ns < reduced.was_ns &&
         (!shortest->timeout_ns || ns < least_ns ||
-         (ns == least_ns && cut.was_longest_ns > shortest->was_longest_ns)))
-        *shortest = cut;
+         (ns == least_ns && reduced.was_longest_ns > shortest->was_longest_ns)))
+        *shortest = reduced;
 }
 
-static struct cut shortest_cut(const struct scenario *was, const struct scenario *is)
+static struct reduced_timeout shortest_reduced_timeout(const struct scenario *was,
+                                                       const struct scenario *is)
 {
-    struct cut cut = {0};
+    struct reduced_timeout reduced = {0};
     for (uint32_t id = 1; id <= was->node_count; id++) {
         uint32_t same = scenario_node(is, was->nodes[id].name);
         if (!same)
@@ -91,21 +93,22 @@ static struct cut shortest_cut(const struct scenario *was, const struct scenario
             {to->candidate_min, from->candidate_min, from->candidate_max},
             {to->quorum_timeout, from->quorum_timeout, from->quorum_timeout}};
         for (size_t i = 0; i < countof(timers); i++)
-            keep_shortest(&cut,
-                          (struct cut){.timeout_ns = timers[i][0] * timer_unit_ns(to),
-                                       .was_ns = timers[i][1] * timer_unit_ns(from),
-                                       .was_longest_ns = timers[i][2] * timer_unit_ns(from),
-                                       .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
-                                       .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
+            keep_shortest(&reduced, (struct reduced_timeout){
+                                        .timeout_ns = timers[i][0] * timer_unit_ns(to),
+                                        .was_ns = timers[i][1] * timer_unit_ns(from),
+                                        .was_longest_ns = timers[i][2] * timer_unit_ns(from),
+                                        .was_heartbeat_ns = from->heartbeat * timer_unit_ns(from),
+                                        .heartbeat_ns = to->heartbeat * timer_unit_ns(to)});
     }
     if (was->elector && was->elector == is->elector)
-        keep_shortest(&cut, (struct cut){.timeout_ns = is->elector_options.timeout_ns,
-                                         .was_ns = was->elector_options.timeout_ns,
-                                         .was_longest_ns = was->elector_options.timeout_ns,
-                                         .was_heartbeat_ns = was->elector_options.heartbeat_ns,
-                                         .of_elector = true,
-                                         .heartbeat_ns = is->elector_options.heartbeat_ns});
-    return cut;
+        keep_shortest(&reduced, (struct reduced_timeout){
+                                    .timeout_ns = is->elector_options.timeout_ns,
+                                    .was_ns = was->elector_options.timeout_ns,
+                                    .was_longest_ns = was->elector_options.timeout_ns,
+                                    .was_heartbeat_ns = was->elector_options.heartbeat_ns,
+                                    .of_elector = true,
+                                    .heartbeat_ns = is->elector_options.heartbeat_ns});
+    return reduced;
 }
 
 static bool shortens_elector(const struct scenario *was, const struct scenario *is)
@@ -115,7 +118,7 @@ static bool shortens_elector(const struct scenario *was, const struct scenario *
 
 bool shortens_timeouts(const struct scenario *was, const struct scenario *is)
 {
-    return shortest_cut(was, is).timeout_ns > 0;
+    return shortest_reduced_timeout(was, is).timeout_ns > 0;
 }
 
 /* ---- the system's floor ---- */
@@ -148,16 +151,18 @@ bool timeout_is_below_floor(const struct scenario *scenario, uint64_t timeout_ns
 /* ---- faults of the timeline ---- */
 
 /* Silences longer than the current timeouts are ignored, because they need an election anyway. */
-static bool faults_forbid(const struct scenario *was, const struct cut *cut, struct text *why)
+static bool fault_outlasts_timeout(const struct scenario *was,
+                                   const struct reduced_timeout *reduced, struct text *why)
 {
     const struct fault_silence found = silence_find(
-        was, (struct silence_query){cut->of_elector, cut->was_heartbeat_ns, cut_silence_ns(cut),
-                                    cut->was_longest_ns + cut->was_heartbeat_ns});
+        was, (struct silence_query){reduced->of_elector, reduced->was_heartbeat_ns,
+                                    tolerated_delay_ns(reduced),
+                                    reduced->was_longest_ns + reduced->was_heartbeat_ns});
     if (found.item && why)
         text_add(why,
                  "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
                  "delayed heartbeats by %s.",
-                 short_duration(cut->timeout_ns).text, found.item->chaos ? "recurring " : "",
+                 short_duration(reduced->timeout_ns).text, found.item->chaos ? "recurring " : "",
                  found.item->action->name, short_span(found.delay_ns).text);
     return found.item != NULL;
 }
@@ -165,13 +170,14 @@ static bool faults_forbid(const struct scenario *was, const struct cut *cut, str
 /* ---- needless elections ---- */
 
 /* The seed is fixed, so that all commands get the same answer. */
-static struct needless estimate(const struct scenario *scenario, bool of_elector)
+static struct needless estimate_needless(const struct scenario *scenario, bool of_elector)
 {
     return needless_estimate(&(struct needless_request){
         scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
-static bool blame_timeout(uint64_t timeout_ns, const struct needless *needless, struct text *why)
+static bool explain_rejection(uint64_t timeout_ns, const struct needless *needless,
+                              struct text *why)
 {
     if (why) {
         text_add(why, "A timeout of %s ", short_duration(timeout_ns).text);
@@ -209,11 +215,11 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate(scenario, false);
+    const struct needless found = estimate_needless(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
-        return blame_timeout(voter_timeout_ns(scenario), &found, why);
+        return explain_rejection(voter_timeout_ns(scenario), &found, why);
     uint64_t relaxed_ns = patience_ns(relaxed, voter_timers(relaxed));
     if (patience_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
@@ -227,7 +233,7 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
     return timers_are_too_tight(scenario, scenario, why);
 }
 
-/* Sampling and counting go on for longer than in a first estimate. */
+/* Estimates the rate again with more sampling and counting than the first estimate. */
 static struct needless estimate_precisely(const struct scenario *scenario, bool of_elector)
 {
     enum { PRECISE_HITS = 200 };
@@ -267,10 +273,10 @@ enum needless_trend needless_compare(const struct scenario *was, const struct sc
     bool of_elector = shortens_elector(was, is) || (fall && shortens_elector(is, was));
     const struct scenario *const plans[2] = {was, is};
     const double limits[2] = {needless_limit(was), needless_limit(is)};
-    rates[rise] = estimate(plans[rise], of_elector);
+    rates[rise] = estimate_needless(plans[rise], of_elector);
     if (rise != fall && rates[rise].bounds.high <= limits[rise])
         return NEEDLESS_STEADY;
-    rates[!rise] = estimate(plans[!rise], of_elector);
+    rates[!rise] = estimate_needless(plans[!rise], of_elector);
     if ((rise && needs_precision(&rates[0], &rates[1], limits[1])) ||
         (fall && needs_precision(&rates[1], &rates[0], limits[0])))
         for (size_t side = 0; side < 2; side++)
@@ -288,7 +294,7 @@ bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_floor(scenario, voter_timeout_ns(scenario), NULL))
         return false;
-    const struct needless found = estimate(scenario, false);
+    const struct needless found = estimate_needless(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
            needless_limit(scenario);
 }
@@ -339,15 +345,15 @@ bool timeouts_are_excessive(const struct scenario *was, const struct scenario *i
 
 bool needless_exceed(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate(scenario, false);
+    const struct needless found = estimate_needless(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&
-           blame_timeout(voter_timeout_ns(scenario), &found, why);
+           explain_rejection(voter_timeout_ns(scenario), &found, why);
 }
 
 /* ---- a long run ---- */
 
-/* A first run finds out what a simulated second costs. The two that count last so many times as
- * long, unless that takes too many events. */
+/* A pilot run measures how many events a simulated second takes. The two compared runs last PILOTS
+ * times as long, unless that exceeds LONG_EVENTS. */
 enum { PILOT_EVENTS = 30000, PILOTS = 10, LONG_EVENTS = 400000, LONG_SEED = 1 };
 
 struct day {
@@ -356,8 +362,8 @@ struct day {
     double amounts[HARM_COUNT];
 };
 
-static struct day run_day(const struct scenario *scenario, const struct quiet_plan *plan,
-                          uint64_t events)
+static struct day run_quiet_scenario(const struct scenario *scenario, const struct quiet_plan *plan,
+                                     uint64_t events)
 {
     struct scenario quiet;
     struct day day = {0};
@@ -375,7 +381,8 @@ static struct day run_day(const struct scenario *scenario, const struct quiet_pl
     return day;
 }
 
-/* The limit of an excess comes from the timeouts, so it is new only if there is also more of it. */
+/* Returns the most serious new harm, or HARM_COUNT. The threshold of a HARM_EXCESS depends on the
+ * timeouts, so such a harm counts as new only if its amount has also grown. */
 static enum harm_id added_harm(const struct day *before, const struct day *after)
 {
     for (uint32_t left = after->harms & ~before->harms; left; left &= left - 1) {
@@ -390,18 +397,18 @@ static bool fails_long_run(const struct scenario *was, const struct scenario *is
 {
     struct quiet_plan plan = {
         .duration_ns = DAY_NS, .standing = true, .topics = shortens_elector(was, is)};
-    uint64_t pilot_ns = run_day(is, &plan, PILOT_EVENTS).simulated_ns;
+    uint64_t pilot_ns = run_quiet_scenario(is, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
-    const struct day after = run_day(is, &plan, LONG_EVENTS);
+    const struct day after = run_quiet_scenario(is, &plan, LONG_EVENTS);
     if (!after.harms)
         return false;
     plan.duration_ns = min_u64(plan.duration_ns, after.simulated_ns + 1);
-    const struct day before = run_day(was, &plan, LONG_EVENTS);
+    const struct day before = run_quiet_scenario(was, &plan, LONG_EVENTS);
     enum harm_id harm = added_harm(&before, &after);
     if (harm != HARM_COUNT && why)
         text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
-                 short_duration(shortest_cut(was, is).timeout_ns).text,
+                 short_duration(shortest_reduced_timeout(was, is).timeout_ns).text,
                  short_span(plan.duration_ns).text, harm_at(harm)->title);
     return harm != HARM_COUNT;
 }
@@ -410,11 +417,12 @@ static bool fails_long_run(const struct scenario *was, const struct scenario *is
 
 bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why)
 {
-    const struct cut cut = shortest_cut(was, is);
-    if (!cut.timeout_ns)
+    const struct reduced_timeout reduced = shortest_reduced_timeout(was, is);
+    if (!reduced.timeout_ns)
         return false;
     if (!delays_are_placeholders(was))
-        return timeout_is_below_floor(is, cut.timeout_ns, why) || faults_forbid(was, &cut, why);
+        return timeout_is_below_floor(is, reduced.timeout_ns, why) ||
+               fault_outlasts_timeout(was, &reduced, why);
     if (why)
         placeholders_text(was, why);
     return true;
@@ -426,9 +434,9 @@ bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is,
         return false;
     if (shorter_is_forbidden(was, is, why))
         return true;
-    const struct needless found = estimate(is, shortens_elector(was, is));
+    const struct needless found = estimate_needless(is, shortens_elector(was, is));
     return found.bounds.high > needless_limit(is) &&
-           blame_timeout(shortest_cut(was, is).timeout_ns, &found, why);
+           explain_rejection(shortest_reduced_timeout(was, is).timeout_ns, &found, why);
 }
 
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why)

@@ -1,6 +1,6 @@
-/* The one veto on shorter timeouts, for `explain`, `tune`, `compare` and baselines. A
- * shorter timeout always shortens the failover after a crash, and its price, the healthy leaders
- * that it replaces, is too rare to show in the few seconds of most scenarios. */
+/* Decides whether a shorter timeout is too risky, for `explain`, `tune`, `compare` and baselines. A
+ * shorter timeout always speeds up failover after a crash, but it also deposes healthy leaders,
+ * which happens too rarely to show in the few seconds of most scenarios. */
 #ifndef SIM_ANALYSIS_BATCH_SHORTER_H
 #define SIM_ANALYSIS_BATCH_SHORTER_H
 
@@ -8,20 +8,21 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Has the scenario "invented_delays", the jitter and the disk of a starter, or no latency? */
+/* Returns true if the delays were not measured: the scenario sets "invented_delays", still has the
+ * jitter and disk times of a starter scenario, or gives no latency. */
 bool delays_are_placeholders(const struct scenario *scenario);
-/* Adds the sentences that say so, and what to do about it. */
+/* Appends a warning that the delays were not measured, and how to fix that. */
 void placeholders_text(const struct scenario *scenario, struct text *text);
 
-/* Does any node, or the elector, give up on a leader sooner? */
+/* Returns true if any node, or the elector, has a shorter timeout in `is` than in `was`. */
 bool shortens_timeouts(const struct scenario *was, const struct scenario *is);
-/* False if `is` shortens no timeout. Otherwise `why` (or NULL) gets a sentence that names what
- * forbids it. The answer depends on no seed. */
+/* Returns true if `is` shortens a timeout and that is too risky. The reason is appended to `why`,
+ * which may be NULL. The result does not depend on the user's seed. */
 bool shorter_is_vetoed(const struct scenario *was, const struct scenario *is, struct text *why);
 
-/* The same without its last check, a long run for new harms. */
+/* Works like shorter_is_vetoed, but skips the long run that looks for new harms. */
 bool shorter_is_ruled_out(const struct scenario *was, const struct scenario *is, struct text *why);
-/* The same without the estimate of needless elections. */
+/* Works like shorter_is_ruled_out, but also skips the estimate of needless elections. */
 bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is, struct text *why);
 
 /* Any host may pause for this long, for example for a garbage collection. */
@@ -36,9 +37,9 @@ bool tightens_timers(const struct scenario *was, const struct scenario *is);
  * the problem. `why` gets a sentence. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why);
-/* The same without other timers to compare with. */
+/* Works like timers_are_too_tight when there are no relaxed timers to compare with. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
-/* Do they cause more needless elections than needless_limit allows, for certain? */
+/* Returns true if the rate of needless elections is significantly above needless_limit. */
 bool needless_exceed(const struct scenario *scenario, struct text *why);
 /* Does the change significantly raise the rate of needless elections above needless_limit, or lower
  * a rate that was above it? If so, `rates` gets both estimates. A rate that rests on placeholder

@@ -12,14 +12,14 @@ enum { SEARCH_SEEDS = 32, SEARCH_EVENTS = 300000, RUN_EVENTS_MAX = 5000000 };
 
 struct last_message {
     uint64_t at_ns, term;
-    uint32_t starts; /* of both nodes together */
+    uint32_t starts; /* sum of both nodes' incarnation numbers */
 };
 
 struct search {
     struct silence_query query;
-    bool *watched;             /* [item_count] */
-    struct last_message *last; /* [from * stride + to] */
-    uint64_t usual_ns;         /* some systems wait up to two heartbeat intervals */
+    bool *watched;             /* per scenario item: whether its fault counts */
+    struct last_message *last; /* last message on each link, at [from * stride + to] */
+    uint64_t usual_ns;         /* usual gap; up to two heartbeat intervals in some systems */
     uint64_t longest_ns;
     const struct item *item;
 };

@@ -10,10 +10,10 @@
 
 #define TWO_TO_64 18446744073709551616.0
 #define RUN_EVENTS_MAX 2000000
-/* In the longest timeout: when an item's fault is made to occur, and how long a run waits for its
- * first leader, or for the end of an incident. */
+/* In multiples of the longest election timeout: when a chaos fault is forced to occur, and how long
+ * a run waits for its first leader or for the end of an incident. */
 enum { FAULT_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
-/* In heartbeats: from the first leader to the first tilted draw. */
+/* The warm-up from the first leader to the first biased draw, in heartbeat intervals. */
 enum { WARM_BEATS = 3 };
 enum { PLAIN_TIMEOUTS = 10 };
 
@@ -21,30 +21,31 @@ struct hook {
     struct distribution_hook hook;
     struct tilt *tilt;
     uint32_t source;
-    uint64_t length_ns; /* DELAY_LENGTH: of the fault that begins, drawn with its gap */
+    uint64_t length_ns; /* for DELAY_LENGTH: the new fault's duration, drawn along with its gap */
 };
 
 /* The state of the run under way. */
 struct tilted_run {
     const struct cluster_state *cluster;
-    const double *chances; /* NULL: an ordinary run */
-    uint64_t key, rolls;   /* of the draws that the tilt adds */
-    uint32_t starter;      /* the gap of the item that begins the incident, or source_count */
-    uint64_t served_ns;    /* by the first leader; NS_MAX: not yet */
-    uint64_t from_ns;      /* the incident may begin from here, for one window */
+    const double *chances; /* sampling probabilities; NULL in an ordinary run */
+    uint64_t key, rolls;   /* random key and counter for the extra draws that biasing needs */
+    uint32_t starter;      /* gap source of the fault that begins the incident, or source_count */
+    uint64_t served_ns;    /* when the first leader began to serve; NS_MAX until then */
+    uint64_t from_ns;      /* start of the window in which the incident may begin */
     uint64_t delayed_ns;   /* when the last long delay began */
-    uint64_t busy_ns, electing_ns;       /* until when */
-    uint64_t silence_ns;                 /* the incident's delays together, without its faults */
-    uint64_t spare_ns;                   /* the longest of them on a link, if one link is spare */
-    uint64_t chain_from_ns, chain_to_ns; /* the latest faults that overlap, */
-    uint64_t chain_ns;                   /* and the longest such chain of the incident */
-    uint64_t began_ns;                   /* 0: not yet */
+    uint64_t busy_ns, electing_ns; /* when the current delays and elections end */
+    /* Total silence from the incident's delays, excluding faults. */
+    uint64_t silence_ns;
+    uint64_t spare_ns;                   /* longest link delay, if one silent link is tolerated */
+    uint64_t chain_from_ns, chain_to_ns; /* span of the latest chain of overlapping faults */
+    uint64_t chain_ns;                   /* length of the incident's longest fault chain */
+    uint64_t began_ns;                   /* when the incident began; 0 until then */
     bool over;
     double weight;
-    /* The first delay was cut to DELAY_TIMEOUTS_MAX. An election in the part that is steady stands
-     * for so many in the whole. */
+    /* If the first delay was truncated to DELAY_TIMEOUTS_MAX, each election in its steady part
+     * stands for this many elections in the full delay. */
     double stretch;
-    bool steady; /* a later delay may cause such an election */
+    bool steady; /* a later delay may cause an election in the steady part */
     uint64_t elections, counted_ns;
 };
 
@@ -52,11 +53,11 @@ struct tilt {
     struct scenario *quiet;
     bool of_elector;
     struct delays delays;
-    struct hook *hooks; /* [source_count] */
-    uint32_t *starters; /* an incident begins with one of these */
+    struct hook *hooks; /* one per source */
+    uint32_t *starters; /* the sources that can begin an incident */
     uint32_t starter_count;
     uint64_t window_ns;
-    const struct run_options *observers; /* of a replay */
+    const struct run_options *observers; /* extra observers during a replay, else NULL */
     struct tilted_run now;
     struct tilted_result incident;
 };
@@ -78,11 +79,11 @@ static bool is_in_incident(struct tilted_run *now)
 }
 
 /* Would a long delay of this source begin the incident? */
-static bool may_begin(const struct tilt *tilt, uint32_t source)
+static bool may_begin_incident(const struct tilt *tilt, uint32_t source)
 {
     const struct tilted_run *now = &tilt->now;
     uint64_t ns = now->cluster->now_ns;
-    bool drawn = tilt->delays.sources[source].role == DELAY_DRAWN;
+    bool drawn = tilt->delays.sources[source].role == DELAY_PER_EVENT;
     if (now->began_ns || ns < calm_from_ns(now) || ns < now->from_ns)
         return false;
     return now->starter == tilt->delays.source_count
@@ -92,9 +93,10 @@ static bool may_begin(const struct tilt *tilt, uint32_t source)
 
 /* ---- draws ---- */
 
-/* A long stall has more draws, so each gets less chance. In one that was cut, most of the chance
- * goes to the draws whose election would fall into its steady part. At most 1. */
-static double chance_scale(const struct tilt *tilt)
+/* Returns the factor, at most 1, for the probability of biasing a draw. A long stall has more
+ * draws, so each gets a lower probability. In a truncated stall, draws whose election would fall
+ * into the steady part are favoured. */
+static double probability_scale(const struct tilt *tilt)
 {
     const struct tilted_run *now = &tilt->now;
     const struct margins *margins = &tilt->delays.margins;
@@ -107,15 +109,16 @@ static double chance_scale(const struct tilt *tilt)
     return fmin(1, scale * (steady ? 2.5 : 0.25));
 }
 
-/* Moves the draw into one of the ranges by their chances, and keeps the weight exact. */
-static uint64_t tilt_bits(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
+/* Moves the draw into one of the ranges with that range's probability, and updates the run's
+ * weight. */
+static uint64_t bias_draw(struct tilt *tilt, uint32_t id, const struct delay_range *ranges,
                           uint64_t bits)
 {
     struct tilted_run *now = &tilt->now;
     const struct delay_source *source = &tilt->delays.sources[id];
     uint32_t stage = (uint32_t)min_u64(tilt->incident.delay_count, TILT_STAGES - 1);
     size_t first = (size_t)stage * tilt->delays.range_count + source->first_range;
-    double scale = stage && source->role == DELAY_DRAWN ? chance_scale(tilt) : 1;
+    double scale = stage && source->role == DELAY_PER_EVENT ? probability_scale(tilt) : 1;
     double left = uniform(now), density = 1;
     for (uint32_t i = 0; i < source->range_count; i++) {
         double chance = now->chances[first + i] * scale;
@@ -134,16 +137,16 @@ static uint64_t tilt_bits(struct tilt *tilt, uint32_t id, const struct delay_ran
     return bits;
 }
 
-static bool is_tilted(struct tilt *tilt, uint32_t source)
+static bool should_bias_draw(struct tilt *tilt, uint32_t source)
 {
     struct tilted_run *now = &tilt->now;
     if (!is_in_incident(now))
-        return may_begin(tilt, source);
+        return may_begin_incident(tilt, source);
     return now->cluster->now_ns < now->busy_ns && !now->elections &&
            tilt->incident.delay_count < INCIDENT_DELAYS_MAX;
 }
 
-/* Notes a long delay or a fault, and returns the length that is simulated. */
+/* Records a long delay or a fault, and returns the length that is simulated. */
 static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
 {
     struct tilted_run *now = &tilt->now;
@@ -153,17 +156,17 @@ static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
     uint64_t cut_ns = min_u64(length_ns, most_ns),
              steady_ns = STEADY_TIMEOUTS * margins->longest_ns;
     uint64_t silence_ns =
-        source->role == DELAY_DRAWN
+        source->role == DELAY_PER_EVENT
             ? min_u64(source->silence_max_ns, cut_ns - min_u64(cut_ns, source->usual_ns))
             : item_silence_ns(&tilt->delays, tilt->quiet, source->item, cut_ns);
-    bool first = may_begin(tilt, id);
+    bool first = may_begin_incident(tilt, id);
     if (first)
         now->began_ns = at_ns;
     if (first && length_ns > most_ns && source->cut_share > 0)
         now->stretch = (source->cut_ns / source->cut_share - (double)steady_ns) /
                        (double)(most_ns - steady_ns);
     if (first || is_in_incident(now)) {
-        now->silence_ns += source->role == DELAY_DRAWN ? silence_ns : 0;
+        now->silence_ns += source->role == DELAY_PER_EVENT ? silence_ns : 0;
         now->steady |= at_ns >= now->began_ns + (STEADY_TIMEOUTS - 1) * margins->longest_ns;
         if (source->of_link && margins->spare_link)
             now->spare_ns = max_u64(now->spare_ns, silence_ns);
@@ -184,8 +187,8 @@ static uint64_t begin_delay(struct tilt *tilt, uint32_t id, uint64_t length_ns)
 static uint64_t draw_delay(struct tilt *tilt, uint32_t id, uint64_t bits)
 {
     const struct delay_source *source = &tilt->delays.sources[id];
-    if (is_tilted(tilt, id))
-        bits = tilt_bits(tilt, id, tilt->delays.ranges + source->first_range, bits);
+    if (should_bias_draw(tilt, id))
+        bits = bias_draw(tilt, id, tilt->delays.ranges + source->first_range, bits);
     uint64_t ns = distribution_sample(distribution_unhooked(source->distribution), bits);
     return ns >= source->long_ns || source->role == DELAY_LENGTH ? begin_delay(tilt, id, ns) : ns;
 }
@@ -200,12 +203,12 @@ static uint64_t draw_gap(struct tilt *tilt, uint32_t id, uint64_t bits)
                    ? now->from_ns
                    : (uint64_t)(uniform(now) * (double)distribution_sample(every, bits));
     tilt->hooks[id + 1].length_ns = draw_delay(tilt, id + 1, chance_draw(now->key, now->rolls++));
-    if (is_in_incident(now) && is_tilted(tilt, id)) {
+    if (is_in_incident(now) && should_bias_draw(tilt, id)) {
         uint64_t late = distribution_share_above(
             every, item_silence_ns(&tilt->delays, tilt->quiet, tilt->delays.sources[id].item,
                                    tilt->hooks[id + 1].length_ns));
         if (late < UINT64_MAX - UINT32_MAX)
-            bits = tilt_bits(tilt, id, &(struct delay_range){0, UINT64_MAX - late}, bits);
+            bits = bias_draw(tilt, id, &(struct delay_range){0, UINT64_MAX - late}, bits);
     }
     return distribution_sample(every, bits);
 }
@@ -237,8 +240,9 @@ static void count_election(struct tilt *tilt)
     tilt->incident.elections += now->weight * (steady ? now->stretch : 1);
 }
 
-/* Only a fault that took effect counts, and only one that overlaps adds to another. */
-static void note_fault(struct tilt *tilt, const struct deed *deed)
+/* Tracks chains of overlapping faults. Only faults that took effect count, and their lengths add up
+ * only if they overlap. */
+static void track_fault_chain(struct tilt *tilt, const struct deed *deed)
 {
     struct tilted_run *now = &tilt->now;
     const struct item *item = &tilt->quiet->items[deed->item];
@@ -258,7 +262,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct tilted_run *now = &tilt->now;
     const struct margins *margins = &tilt->delays.margins;
     if (record->kind == RECORD_ACTION_BEGIN) {
-        note_fault(tilt, &cluster->deeds[record->value]);
+        track_fault_chain(tilt, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_BECAME_LEADER) {
         count_election(tilt);
         now->electing_ns = cluster->now_ns + margins->heartbeat_ns;
@@ -303,7 +307,8 @@ static double mean_ns(const struct distribution *distribution)
     return sum / POINTS + 1;
 }
 
-/* An item's incidents are as frequent as its faults; others are looked for in one window. */
+/* Resets the state and sets the initial weight. An incident that a chaos fault begins occurs once
+ * per mean fault interval; any other incident is sought within one window. */
 static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
 {
     const struct delays *delays = &tilt->delays;
@@ -331,7 +336,7 @@ static void begin_run(struct tilt *tilt, const double *chances, uint64_t seed)
     now->weight = tilt->starter_count * (double)DAY_NS / period_ns;
 }
 
-static void prepare(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events)
+static void prepare_run(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t events)
 {
     run_prepare(run, tilt->quiet, seed,
                 &(struct run_options){.event_limit = events,
@@ -340,7 +345,7 @@ static void prepare(struct tilt *tilt, struct run *run, uint64_t seed, uint64_t 
                                       .context = tilt});
 }
 
-/* False: the run ended by itself. */
+/* Runs until the incident or the window is over. Returns false if the run ended before that. */
 static bool run_incident(struct tilt *tilt, struct run *run)
 {
     struct tilted_run *now = &tilt->now;
@@ -369,7 +374,7 @@ const struct tilted_result *tilt_run(struct tilt *tilt, struct run *run, const d
 {
     struct tilted_result *incident = &tilt->incident;
     begin_run(tilt, chances, seed);
-    prepare(tilt, run, seed, RUN_EVENTS_MAX);
+    prepare_run(tilt, run, seed, RUN_EVENTS_MAX);
     incident->cut_short = !run_incident(tilt, run);
     incident->end_ns = run->cluster->now_ns;
     if (incident->found_busy)
@@ -402,7 +407,7 @@ uint64_t tilt_count_plain(struct tilt *tilt, struct run *run, uint64_t seed, uin
                           uint64_t *ns)
 {
     begin_run(tilt, NULL, seed);
-    prepare(tilt, run, seed, events + RUN_EVENTS_MAX / 8);
+    prepare_run(tilt, run, seed, events + RUN_EVENTS_MAX / 8);
     if (run_events(run, events))
         run_until(run, max_u64(run->cluster->now_ns,
                                quiet_started_ns(tilt->quiet) +
@@ -414,7 +419,8 @@ uint64_t tilt_count_plain(struct tilt *tilt, struct run *run, uint64_t seed, uin
 
 /* ---- the tilt ---- */
 
-/* A window has every phase of the timers, and a write of the slowest client. */
+/* Returns a window length that covers every phase of the timers and one write of the slowest
+ * client. */
 static uint64_t window_ns(const struct scenario *quiet, const struct margins *margins)
 {
     uint64_t ns = margins->least_ns;
