@@ -43,8 +43,8 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
 }
 
-/* The harms that B has significantly less of. Passing more checks, or firing more faults, is no
- * gain that could make up for a loss. */
+/* Returns the harms that has significantly less of. Passing more checks, or firing more faults, is
+ * no gain that could make up for a loss. */
 static uint32_t lessened_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
@@ -54,7 +54,7 @@ static uint32_t lessened_harms(const struct harm_comparison *harms)
     return lessened;
 }
 
-/* Does B have one of these in at most half as many runs as A? */
+/* Returns true if B has one of the `lessened` harms in at most half as many runs as A. */
 static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
 {
     for (; lessened; lessened &= lessened - 1) {
@@ -65,8 +65,8 @@ static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
     return false;
 }
 
-/* The harms that only A has, in however few runs. They may be cured, just as a harm that only
- * B has may be new. An excess happens now and then in any cluster. */
+/* Returns the harms that only A has, in however few runs. They may be fixed, just as a harm that
+ * only B has may be new. HARM_EXCESS is left out, because it occurs now and then in any cluster. */
 static uint32_t vanished_harms(const struct harm_comparison *harms)
 {
     uint32_t vanished = 0;
@@ -77,9 +77,10 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* A fixed harm outweighs longer times; less of one makes them MIXED. Nothing outweighs broken
- * safety, more runs that end without a leader, or a metric that the user named. */
-static void weigh_harms(struct change_verdict *verdict)
+/* A fixed harm outweighs longer times, and a reduced harm makes them MIXED. outweighs longer times;
+ * less of one makes them MIXED. Nothing outweighs broken safety, more runs that end without a
+ * leader, or a metric that the user named. */
+static void adjust_for_harms(struct change_verdict *verdict)
 {
     const struct comparison *decider = verdict->decider;
     const struct harm_comparison *harms = &verdict->harms;
@@ -108,7 +109,7 @@ static void weigh_harms(struct change_verdict *verdict)
 
 /* Weaker acknowledgements risk data, so no gain makes them better. Without acknowledgements a
  * producer never waits, so its shorter waits are no gain at all. */
-static void weigh_acks(struct change_verdict *verdict)
+static void adjust_for_acks(struct change_verdict *verdict)
 {
     static const char *const words[] = {
         [ACK_BY_LAST_REPLICA] = "acknowledged with only one replica in sync",
@@ -138,16 +139,17 @@ static void weigh_acks(struct change_verdict *verdict)
                  words[harms->ack_risk[weaker]]);
 }
 
-static struct change_verdict weigh(const struct runs *runs, const struct criteria *criteria,
-                                   uint32_t before, uint32_t after, double tolerance)
+static struct change_verdict judge_without_veto(const struct runs *runs,
+                                                const struct criteria *criteria, uint32_t before,
+                                                uint32_t after, double tolerance)
 {
     const struct scenario *const plans[2] = {runs->sides[before].plan, runs->sides[after].plan};
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
     judge_criteria(&verdict, criteria, tolerance);
-    weigh_harms(&verdict);
+    adjust_for_harms(&verdict);
     if (plans[0] && before != after)
-        veto_weigh(&verdict, plans);
-    weigh_acks(&verdict);
+        veto_check_faster_side(&verdict, plans);
+    adjust_for_acks(&verdict);
     return verdict;
 }
 
@@ -155,7 +157,7 @@ struct change_verdict change_judge_part(const struct runs *runs, const struct cr
                                         uint32_t before, uint32_t after, double tolerance)
 {
     const struct scenario *first = runs->sides[before].plan;
-    struct change_verdict verdict = weigh(runs, criteria, before, after, tolerance);
+    struct change_verdict verdict = judge_without_veto(runs, criteria, before, after, tolerance);
     if (first && before != after) {
         const struct harm_change *undecided = &verdict.harms.undecided;
         verdict.undecided = undecided->worth == WORTH_UNSURE || undecided->runs[1] == runs->done;
@@ -191,7 +193,7 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
     runs_execute(runs, jobs, "seeds with and without a change");
     criteria_settle(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
-    trial->verdict = weigh(runs, &criteria, 0, runs->side_count - 1, tolerance);
+    trial->verdict = judge_without_veto(runs, &criteria, 0, runs->side_count - 1, tolerance);
     return trial;
 }
 
@@ -200,8 +202,8 @@ struct change_verdict change_between(const struct runs *runs, const struct crite
 {
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
     judge_criteria(&verdict, criteria, tolerance);
-    weigh_harms(&verdict);
-    weigh_acks(&verdict);
+    adjust_for_harms(&verdict);
+    adjust_for_acks(&verdict);
     return verdict;
 }
 
@@ -212,7 +214,7 @@ void change_trial_free(struct change_trial *trial)
     free(trial);
 }
 
-static enum verdict gate_of(enum worth worth)
+static enum verdict gate_verdict_for(enum worth worth)
 {
     if (worth == WORTH_WORSE)
         return VERDICT_EXPECTATION;
@@ -231,10 +233,10 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return veto_gate(verdict, gate_of(verdict->worth));
+    return veto_gate(verdict, gate_verdict_for(verdict->worth));
 }
 
-/* The estimate is enough only about half of the time, so the gate takes twice as many. */
+/* The estimated number of seeds is enough only about half of the time, so the gate doubles it. */
 uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
@@ -253,7 +255,8 @@ uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return verdict->veto.count || harms_remain(&verdict->harms) || verdict->against ||
-           (verdict->worth == WORTH_BETTER && gate_of(verdict->of_criteria) != VERDICT_PASS);
+           (verdict->worth == WORTH_BETTER &&
+            gate_verdict_for(verdict->of_criteria) != VERDICT_PASS);
 }
 
 void change_close(struct change_verdict *verdict)

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Each of these outweighs all smaller ones together. */
+/* Weights for the similarity of two clients. Each outweighs all smaller ones together. */
 enum { SAME_ACKS = 1, SAME_LOAD = 2, SAME_TOPIC = 4 };
 
 static bool has_same_load(const struct client_plan *first, const struct client_plan *second)

@@ -1,4 +1,4 @@
-/* How the clients of two scenarios correspond. */
+/* Matches the clients of two scenarios, so that they can be compared. */
 #ifndef SIM_ANALYSIS_CHANGE_CLIENTS_H
 #define SIM_ANALYSIS_CHANGE_CLIENTS_H
 
@@ -9,7 +9,8 @@
 /* For each client of `one`, returns the position of the most similar client of `other`, or
  * NO_PARTNER. No position is used twice. The caller frees the result. */
 uint32_t *clients_pair(const struct scenario *one, const struct scenario *other);
-/* The median time between the busiest client's requests; NS_MAX without clients. */
+/* Returns the median time between the busiest client's requests, or NS_MAX if there are no
+ * clients. */
 uint64_t clients_interval_ns(const struct scenario *scenario);
 
 #endif

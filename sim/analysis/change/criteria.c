@@ -61,7 +61,7 @@ void usual_episodes_close(struct usual_episodes *usual)
 
 /* ---- before the runs ---- */
 
-static void add(struct criteria *criteria, const struct criterion *row, uint32_t metric)
+static void add_criterion(struct criteria *criteria, const struct criterion *row, uint32_t metric)
 {
     must(criteria->count < CRITERIA_MAX);
     criteria->items[criteria->count++] = (struct chosen_criterion){.row = row, .metric = metric};
@@ -69,7 +69,7 @@ static void add(struct criteria *criteria, const struct criterion *row, uint32_t
 
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
 {
-    add(criteria, NULL, compare_ask(runs, metric));
+    add_criterion(criteria, NULL, compare_ask(runs, metric));
 }
 
 static bool is_cold_start(const struct usual_episodes *usual)
@@ -133,7 +133,8 @@ static bool is_comparable(const struct criterion *row, const struct runs *runs)
     return true;
 }
 
-/* "partition[crash].convergence_ms" from "partition.convergence_ms". Empty: it does not apply. */
+/* Appends the row's metric name, narrowed to the usual cause: "partition.convergence_ms" may become
+ * "partition[crash].convergence_ms". Appends nothing if the row does not apply. */
 static void add_metric_name(const struct criterion *row, const struct usual_episodes *usual,
                             struct text *name)
 {
@@ -149,9 +150,9 @@ static void add_metric_name(const struct criterion *row, const struct usual_epis
     text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
 }
 
-/* False: the row does not apply. */
-static bool request(const struct criterion *row, struct runs *runs,
-                    const struct usual_episodes *usual, uint32_t *metric)
+/* Requests the row's metric and stores its index. Returns false if the row does not apply. */
+static bool request_metric(const struct criterion *row, struct runs *runs,
+                           const struct usual_episodes *usual, uint32_t *metric)
 {
     struct text name = {0};
     add_metric_name(row, usual, &name);
@@ -167,14 +168,14 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
 {
     const struct criterion *end = table + countof(table);
     uint32_t metric = 0;
-    /* The order of requests is that of the columns in CSV. */
+    /* The order of the requests determines the order of the CSV columns. */
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (const struct criterion *row = table; row < end; row++)
             if (row->listed == place)
-                request(row, runs, usual, &metric);
+                request_metric(row, runs, usual, &metric);
     for (const struct criterion *row = table; row < end; row++)
-        if (request(row, runs, usual, &metric) && is_comparable(row, runs))
-            add(criteria, row, metric);
+        if (request_metric(row, runs, usual, &metric) && is_comparable(row, runs))
+            add_criterion(criteria, row, metric);
 }
 
 void criteria_add_usual(struct criteria *criteria, struct runs *runs)
@@ -213,9 +214,10 @@ static double shortest_timeout_ms(const struct runs *runs)
     return value_ms(shortest_ns).number;
 }
 
-/* A scenario that has anything else to list is not about its first election. In the others, a tenth
- * of the election timeout lets a round of pre-votes pass, while a longer timeout still shows. */
-static double least_of_cold_start(const struct criteria *criteria, const struct runs *runs)
+/* Returns the smallest change in cold-start time that matters. It is infinite if the scenario has
+ * other results to list. Otherwise it is a tenth of the election timeout, which tolerates a round
+ * of pre-votes but still detects a longer timeout. */
+static double cold_start_threshold_ms(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
     must(start->row->episodes == EPISODES_OF_START);
@@ -257,7 +259,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     double share)
 {
     const struct criterion *row = chosen->row;
-    struct tolerance tolerance = {.share = share, .least_share = LEAST_SHARE};
+    struct tolerance tolerance = {.share = share, .least_share = MIN_RELATIVE_CHANGE};
     if (!row)
         return tolerance;
     const struct scenario *scenario = runs->sides[runs->side_count - 1].plan;
@@ -272,7 +274,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
     tolerance.without_churn = !row->with_churn;
     if (tolerance.of_cold_start)
-        tolerance.least_ms = fmax(row->least_ms, least_of_cold_start(criteria, runs));
+        tolerance.least_ms = fmax(row->least_ms, cold_start_threshold_ms(criteria, runs));
     return tolerance;
 }
 
@@ -282,5 +284,5 @@ double criterion_least_ms(const char *metric, double usual_ms, double share)
     while (at < countof(table) && strcmp(table[at].metric, metric) != 0)
         at++;
     must(at < countof(table));
-    return fmax(table[at].least_ms, fmax(share, LEAST_SHARE) * usual_ms);
+    return fmax(table[at].least_ms, fmax(share, MIN_RELATIVE_CHANGE) * usual_ms);
 }

@@ -17,7 +17,8 @@ struct trial {
     bool differs;
 };
 
-static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_with_setting_undone(void *context, struct run **worlds, uint64_t job,
+                                    struct bytes *result)
 {
     const struct trial *trial = context;
     const struct run_options options = {.yardstick = trial->runs->yardstick,
@@ -27,7 +28,7 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
     bytes_add(result, &print, sizeof print);
 }
 
-static bool take(void *context, uint64_t job, const struct bytes *result)
+static bool compare_fingerprint(void *context, uint64_t job, const struct bytes *result)
 {
     struct trial *trial = context;
     uint64_t print = 0;
@@ -36,19 +37,21 @@ static bool take(void *context, uint64_t job, const struct bytes *result)
     return !trial->differs;
 }
 
-/* It stops at the first seed that differs, so a setting that matters costs little. */
+/* Stops at the first seed that differs, so checking a setting that has an effect is cheap. */
 static bool any_run_differs(const struct runs *runs, uint32_t side, const struct scenario *undone)
 {
     struct trial trial = {runs, &runs->sides[side], undone, false};
     batch_run_in_order(&(struct job_batch){"seeds with one setting undone", runs->done, runs->jobs,
-                                           &trial, .work = work, .take = take});
+                                           &trial, .work = run_with_setting_undone,
+                                           .take = compare_fingerprint});
     return trial.differs || interrupt_signal();
 }
 
 /* ---- what a setting's row asks for ---- */
 
-/* Metrics that the runs do not measure cannot show that something did not happen. */
-static bool lacks_sign(const struct runs *runs, const struct side *side, const char *signs)
+/* Returns true if the metrics in `signs` show that the required event never happened. Metrics that
+ * the runs do not measure cannot show that. */
+static bool lacks_evidence(const struct runs *runs, const struct side *side, const char *signs)
 {
     bool measured = false;
     for (uint32_t i = 0; i < side->columns.run_count; i++) {
@@ -66,9 +69,11 @@ static bool lacks_sign(const struct runs *runs, const struct side *side, const c
 
 /* ---- the other scenarios of a suite ---- */
 
-/* Scenarios share a change if they give one key the same value under the same preset. Positions in
- * lists do not count, so a change to all topics is one setting. The caller frees the result. */
-static char *identity_of(const struct scenario *changed, const struct key_difference *difference)
+/* Returns a string that identifies the change across scenarios: the preset, the key and the value.
+ * List positions are left out, so a change to all topics is one setting. The caller frees the
+ * result. */
+static char *change_identity(const struct scenario *changed,
+                             const struct key_difference *difference)
 {
     const char *in_item = strrchr(difference->path, ']');
     struct text text = {0};
@@ -80,7 +85,7 @@ static char *identity_of(const struct scenario *changed, const struct key_differ
 static bool is_listed(const struct paths *exercised, const struct scenario *changed,
                       const struct key_difference *difference)
 {
-    char *identity = identity_of(changed, difference);
+    char *identity = change_identity(changed, difference);
     bool listed = paths_have(exercised, identity);
     free(identity);
     return listed;
@@ -98,28 +103,29 @@ bool exercised_elsewhere(const struct runs *runs, uint32_t after,
 /* ---- all changed keys ---- */
 
 struct key_effect {
-    bool only_respelled, lacks_sign, exercised;
+    bool only_respelled, lacks_evidence, exercised;
     const char *setting; /* see difference_system_setting */
 };
 
 /* Adds the key to `exercised` if these runs exercise it. */
-static struct key_effect try_key(const struct runs *runs, uint32_t before, uint32_t after,
-                                 const struct key_difference *difference, struct paths *exercised)
+static struct key_effect test_changed_key(const struct runs *runs, uint32_t before, uint32_t after,
+                                          const struct key_difference *difference,
+                                          struct paths *exercised)
 {
     const struct scenario *changed = runs->sides[after].plan;
     const struct exercise *exercise = difference->field ? difference->field->exercise : NULL;
     const char *signs = exercise ? exercise->signs : NULL;
     struct scenario undone;
     struct error ignored;
-    /* Some settings cannot be undone alone, as a tick without the numbers of ticks. */
+    /* Some settings cannot be undone alone, such as the tick length without the tick counts. */
     bool valid = variant_read(&undone, changed->file, difference->undone, NULL, &ignored);
     struct key_effect effect = {
         .only_respelled = valid && scenarios_have_same_settings(&undone, changed),
-        .lacks_sign = lacks_sign(runs, &runs->sides[before], signs) &&
-                      lacks_sign(runs, &runs->sides[after], signs),
+        .lacks_evidence = lacks_evidence(runs, &runs->sides[before], signs) &&
+                          lacks_evidence(runs, &runs->sides[after], signs),
         .setting = valid && exercise ? difference_system_setting(&undone, changed) : NULL};
-    char *identity = identity_of(changed, difference);
-    if (!effect.only_respelled && !effect.lacks_sign && !paths_have(exercised, identity) &&
+    char *identity = change_identity(changed, difference);
+    if (!effect.only_respelled && !effect.lacks_evidence && !paths_have(exercised, identity) &&
         !runs_are_identical(runs, before, after) &&
         (!valid || any_run_differs(runs, after, &undone)))
         paths_add(exercised, identity);
@@ -132,7 +138,7 @@ static struct key_effect try_key(const struct runs *runs, uint32_t before, uint3
  * election timeout still requires a failover, although it affects every startup. */
 static bool is_covered(const struct key_effect *effects, size_t count, const struct key_effect *key)
 {
-    for (size_t i = 0; i < count && key->setting && !key->lacks_sign; i++)
+    for (size_t i = 0; i < count && key->setting && !key->lacks_evidence; i++)
         if (effects[i].exercised && effects[i].setting == key->setting)
             return true;
     return key->only_respelled || key->exercised;
@@ -148,7 +154,7 @@ static struct differences find_in_cluster(const struct runs *runs, uint32_t befo
     struct differences all = differences_find(first, second);
     struct key_effect *effects = allocate(all.count + 1, sizeof *effects);
     for (size_t i = 0; i < all.count; i++)
-        effects[i] = try_key(runs, before, after, &all.items[i], exercised);
+        effects[i] = test_changed_key(runs, before, after, &all.items[i], exercised);
     for (size_t i = 0; i < all.count; i++)
         effects[i].exercised = is_listed(exercised, second, &all.items[i]);
     size_t kept = 0;
@@ -193,7 +199,7 @@ static void add_producers(const struct runs *runs, uint32_t before, uint32_t aft
         struct key_difference difference = {.path = path.data,
                                             .field = &give_up,
                                             .value = copy_text(duration_write(limit_ns).text)};
-        char *identity = identity_of(second, &difference);
+        char *identity = change_identity(second, &difference);
         if (runs_largest(runs, "client.wait_ms") >= value_ms(needed_ns).number)
             paths_add(exercised, identity);
         if (paths_have(exercised, identity)) {
@@ -239,7 +245,7 @@ struct differences unexercised_find(const struct runs *runs, uint32_t before, ui
 
 /* ---- in words ---- */
 
-static const char *fault_of(const struct key_difference *difference)
+static const char *required_fault(const struct key_difference *difference)
 {
     const struct field *field = difference->field;
     return field && field->exercise ? field->exercise->fault : "different faults";
@@ -259,7 +265,7 @@ void unexercised_by_faults_text(const struct differences *unexercised, struct te
          simulated < unexercised->count && items[simulated].field != &unsimulated; simulated++) {
         const char *dot = strrchr(items[simulated].path, '.');
         const char *key = dot ? dot + 1 : items[simulated].path;
-        if (strcmp(key, last) != 0) /* each topic has the key */
+        if (strcmp(key, last) != 0) /* the key repeats for each topic */
             text_add(text, "%s%s", simulated ? ", " : "no standard fault exercises ", key);
         last = key;
     }
@@ -276,11 +282,12 @@ void unexercised_text(const struct differences *unexercised, struct text *text)
             add_unsimulated(&items[i], i == 0, text);
             continue;
         }
-        bool continues = i > 0 && fault_of(&items[i - 1]) == fault_of(&items[i]);
+        bool continues = i > 0 && required_fault(&items[i - 1]) == required_fault(&items[i]);
         text_add(text, "%s", continues ? ", " : i ? " No run exercised " : "no run exercised ");
         text_escape(text, items[i].path);
-        if (i + 1 == unexercised->count || fault_of(&items[i + 1]) != fault_of(&items[i]))
-            text_add(text, ". To test that, the scenario needs %s.", fault_of(&items[i]));
+        if (i + 1 == unexercised->count ||
+            required_fault(&items[i + 1]) != required_fault(&items[i]))
+            text_add(text, ". To test that, the scenario needs %s.", required_fault(&items[i]));
     }
 }
 
@@ -294,7 +301,7 @@ void unexercised_add_json(cJSON *object, const struct differences *unexercised, 
         if (side)
             cJSON_AddStringToObject(one, "side", side);
         cJSON_AddStringToObject(one, "setting", unexercised->items[i].path);
-        cJSON_AddStringToObject(one, "needs", fault_of(&unexercised->items[i]));
+        cJSON_AddStringToObject(one, "needs", required_fault(&unexercised->items[i]));
         cJSON_AddItemToArray(list, one);
     }
 }

@@ -10,28 +10,28 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Tails of the sign test. With the same seeds, 10 seeds against B and none against A are enough,
- * and 7 are a reason for doubt. With other seeds on each side, all rows together take chance for a
- * change in 1 of 100,000 comparisons at most. */
+/* Significance levels of the sign test. With the same seeds, 10 seeds against B and none against A
+ * make B worse, and 7 make the result UNSURE. With different seeds on each side, all rows together
+ * give a false positive in at most 1 of 100,000 comparisons. */
 #define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
-/* Amounts of harm that differ by a smaller share are the same, whatever the tolerance. */
+/* Amounts of harm that differ by less than this fraction count as equal, whatever the tolerance. */
 #define AMOUNT_TOLERANCE .05
 
-enum { NEITHER = 2 }; /* beside 0 for A and 1 for B */
+enum { NEITHER = 2 }; /* neither side; 0 is A and 1 is B */
 
 /* ---- one seed ---- */
 
 struct pair {
-    const struct scenario *scenarios[2]; /* NULL: a saved side, which has no amounts */
+    const struct scenario *scenarios[2]; /* NULL for saved values, which have no amounts */
     const struct run_account *accounts[2];
     bool undecided[2];
-    bool stopped_early[2]; /* undecided, and before its duration */
+    bool stopped_early[2]; /* undecided and ended before its duration */
     double tolerance;
     bool same_timeouts;
     bool stops_waiting; /* only B sends without acknowledgements, so its waits are no gain */
-    /* For each expectation of B, the bit of the same one in A's `missed`; 0: A lacks it. */
+    /* For each check of B, the bit of the same check in A's `missed`, or 0 if A lacks it. */
     uint64_t partners[MISSED_BITS];
     uint32_t *clients; /* for each client of A, its partner in B */
 };
@@ -41,10 +41,10 @@ static bool exceeds(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* The limit of an excess or a state comes from each side's own timeouts, so having the harm does
- * not make a side the worse one: it must also have more of it. Nor does a longer timeout excuse an
- * excess that is larger than the other side's harm. */
-static int worse_of_one(const struct pair *pair, enum harm_id id, int has)
+/* Returns the worse side, or NEITHER, if only side `has` has the harm. The threshold of a
+ * HARM_EXCESS or HARM_STATE depends on each side's timeouts, so a side is worse only if its amount
+ * is also larger. A side whose longer timeout hides a larger amount is the worse one. */
+static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
     const struct harm_amount *own = &pair->accounts[has]->amounts[id];
@@ -62,8 +62,9 @@ static int worse_of_one(const struct pair *pair, enum harm_id id, int has)
                : NEITHER;
 }
 
-/* Where both have an excess, shorter timeouts alone change its amount. */
-static int worse_of_both(const struct pair *pair, enum harm_id id)
+/* Returns the worse side, or NEITHER, if both have the harm. The amount of a HARM_EXCESS depends on
+ * the timeouts, so it is compared only if they are equal. */
+static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
 {
     float first = pair->accounts[0]->amounts[id].metric;
     float second = pair->accounts[1]->amounts[id].metric;
@@ -77,7 +78,7 @@ static int worse_of_both(const struct pair *pair, enum harm_id id)
 }
 
 /* A shared check counts against a side if only that side's value is worse than allowed. */
-static int worse_in_expectations(const struct pair *pair)
+static int worse_side_in_checks(const struct pair *pair)
 {
     const struct run_account *first = pair->accounts[0];
     const struct run_account *second = pair->accounts[1];
@@ -133,9 +134,9 @@ static void count_acks(struct harm_comparison *comparison, const struct pair *pa
     count_row(&comparison->acks, has, worse, seed);
 }
 
-/* A run with a graver harm may lack a lesser one for that very reason: a cluster that broke safety
- * has stopped. So a lesser harm does not count against the side that avoids the graver one, or at
- * least half of it. */
+/* A serious harm can prevent a lesser one: a cluster that broke safety has stopped, for example. So
+ * a lesser harm does not count against the side that avoids the more serious one, or at least half
+ * of it. */
 static void count_seed(struct harm_comparison *comparison, const struct pair *pair, uint32_t known,
                        uint64_t seed)
 {
@@ -148,7 +149,8 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
     for (uint32_t left = (first->harms | second->harms) & known; left;) {
         enum harm_id id = harms_take(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
-        int worse = has[0] && has[1] ? worse_of_both(pair, id) : worse_of_one(pair, id, has[1]);
+        int worse = has[0] && has[1] ? worse_side_if_both_harmed(pair, id)
+                                     : worse_side_if_one_harmed(pair, id, has[1]);
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;
@@ -173,7 +175,7 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
         return;
     count_row(&comparison->rows[ROW_MISSED],
               (const bool[2]){first->missed != first->gone, second->missed != second->gone},
-              worse_in_expectations(pair), seed);
+              worse_side_in_checks(pair), seed);
     uint64_t gone = 0;
     for (uint64_t left = pair->undecided[1] ? 0 : second->gone; left; left &= left - 1)
         if (pair->partners[__builtin_ctzll(left)] & ~first->gone)
@@ -184,7 +186,7 @@ static void count_seed(struct harm_comparison *comparison, const struct pair *pa
 
 /* ---- all seeds ---- */
 
-static void find_partners(struct pair *pair)
+static void match_expectations(struct pair *pair)
 {
     const struct expectations *first = &pair->scenarios[0]->expect;
     const struct expectations *second = &pair->scenarios[1]->expect;
@@ -194,9 +196,9 @@ static void find_partners(struct pair *pair)
                 pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
 }
 
-/* If nothing had changed, a seed would count against either side as often as against the other. An
- * excess happens now and then in any cluster, so only a significant change of it counts. */
-static enum worth worth_of(const struct harm_change *change, uint32_t row, bool same_seeds)
+/* Applies a sign test: if nothing had changed, seeds would count against both sides equally often.
+ * A HARM_EXCESS occurs now and then in any cluster, so only a significant change in it counts. */
+static enum worth sign_test_verdict(const struct harm_change *change, uint32_t row, bool same_seeds)
 {
     const uint64_t *against = change->against;
     double tail = same_seeds ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS;
@@ -217,14 +219,16 @@ static bool stopped_early(const struct side *side, uint64_t job)
            (!side->plan->duration_given || facts->simulated_ns < side->plan->duration_ns);
 }
 
-/* The answer is unsure if it would be bad with the seeds that could not be compared. */
-static enum worth worth_with_unseen(const struct harm_change *change, uint32_t row, bool same_seeds)
+/* The verdict is UNSURE if it would be bad when the seeds that could not be compared count against
+ * B. */
+static enum worth verdict_with_unseen_seeds(const struct harm_change *change, uint32_t row,
+                                            bool same_seeds)
 {
     struct harm_change at_worst = *change;
     at_worst.against[1] += change->unseen;
-    enum worth worth = worth_of(change, row, same_seeds);
+    enum worth worth = sign_test_verdict(change, row, same_seeds);
     bool may_be_worse =
-        worth_rank(worth_of(&at_worst, row, same_seeds)) <= worth_rank(WORTH_UNSURE);
+        worth_rank(sign_test_verdict(&at_worst, row, same_seeds)) <= worth_rank(WORTH_UNSURE);
     return may_be_worse ? worth_worst(worth, WORTH_UNSURE) : worth;
 }
 
@@ -241,7 +245,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.same_timeouts = longest_timeout_ns(first->plan) == longest_timeout_ns(second->plan);
         pair.stops_waiting =
             any_sends_without_acks(second->plan) && !any_sends_without_acks(first->plan);
-        find_partners(&pair);
+        match_expectations(&pair);
         pair.clients = clients_pair(first->plan, second->plan);
     }
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
@@ -261,11 +265,11 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     free(pair.clients);
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
-        change->worth = worth_with_unseen(change, row, first->shift == second->shift);
+        change->worth = verdict_with_unseen_seeds(change, row, first->shift == second->shift);
         comparison.verdict = worth_worst(comparison.verdict, change->worth);
     }
     comparison.acks.worth =
-        worth_of(&comparison.acks, HARM_data_lost, first->shift == second->shift);
+        sign_test_verdict(&comparison.acks, HARM_data_lost, first->shift == second->shift);
     if (first->plan &&
         coin_leans(comparison.undecided.against[0], comparison.undecided.against[1],
                    first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))
@@ -328,7 +332,7 @@ uint32_t harms_leading_row(const struct harm_comparison *comparison)
     return HARM_ROWS;
 }
 
-/* Adds " (produce.lost)" for a set of B's checks. */
+/* Appends the names of a set of B's checks in parentheses, such as " (produce.lost)". */
 static void add_checks(const struct harm_comparison *comparison, uint64_t checks, struct text *text)
 {
     const struct scenario *scenario = comparison->runs->sides[comparison->sides[1]].plan;
@@ -340,7 +344,7 @@ static void add_checks(const struct harm_comparison *comparison, uint64_t checks
 }
 
 /* Adds the checks that B fails in the run that is shown. */
-static void add_missed(const struct harm_comparison *comparison, struct text *text)
+static void add_failed_checks(const struct harm_comparison *comparison, struct text *text)
 {
     const struct side *side = &comparison->runs->sides[comparison->sides[1]];
     const struct harm_change *change = &comparison->rows[ROW_MISSED];
@@ -376,7 +380,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
     }
     text_add(text, "%s %s", runs_subject(change->runs[1], comparison->seeds).text, predicate);
     if (row == ROW_MISSED)
-        add_missed(comparison, text);
+        add_failed_checks(comparison, text);
     else if (change->runs[1] && !change->unexpected)
         text_add(text, " (expected)");
     text_add(text, ", %s %s%s %s",

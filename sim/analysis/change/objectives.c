@@ -12,10 +12,11 @@ static bool same_limit(const struct objective_answer *one, const struct objectiv
            one->limit->op == other->limit->op && one->limit->number == other->limit->number;
 }
 
-/* Describes the first objective that changed from met to missed, or the reverse, into `state`. */
-static bool add_turned(const struct objective_answers *before,
-                       const struct objective_answers *after, enum objective_state state,
-                       struct text *text)
+/* Describes the first objective that flipped between met and missed and is now in `state`. Returns
+ * false if there is none. */
+static bool describe_flipped_objective(const struct objective_answers *before,
+                                       const struct objective_answers *after,
+                                       enum objective_state state, struct text *text)
 {
     for (uint32_t i = 0; i < after->count; i++)
         for (uint32_t j = 0; j < before->count; j++) {
@@ -41,7 +42,7 @@ static bool meets_all(const struct objective_answers *answers)
     return true;
 }
 
-static enum worth worth_of_data(const struct harm_comparison *harms)
+static enum worth data_safety_verdict(const struct harm_comparison *harms)
 {
     return worth_worst(
         worth_worst(harms->rows[HARM_safety].worth, harms->rows[HARM_data_lost].worth),
@@ -49,7 +50,7 @@ static enum worth worth_of_data(const struct harm_comparison *harms)
 }
 
 /* A newly met objective excuses longer times, but not a new harm or a worse --metric. */
-static enum worth worth_with_gain(const struct change_verdict *verdict)
+static enum worth verdict_if_objective_gained(const struct change_verdict *verdict)
 {
     const struct comparison *decider = verdict->decider;
     if (verdict->harms.verdict == WORTH_WORSE || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
@@ -63,20 +64,20 @@ static enum worth worth_with_gain(const struct change_verdict *verdict)
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after)
 {
-    enum worth data = worth_of_data(&verdict->harms);
+    enum worth data = data_safety_verdict(&verdict->harms);
     if (data == WORTH_WORSE || verdict->harms.acks.worth != WORTH_SAME ||
         verdict->decider->rates[RATE_BROKEN].sides[1].hits)
         return;
     struct text words = {0};
-    bool gained = add_turned(before, after, OBJECTIVE_MET, &words);
-    bool lost = add_turned(before, after, OBJECTIVE_MISSED, &words);
+    bool gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &words);
+    bool lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED, &words);
     enum worth worth = WORTH_UNSURE;
     if (lost && (gained || data == WORTH_BETTER))
         worth = WORTH_MIXED;
     else if (lost && verdict->worth != WORTH_WORSE)
         worth = WORTH_WORSE;
     else if (gained && meets_all(after) && verdict->reason != REASON_NEEDLESS)
-        worth = worth_with_gain(verdict);
+        worth = verdict_if_objective_gained(verdict);
     if (worth != WORTH_UNSURE) {
         verdict->worth = worth;
         verdict->reason = REASON_OBJECTIVE;

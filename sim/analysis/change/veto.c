@@ -4,9 +4,9 @@
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/change.h"
 
-/* A timeout that is too short for the scenario's own delays makes failovers faster, and costs
- * elections that are too rare for these runs. */
-void veto_weigh(struct change_verdict *verdict, const struct scenario *const plans[2])
+/* A timeout that is too short for the scenario's own delays speeds up failover, but causes needless
+ * elections that are too rare to show in these runs. */
+void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2])
 {
     bool faster = verdict->worth == WORTH_BETTER; /* the index of the faster side */
     if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
@@ -51,7 +51,8 @@ static bool has_other_cost(const struct change_verdict *verdict, const struct sc
            (verdict->worth != WORTH_SAME && !tightens_timers(after, before));
 }
 
-/* The longer timeout must not be excessive, and B must pass against A with B's timers. */
+/* Returns true if B's longer timeout is excessive, or if B is still slower when A gets B's
+ * timers. */
 static bool is_slower_than_needed(const struct change_verdict *verdict,
                                   const struct scenario *before, const struct scenario *after)
 {
@@ -73,8 +74,9 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
     return slower;
 }
 
-static void weigh_needless(struct change_verdict *verdict, const struct scenario *before,
-                           const struct scenario *after)
+static void adjust_for_needless_elections(struct change_verdict *verdict,
+                                          const struct scenario *before,
+                                          const struct scenario *after)
 {
     if (verdict->worth == WORTH_WORSE)
         return;
@@ -106,7 +108,7 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
     const struct rate *broken = &verdict->decider->rates[RATE_BROKEN];
     if (!broken->sides[0].hits && !broken->sides[1].hits)
-        weigh_needless(verdict, before, after);
+        adjust_for_needless_elections(verdict, before, after);
 }
 
 const char *veto_headline(const struct change_verdict *verdict)
