@@ -1,4 +1,4 @@
-/* A row for each run. The sides of one seed follow each other. */
+/* Writes a comparison as CSV, with one row per run. The sides of one seed are adjacent. */
 #include "sim/base/csv.h"
 
 #include <math.h>
@@ -12,15 +12,16 @@ void compare_csv_ask(struct runs *runs)
         runs_ask(runs, metrics[i]);
 }
 
-static bool is_of_episodes(const struct asked_metric *metric)
+static bool is_episode_metric(const struct asked_metric *metric)
 {
     return metric->ref.metric->kind != METRIC_RUN;
 }
 
-/* A run may have several episodes: their metrics are written as the largest, after one count. */
-static bool has_count(const struct asked_metric *metric)
+/* A run may have several episodes, so the CSV has one column with their count, followed by the
+ * maximum of each episode metric. */
+static bool needs_count_column(const struct asked_metric *metric)
 {
-    return is_of_episodes(metric) && metric->column == 0;
+    return is_episode_metric(metric) && metric->column == 0;
 }
 
 static bool is_unlisted_criterion(const struct compare_report *report, uint32_t metric)
@@ -33,7 +34,7 @@ static bool is_unlisted_criterion(const struct compare_report *report, uint32_t 
     return false;
 }
 
-/* All metrics of the runs, with the criteria that have no table of their own last. */
+/* Fills `order` with all metrics, placing last the criteria that have no table of their own. */
 static void order_metrics(const struct compare_report *report, uint32_t *order)
 {
     for (int late = 0; late < 2; late++)
@@ -42,7 +43,8 @@ static void order_metrics(const struct compare_report *report, uint32_t *order)
                 *order++ = metric;
 }
 
-static void write_head(const struct compare_report *report, const uint32_t *order, struct csv *csv)
+static void write_header(const struct compare_report *report, const uint32_t *order,
+                         struct csv *csv)
 {
     const struct runs *runs = report->runs;
     static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
@@ -53,10 +55,10 @@ static void write_head(const struct compare_report *report, const uint32_t *orde
         const struct asked_metric *metric = &runs->metrics[order[i]];
         text_clear(&name);
         text_add(&name, "%s.count", metric->name);
-        if (has_count(metric))
+        if (needs_count_column(metric))
             csv_text(csv, text_of(&name));
         text_clear(&name);
-        text_add(&name, "%s%s", metric->name, is_of_episodes(metric) ? ".max" : "");
+        text_add(&name, "%s%s", metric->name, is_episode_metric(metric) ? ".max" : "");
         csv_text(csv, text_of(&name));
     }
     for (uint32_t i = 0; i < report->axis_count; i++)
@@ -75,7 +77,7 @@ static void write_metrics(const struct runs *runs, const uint32_t *order, uint32
         double largest = NAN;
         for (uint32_t row = 0; row < rows; row++)
             largest = fmax(largest, runs_value(runs, side, metric, seed, row));
-        if (has_count(&runs->metrics[metric]))
+        if (needs_count_column(&runs->metrics[metric]))
             csv_count(csv, rows);
         csv_number(csv, largest);
     }
@@ -111,7 +113,7 @@ void compare_csv(const struct compare_report *report, FILE *out)
     struct csv csv = {.out = out};
     uint32_t order[METRICS_MAX] = {0};
     order_metrics(report, order);
-    write_head(report, order, &csv);
+    write_header(report, order, &csv);
     for (uint64_t job = 0; job <= runs->last - runs->first; job++)
         for (uint32_t side = 0; side < runs->side_count && runs_has(runs, runs->first + job);
              side++)

@@ -1,4 +1,4 @@
-/* The charts of what decides a comparison. */
+/* Draws the charts of the result that decides a comparison. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -34,7 +34,7 @@ const struct comparison *compare_charted(const struct compare_report *report)
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
-/* What B changes, or the whole of what A is. */
+/* Appends the side's name and what distinguishes it: its own settings, its file, or "unchanged". */
 void add_side_name(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct variant *variant = &report->variants[side];
@@ -52,7 +52,7 @@ void add_side_name(const struct compare_report *report, uint32_t side, struct te
     text_close(&words);
 }
 
-static void draw_sides(const struct compare_report *report, struct diagram *diagram)
+static void draw_tails(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = compare_charted(report);
     tail_axis(&diagram->y);
@@ -71,7 +71,7 @@ static void draw_sides(const struct compare_report *report, struct diagram *diag
     }
 }
 
-/* The p99 of A and of B, from left to right; their p50 if there are too few samples for a p99. */
+/* Marks the p99 of A and of B, from left to right, or their p50 if there are too few samples. */
 static void add_marks(const struct comparison *c, struct diagram *diagram)
 {
     bool tail =
@@ -123,7 +123,7 @@ static struct diagram open_diagram(const struct compare_report *report, const ch
     return diagram;
 }
 
-/* An empty diagram leaves no files. */
+/* Draws and frees the diagram. An empty diagram produces no files. */
 static enum drawn close_diagram(struct diagram *diagram, const char *folder, const char *name,
                                 struct error *error)
 {
@@ -165,7 +165,7 @@ enum drawn compare_draw(const struct compare_report *report, const char *folder,
     struct text curves_name = {0};
     text_add(&curves_name, "%s" CURVES_SUFFIX, name);
     draw_curves(report, &curves);
-    draw_sides(report, &quantiles);
+    draw_tails(report, &quantiles);
     if (!quantiles.count)
         fprintf(stderr, "note: no run has a value for %s, so there is nothing to draw\n",
                 report->runs->metrics[compare_charted(report)->metric].name);

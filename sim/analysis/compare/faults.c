@@ -47,7 +47,7 @@ static bool read_on_same_shape(struct compare_report *report, const struct fault
     return read_pair(report, fault, (const struct starter *[]){&reshaped, &b}, error);
 }
 
-static bool find_edits(struct fault_comparison *all, struct error *error)
+static bool find_changed_settings(struct fault_comparison *all, struct error *error)
 {
     struct compare_report report = {0};
     must(!all->faults[0].row.why_not); /* Any cluster can have the first fault, a crash. */
@@ -59,7 +59,7 @@ static bool find_edits(struct fault_comparison *all, struct error *error)
     return ok;
 }
 
-static const char *why_not_on(const struct starter *cluster, const char *name)
+static const char *why_not_applicable(const struct starter *cluster, const char *name)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
     for (size_t i = 0, count = starter_rows(cluster, rows); i < count; i++)
@@ -77,18 +77,20 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
         fault->row = rows[i];
         fault->report.program = all->program;
         if (!fault->row.why_not)
-            fault->row.why_not = why_not_on(all->clusters[0], rows[i].name);
+            fault->row.why_not = why_not_applicable(all->clusters[0], rows[i].name);
         if (!fault->row.why_not && !read_pair(&fault->report, fault, all->clusters, error))
             return false;
     }
-    return find_edits(all, error) &&
+    return find_changed_settings(all, error) &&
            (!all->seeds_given || runs_can_hold(all->request.first, all->request.last, error));
 }
 
 /* ---- the shapes ---- */
 
-/* Each standard fault hits one node or zone, so no row shows the loss of a second reserve. */
-static void add_lost_reserve(const struct starter *a, const struct starter *b, struct text *text)
+/* Appends a warning if B tolerates fewer simultaneous failures than A. Each standard fault hits
+ * only one node or zone, so no row would show that. */
+static void add_fault_tolerance_warning(const struct starter *a, const struct starter *b,
+                                        struct text *text)
 {
     const struct {
         const char *name;
@@ -108,9 +110,9 @@ static void add_lost_reserve(const struct starter *a, const struct starter *b, s
     }
 }
 
-/* A second voter is no gain, because the quorum then needs both. A higher min ISR must leave a
- * spare replica. */
-static bool has_grown(const struct starter *a, const struct starter *b)
+/* Returns true if B has more redundancy than A and in no respect less. Two voters are no gain over
+ * one, because the quorum then needs both. A higher min ISR must leave a spare replica. */
+static bool has_more_redundancy(const struct starter *a, const struct starter *b)
 {
     const uint64_t counts[][2] = {{a->nodes, b->nodes},
                                   {a->brokers, b->brokers},
@@ -130,7 +132,7 @@ static bool has_grown(const struct starter *a, const struct starter *b)
 
 /* ---- one row ---- */
 
-static uint64_t usual_seeds(const struct fault_comparison *all)
+static uint64_t default_seed_count(const struct fault_comparison *all)
 {
     return starter_table_seeds(all->clusters[0]);
 }
@@ -141,7 +143,7 @@ static bool is_noise(const struct fault_comparison *all, const struct change_ver
         if (worth_rank(change->comparisons[i].verdict) < worth_rank(WORTH_UNSURE))
             return false;
     return change->worth == WORTH_UNSURE && !change->undecided && !change->reason &&
-           change->harms.verdict != WORTH_UNSURE && change->harms.seeds >= usual_seeds(all);
+           change->harms.verdict != WORTH_UNSURE && change->harms.seeds >= default_seed_count(all);
 }
 
 /* More seeds could prove a loss only where a mean has already risen by a noticeable amount. */
@@ -159,8 +161,9 @@ static bool seems_slower(const struct change_verdict *change)
 
 /* Among a dozen rows, one is often significant by chance. A row that does not pass is therefore
  * judged again on other seeds. A rare harm might not recur there, so it keeps its seeds. */
-static void confirm(const struct fault_comparison *all, struct compare_report *report,
-                    struct comparison_request request)
+static void confirm_with_more_seeds(const struct fault_comparison *all,
+                                    struct compare_report *report,
+                                    struct comparison_request request)
 {
     const struct change_verdict *change = &report->variants[1].change;
     if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
@@ -168,15 +171,16 @@ static void confirm(const struct fault_comparison *all, struct compare_report *r
         change->harms.verdict == WORTH_WORSE || change->reason || compare_is_unsafe(report->runs) ||
         (is_noise(all, change) && !seems_slower(change)))
         return;
-    uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * usual_seeds(all));
+    uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * default_seed_count(all));
     if (change->harms.verdict != WORTH_UNSURE && !*report->variants[1].missed.name)
         request.first = request.last + 1;
     request.last = request.first + count - 1;
     sides_compare(report, &request);
 }
 
-/* More copies cost time, but they must not cost data or the survival of a fault. */
-static bool may_be_price(const struct change_verdict *change)
+/* Returns true if the regression could be the normal cost of more replicas. They may cost time, but
+ * must not lose data or fail to survive a fault. */
+static bool may_be_replication_cost(const struct change_verdict *change)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm_change *row = &change->harms.rows[id];
@@ -199,7 +203,7 @@ static bool passes_on_same_shape(const struct fault_comparison *all,
     const struct variant *a = &report.variants[0], *b = &report.variants[1];
     if (passes && a->scenario.digest != b->scenario.digest) {
         sides_compare(&report, request);
-        confirm(all, &report, *request);
+        confirm_with_more_seeds(all, &report, *request);
         passes = change_gate(&b->change) == VERDICT_PASS || is_noise(all, &b->change);
     }
     sides_close(&report);
@@ -212,14 +216,15 @@ static void run_fault(const struct fault_comparison *all, struct compared_fault 
     struct comparison_request request = all->request;
     if (!all->seeds_given) {
         request.first = 1;
-        request.last = objectives_default_runs(&b->scenario, usual_seeds(all));
+        request.last = objectives_default_runs(&b->scenario, default_seed_count(all));
     }
     sides_compare(&fault->report, &request);
-    if (change_gate(&b->change) != VERDICT_PASS && has_grown(all->clusters[0], all->clusters[1]) &&
-        may_be_price(&b->change) && passes_on_same_shape(all, fault, &request))
+    if (change_gate(&b->change) != VERDICT_PASS &&
+        has_more_redundancy(all->clusters[0], all->clusters[1]) &&
+        may_be_replication_cost(&b->change) && passes_on_same_shape(all, fault, &request))
         fault->excuse = EXCUSE_GROWTH;
     else
-        confirm(all, &fault->report, request);
+        confirm_with_more_seeds(all, &fault->report, request);
     if (is_noise(all, &b->change))
         fault->excuse = EXCUSE_NOISE;
     fault->worth = fault->excuse ? WORTH_SAME : b->change.worth;
@@ -243,7 +248,7 @@ static void drop_min_isr(struct differences *found)
     found->count = kept;
 }
 
-/* Each row adds to `exercised`, so the shortest list is what no row exercised. */
+/* Each row adds to `exercised`, so the shortest list holds the settings that no row exercised. */
 static void find_unexercised(struct fault_comparison *all)
 {
     struct paths exercised = {0};
@@ -254,7 +259,7 @@ static void find_unexercised(struct fault_comparison *all)
         runs->exercised = &exercised;
         struct differences found = unexercised_find(runs, 0, 1);
         runs->exercised = NULL;
-        if (has_grown(all->clusters[0], all->clusters[1]))
+        if (has_more_redundancy(all->clusters[0], all->clusters[1]))
             drop_min_isr(&found);
         bool fewer = !all->unexercised.count || found.count < all->unexercised.count;
         differences_close(fewer ? &all->unexercised : &found);
@@ -293,7 +298,7 @@ static void excuse_cost_of_fix(struct fault_comparison *all)
     }
 }
 
-static bool is_graver(const struct compared_fault *one, const struct compared_fault *other)
+static bool is_more_serious(const struct compared_fault *one, const struct compared_fault *other)
 {
     if (one->gate != other->gate)
         return one->gate < other->gate;
@@ -305,7 +310,7 @@ static bool is_graver(const struct compared_fault *one, const struct compared_fa
            (others->verdict != one->worth || harms_leading_row(own) < harms_leading_row(others));
 }
 
-static void conclude(struct fault_comparison *all)
+static void combine_verdicts(struct fault_comparison *all)
 {
     struct objective_answers *answers[STARTER_ROWS_MAX];
     size_t count = 0;
@@ -318,13 +323,13 @@ static void conclude(struct fault_comparison *all)
             continue;
         fault->gate = objectives_verdict(&fault->report.variants[1].objectives, fault->gate);
         all->worth = worth_worst(all->worth, fault->worth);
-        if (!all->leading || is_graver(fault, all->leading))
+        if (!all->leading || is_more_serious(fault, all->leading))
             all->leading = fault;
     }
     all->gate = all->leading ? all->leading->gate : VERDICT_UNDECIDED;
     find_unexercised(all);
     if (all->gate >= VERDICT_UNDECIDED)
-        add_lost_reserve(all->clusters[0], all->clusters[1], &all->lost_reserve);
+        add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
     all->complete = !interrupt_signal() && !all->crashed;
     if (all->unexercised.count || all->lost_reserve.count || !all->complete) {
         all->worth = worth_worst(all->worth, WORTH_UNSURE);
@@ -351,7 +356,7 @@ void fault_comparison_run(struct fault_comparison *all)
     }
     if (!all->tolerance_given)
         excuse_cost_of_fix(all);
-    conclude(all);
+    combine_verdicts(all);
 }
 
 void fault_comparison_close(struct fault_comparison *all)

@@ -1,4 +1,5 @@
-/* `compare --preset`: a comparison of two clusters for each standard fault, and one verdict. */
+/* Implements `compare --preset`: compares two clusters under each standard fault, and combines the
+ * results into one verdict. */
 #ifndef SIM_ANALYSIS_COMPARE_FAULTS_H
 #define SIM_ANALYSIS_COMPARE_FAULTS_H
 
@@ -9,8 +10,8 @@
 /* Why a row passes although its own comparison does not. */
 enum fault_excuse {
     EXCUSE_NONE,
-    EXCUSE_NOISE, /* its times vary too much to prove them equal, but none is significantly worse */
-    EXCUSE_FIX,   /* it is a little slower, but B fixes a harm in another row */
+    EXCUSE_NOISE, /* times vary too much to prove them equal, but none is significantly worse */
+    EXCUSE_FIX,   /* B is a little slower here, but fixes a harm in another row */
     EXCUSE_GROWTH /* A's settings would do no better on B's larger cluster */
 };
 
@@ -23,10 +24,10 @@ struct compared_fault {
 };
 
 struct fault_comparison {
-    /* The caller sets these. */
+    /* The caller sets this first group of fields. */
     const char *program, *files[2];
     const struct starter *clusters[2];
-    const struct cluster_shape *shapes[2]; /* what the two files state */
+    const struct cluster_shape *shapes[2]; /* the cluster shapes that the two files describe */
     struct comparison_request request;
     bool seeds_given, tolerance_given, verbose;
 
@@ -34,7 +35,7 @@ struct fault_comparison {
     size_t count;
     struct text edits;              /* a line for each changed setting, apart from the shape */
     struct differences unexercised; /* changes that no fault tested */
-    struct text lost_reserve;       /* a sentence, if B tolerates fewer failures than A */
+    struct text lost_reserve;       /* a warning if B tolerates fewer failures than A, else empty */
     /* The row that the headline is about, or NULL if there is none. */
     const struct compared_fault *leading;
     enum worth worth;
@@ -42,7 +43,8 @@ struct fault_comparison {
     bool complete, crashed;
 };
 
-/* Writes and reads all scenarios. Call fault_comparison_close in any case. */
+/* Generates and parses both sides' scenarios for every fault. Call fault_comparison_close even on
+ * failure. */
 bool fault_comparison_read(struct fault_comparison *all, struct error *error);
 void fault_comparison_run(struct fault_comparison *all);
 void fault_comparison_close(struct fault_comparison *all);

@@ -1,4 +1,4 @@
-/* The comparison of all standard faults as text, Markdown and JSON. */
+/* Prints the comparison of all standard faults as text, Markdown and JSON. */
 #include <ctype.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 
 /* ---- one row ---- */
 
-static const char *result_of(const struct compared_fault *fault)
+static const char *result_label(const struct compared_fault *fault)
 {
     if (!fault->report.runs)
         return "not tested";
@@ -30,7 +30,7 @@ static const char *result_of(const struct compared_fault *fault)
 static enum light fault_light(const struct compared_fault *fault)
 {
     return light_of(fault->gate == VERDICT_PASS,
-                    strcmp(result_of(fault), "cost") == 0 ||
+                    strcmp(result_label(fault), "cost") == 0 ||
                         change_has_caveat(&fault->report.variants[1].change));
 }
 
@@ -38,7 +38,7 @@ static enum light fault_light(const struct compared_fault *fault)
 static struct pair_figure figure_of_fault(const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
-    const char *result = result_of(fault);
+    const char *result = result_label(fault);
     if (strcmp(result, "weakness") == 0)
         return figure_of_harm(&change->harms,
                               harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
@@ -66,8 +66,8 @@ static uint64_t seed_to_explain(const struct compared_fault *fault)
     return seed == UINT64_MAX ? harms->runs->first : seed;
 }
 
-static void add_explain(const struct fault_comparison *all, const struct compared_fault *fault,
-                        struct text *text)
+static void add_explain_command(const struct fault_comparison *all,
+                                const struct compared_fault *fault, struct text *text)
 {
     starter_add_command(text, all->program, all->clusters[1], &fault->row);
     text_add(text, " | ");
@@ -82,11 +82,11 @@ static size_t count_results(const struct fault_comparison *all, const char *resu
 {
     size_t count = 0;
     for (size_t i = 0; i < all->count; i++)
-        count += strcmp(result_of(&all->faults[i]), result) == 0;
+        count += strcmp(result_label(&all->faults[i]), result) == 0;
     return count;
 }
 
-static enum light light_of_all(const struct fault_comparison *all)
+static enum light overall_light(const struct fault_comparison *all)
 {
     bool caveat = false;
     for (size_t i = 0; i < all->count; i++)
@@ -104,8 +104,9 @@ static void add_not_judged(const struct fault_comparison *all, struct text *text
         text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
 }
 
-/* Puts the fault between the verdict of its own headline and the reason. */
-static void add_leading(const struct compared_fault *fault, struct text *text)
+/* Appends the fault's own headline, with the fault's title inserted between the verdict and the
+ * reason. */
+static void add_fault_headline(const struct compared_fault *fault, struct text *text)
 {
     struct text own = {0};
     if (fault->gate == VERDICT_SAFETY)
@@ -118,7 +119,7 @@ static void add_leading(const struct compared_fault *fault, struct text *text)
     text_close(&own);
 }
 
-static bool is_same(const struct fault_comparison *all)
+static bool clusters_are_identical(const struct fault_comparison *all)
 {
     const struct variant *crash = all->faults[0].report.variants;
     struct text list = {0};
@@ -134,7 +135,7 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
     if (!all->complete)
         text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
     else if (all->leading)
-        add_leading(all->leading, text);
+        add_fault_headline(all->leading, text);
     else if (all->gate != VERDICT_PASS)
         add_not_judged(all, text);
     else if (count_results(all, "cost"))
@@ -142,7 +143,7 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
                  tested);
     else
         text_add(text, "%s: B is not significantly worse in any of %zu faults.",
-                 is_same(all) ? "THE SAME" : "PASSED", tested);
+                 clusters_are_identical(all) ? "THE SAME" : "PASSED", tested);
 }
 
 /* ---- the two clusters ---- */
@@ -210,10 +211,10 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
         if (!fault->report.runs)
             continue;
         struct pair_figure figure = figure_of_fault(fault);
-        figure_as_shares(&figure);
+        figure_to_percentages(&figure);
         size_t room = MEASURE_COLUMNS - min_u64(text_width(figure.texts[0].text), 20);
         doc_row(doc, fault->row.title);
-        doc_cell(doc, result_of(fault));
+        doc_cell(doc, result_label(fault));
         doc_paint(doc, light_paint(fault_light(fault)));
         text_shortened(doc_cell(doc, ""), figure.title,
                        doc->format == DOC_TEXT ? room : sizeof figure.title);
@@ -258,7 +259,7 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
         text_add(text, "%c%s, judged alone on %s. ", toupper((unsigned char)*fault->row.title),
                  fault->row.title + 1, short_counted(fault->report.runs->done, "seed").text);
         compare_headline(&fault->report, text);
-        add_explain(all, fault, doc_command(doc, "", 2));
+        add_explain_command(all, fault, doc_command(doc, "", 2));
     }
 }
 
@@ -270,7 +271,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
         comment_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
     } else {
         text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
-        doc_paint(doc, light_paint(light_of_all(all)));
+        doc_paint(doc, light_paint(overall_light(all)));
     }
     text_close(&headline);
     if (all->leading)
@@ -282,7 +283,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     print_table(all, doc);
     print_legend(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
-        add_explain(all, all->leading, doc_command(doc, "To see why:", 12));
+        add_explain_command(all, all->leading, doc_command(doc, "To see why:", 12));
     if (doc->format == DOC_MARKDOWN) {
         comment_fold(doc, "Details");
         print_details(all, doc);
@@ -299,12 +300,12 @@ static cJSON *tree_of_fault(const struct fault_comparison *all, const struct com
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "fault", fault->row.name);
     cJSON_AddStringToObject(object, "title", fault->row.title);
-    cJSON_AddStringToObject(object, "result", result_of(fault));
+    cJSON_AddStringToObject(object, "result", result_label(fault));
     tree_add_text(object, "why_not", fault->row.why_not);
     if (!fault->report.runs)
         return object;
     struct text command = {0};
-    add_explain(all, fault, &command);
+    add_explain_command(all, fault, &command);
     cJSON_AddStringToObject(object, "light", light_name(fault_light(fault)));
     cJSON_AddStringToObject(object, "why", text_of(&command));
     cJSON_AddItemToObject(object, "comparison", compare_tree(&fault->report));
@@ -320,7 +321,7 @@ cJSON *fault_comparison_tree(const struct fault_comparison *all)
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
     cJSON_AddStringToObject(object, "preset", all->clusters[0]->preset->name);
     cJSON_AddStringToObject(object, "verdict", worth_name(all->worth));
-    cJSON_AddStringToObject(object, "light", light_name(light_of_all(all)));
+    cJSON_AddStringToObject(object, "light", light_name(overall_light(all)));
     cJSON_AddStringToObject(object, "headline", text_of(&text));
     cJSON_AddBoolToObject(object, "complete", all->complete);
     text_clear(&text);

@@ -36,7 +36,8 @@ struct pair_figure figure_of_acks(const struct harm_comparison *harms)
     return figure;
 }
 
-/* A rate that is only bounded gets no bar. The headline has the intervals. */
+/* A rate that has only a bound gets no bar. The intervals are left out, because the headline shows
+ * them. */
 static struct pair_figure figure_of_needless(const struct change_verdict *change)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "needless elections per month", "elections",
@@ -111,7 +112,8 @@ struct pair_figure figure_of_comparison(const struct comparison *c)
 static struct pair_figure figure_of_objective(const struct compare_report *report,
                                               const struct objective_answer *answer)
 {
-    const struct objective_answer *before = answer_like(&report->variants[0].objectives, answer);
+    const struct objective_answer *before =
+        find_matching_objective(&report->variants[0].objectives, answer);
     struct pair_figure figure = {FIGURE_OF_OBJECTIVE, .result = objective_state_name(answer->state),
                                  .objective =
                                      (uint32_t)(answer - report->variants[1].objectives.items)};
@@ -123,7 +125,7 @@ static struct pair_figure figure_of_objective(const struct compare_report *repor
     return figure;
 }
 
-void figure_as_shares(struct pair_figure *figure)
+void figure_to_percentages(struct pair_figure *figure)
 {
     for (int side = 0; side < 2; side++) {
         if (!figure->totals[side])
@@ -164,7 +166,7 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
         return figure_of_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
     for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
-        answer = answer_like(&report->variants[0].objectives, &answers->items[i]);
+        answer = find_matching_objective(&report->variants[0].objectives, &answers->items[i]);
         if (answer && answer->state != OBJECTIVE_UNDECIDED &&
             answer->state != answers->items[i].state)
             return figure_of_objective(report, &answers->items[i]);

@@ -1,4 +1,5 @@
-/* What a comparison has found, the worst first: harms, settings that were not judged, metrics. */
+/* Orders and describes the findings of a comparison, worst first: harms, unexercised settings and
+ * metrics. */
 #include <stdlib.h>
 
 #include "sim/analysis/compare/report.h"
@@ -35,23 +36,27 @@ enum light compare_light(const struct compare_report *report)
     return light_of(passed, harmed);
 }
 
-/* A metric comes neither before the one that decided, nor before a harm that outweighs it. */
-static enum worth worth_of_metric(const struct change_verdict *change, const struct comparison *c)
+/* Returns the verdict by which a metric is sorted, so that it never precedes the deciding metric or
+ * a harm that outweighs it. */
+static enum worth metric_sort_verdict(const struct change_verdict *change,
+                                      const struct comparison *c)
 {
     enum worth worth =
         c == change->decider || c->verdict != WORTH_SAME ? change->of_criteria : WORTH_SAME;
     return worth_rank(worth) < worth_rank(change->worth) ? change->worth : worth;
 }
 
-/* A harm that B has comes before all good news, even if A has it too. */
-static int rank_of(const struct compare_report *report, const struct compare_finding *finding)
+/* Returns the sort key of a finding; lower comes first. A harm that B has comes before all
+ * improvements, even if A has it too. */
+static int finding_sort_key(const struct compare_report *report,
+                            const struct compare_finding *finding)
 {
     const struct change_verdict *change = &report->variants[finding->side].change;
     const struct harm_comparison *harms = &change->harms;
-    if (change->reason) /* the decider's sentence gives the reason */
+    if (change->reason) /* the deciding criterion's sentence gives the reason */
         return 2 * worth_rank(change->worth) - (finding->comparison == change->decider);
     if (finding->kind == FOUND_METRIC)
-        return 2 * worth_rank(worth_of_metric(change, finding->comparison));
+        return 2 * worth_rank(metric_sort_verdict(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * worth_rank(WORTH_UNSURE);
     bool only_checks = change->worth == WORTH_BETTER && !harms->harms[1];
@@ -60,11 +65,13 @@ static int rank_of(const struct compare_report *report, const struct compare_fin
     return 2 * worth_rank(worth_worst(harms->verdict, WORTH_BETTER)) - 1;
 }
 
-static void insert(const struct compare_report *report, struct compare_findings *findings,
-                   struct compare_finding finding)
+static void insert_sorted(const struct compare_report *report, struct compare_findings *findings,
+                          struct compare_finding finding)
 {
     uint32_t at = findings->count++;
-    for (; at > 0 && rank_of(report, &findings->items[at - 1]) > rank_of(report, &finding); at--)
+    for (; at > 0 &&
+           finding_sort_key(report, &findings->items[at - 1]) > finding_sort_key(report, &finding);
+         at--)
         findings->items[at] = findings->items[at - 1];
     findings->items[at] = finding;
 }
@@ -77,15 +84,16 @@ struct compare_findings findings_in_order(const struct compare_report *report)
         const struct variant *variant = &report->variants[side];
         if (harms_remain(&variant->change.harms) || variant->change.harms.harms[0] ||
             variant->change.harms.rows[ROW_MISSED].runs[0])
-            insert(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
+            insert_sorted(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
         if (variant->change.unexercised.count)
-            insert(report, &findings, (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
+            insert_sorted(report, &findings,
+                          (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
         const struct comparison *decider = variant->change.decider;
-        insert(report, &findings, (struct compare_finding){FOUND_METRIC, side, decider});
+        insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, decider});
         for (uint32_t i = 0; i < report->metric_count; i++) {
             const struct comparison *c = report_comparison(report, side, i);
             if (c != decider)
-                insert(report, &findings, (struct compare_finding){FOUND_METRIC, side, c});
+                insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, c});
         }
     }
     return findings;
@@ -165,7 +173,7 @@ static bool has_failed_checks(const struct harm_comparison *harms)
     return harms->rows[ROW_MISSED].runs[0] || harms->rows[ROW_MISSED].runs[1];
 }
 
-/* Better times do not mean that the checks pass. */
+/* Mentions failed checks, because better times do not mean that the checks pass. */
 static void add_failed_checks(const struct compare_report *report, uint32_t side, struct text *text)
 {
     uint64_t a = report->variants[side].change.harms.rows[ROW_MISSED].runs[0];
@@ -176,8 +184,8 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
                  a ? short_count(a).text : "none");
 }
 
-/* Why more runs with a harm do not show that B is worse. */
-static void add_doubt(const struct harm_change *change, struct text *text)
+/* Appends why more runs with a harm do not prove that B is worse. */
+static void add_why_unsure(const struct harm_change *change, struct text *text)
 {
     if (change->unseen)
         text_add(text, ". A's runs stopped too early for a comparison");
@@ -198,7 +206,7 @@ static void add_harms(const struct variant *variant, struct text *text)
         text_add(text, "Harm occurred only under A, but that does not show that B is better.");
         return;
     }
-    /* Beside a certain verdict, a doubt is no second verdict. */
+    /* If the overall verdict is already certain, an unsure harm gets no headline of its own. */
     if (variant->change.reason ||
         (harms->verdict == WORTH_UNSURE && variant->change.worth == WORTH_WORSE))
         text_add(text, "Also, ");
@@ -206,7 +214,7 @@ static void add_harms(const struct variant *variant, struct text *text)
         text_add(text, "%s: ", harms_headline(variant, row));
     harm_change_text(harms, row, "under A", text);
     if (harms->verdict == WORTH_UNSURE)
-        add_doubt(&harms->rows[row], text);
+        add_why_unsure(&harms->rows[row], text);
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
     bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
     bool contrasts = harms->verdict == WORTH_BETTER;
@@ -222,8 +230,8 @@ static void add_harms(const struct variant *variant, struct text *text)
     text_add(text, ".");
 }
 
-/* Longer times that less harm outweighs. */
-static void add_price(const struct change_verdict *change, struct text *text)
+/* Mentions the times that got longer in a change that is BETTER overall. */
+static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
 {
     const struct comparison *loss =
         change->decider->verdict == WORTH_BETTER ? change->against : change->decider;
@@ -247,7 +255,7 @@ void finding_sentence(const struct compare_report *report, const struct compare_
             harms_gone_text(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
         add_harms(variant, text);
-        add_price(&variant->change, text);
+        add_outweighed_regression(&variant->change, text);
     } else {
         text_add(text, "NOT JUDGED: ");
         unexercised_text(&variant->change.unexercised, text);

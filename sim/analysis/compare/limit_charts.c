@@ -8,8 +8,8 @@
 
 #define FILE_NAME "%s-objective-%u"
 
-const struct objective_answer *answer_like(const struct objective_answers *answers,
-                                           const struct objective_answer *wanted)
+const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
+                                                       const struct objective_answer *wanted)
 {
     for (uint32_t i = 0; i < answers->count; i++)
         if (strcmp(answers->items[i].objective->text, wanted->objective->text) == 0 &&
@@ -48,8 +48,8 @@ static void add_lane(struct diagram *diagram, const struct objective_answer *ans
     text_close(&words);
 }
 
-static struct diagram chart_of(const struct judged_settings *settings,
-                               const struct objective_answer *wanted)
+static struct diagram build_objective_chart(const struct judged_settings *settings,
+                                            const struct objective_answer *wanted)
 {
     enum { LANE_PIXELS = 46 };
     const struct bound *limit = wanted->limit;
@@ -64,7 +64,8 @@ static struct diagram chart_of(const struct judged_settings *settings,
              short_counted(settings->answers[0]->runs, "run").text);
     text_add(&diagram.y.ticks, "'' 0");
     for (uint32_t i = 0; i < settings->count; i++) {
-        const struct objective_answer *answer = answer_like(settings->answers[i], wanted);
+        const struct objective_answer *answer =
+            find_matching_objective(settings->answers[i], wanted);
         if (answer)
             add_lane(&diagram, answer, settings->names[i].text,
                      (settings->count - i - 1) * lane + 1);
@@ -84,7 +85,7 @@ bool limit_charts_draw(const struct judged_settings *settings, const char *folde
     doc_print(page, "<div class=\"figures\">\n");
     for (uint32_t place = 0; drawn && place < last->count; place++) {
         uint32_t i = (settings->first + place) % last->count;
-        struct diagram diagram = chart_of(settings, &last->items[i]);
+        struct diagram diagram = build_objective_chart(settings, &last->items[i]);
         struct text file = {0};
         text_add(&file, FILE_NAME, name, i + 1);
         drawn = diagram_draw(&diagram, folder, text_of(&file), error) != DRAWN_FAILED;

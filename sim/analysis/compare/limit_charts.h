@@ -1,4 +1,4 @@
-/* A chart for each objective: its value under several settings, beside its limit. */
+/* Draws one chart per objective, which shows its value under several settings next to its limit. */
 #ifndef SIM_ANALYSIS_COMPARE_LIMIT_CHARTS_H
 #define SIM_ANALYSIS_COMPARE_LIMIT_CHARTS_H
 
@@ -6,7 +6,7 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/gnuplot/web.h"
 
-/* The charts are of the last setting's objectives. */
+/* The settings to plot. There is one chart for each objective of the last setting. */
 struct judged_settings {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
@@ -14,14 +14,15 @@ struct judged_settings {
     uint32_t first; /* the objective whose chart comes first */
 };
 
-/* The answer for the same objective and limit as `wanted`, or NULL. */
-const struct objective_answer *answer_like(const struct objective_answers *answers,
-                                           const struct objective_answer *wanted);
-/* Draws NAME-objective-1.svg and so on, and adds them to the page. False: drawing failed. */
+/* Returns the result with the same objective and limit as `wanted`, or NULL. */
+const struct objective_answer *find_matching_objective(const struct objective_answers *answers,
+                                                       const struct objective_answer *wanted);
+/* Draws NAME-objective-1.svg and so on, and adds them to the page. Returns false if drawing
+ * failed. */
 bool limit_charts_draw(const struct judged_settings *settings, const char *folder, const char *name,
                        struct doc *page, struct error *error);
 void limit_charts_declare(struct out_folder *folder, const char *name);
-/* Adds a bar with words above it to the lane below `top`, and widens the x axis to hold it. */
+/* Adds a labelled bar to the lane below `top`, and widens the x axis to fit it. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
              const char *words);
 

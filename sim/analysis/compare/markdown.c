@@ -1,4 +1,5 @@
-/* What a reviewer needs beside a change: the verdict, the figures, and the seed to look at. */
+/* Writes a comparison as Markdown for a code review: the verdict, the figures and a seed to
+ * investigate. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,7 +52,7 @@ static void add_bold(const char *words, struct doc *doc)
     doc_print(doc, "**\n");
 }
 
-/* `is_headline`: its sentence stands at the top already. */
+/* With `is_headline`, the finding's sentence is omitted because it is already at the top. */
 static void add_finding(const struct compare_report *report, const struct compare_finding *finding,
                         bool is_headline, struct doc *doc)
 {
@@ -80,7 +81,7 @@ static void add_findings(const struct compare_report *report, struct doc *doc)
     free(findings.items);
 }
 
-static void add_lists(const struct compare_report *report, struct doc *doc)
+static void add_changes_and_objectives(const struct compare_report *report, struct doc *doc)
 {
     const struct variant *a = &report->variants[0], *b = &report->variants[1];
     struct text lines = {0};
@@ -90,13 +91,14 @@ static void add_lists(const struct compare_report *report, struct doc *doc)
     comment_list(doc, "Changed from A to B", &lines);
     for (uint32_t i = 0; i < b->objectives.count; i++) {
         const struct objective_answer *answer = &b->objectives.items[i];
-        comment_objective(answer, answer_like(&a->objectives, answer), &lines);
+        comment_objective(answer, find_matching_objective(&a->objectives, answer), &lines);
     }
     comment_list(doc, "Objectives under B", &lines);
     text_close(&lines);
 }
 
-/* Several criteria may rest on one rate. `titles` has the rows so far. */
+/* Adds a row unless its title is already in `titles`, because several criteria may report the same
+ * rate. */
 static void add_row(struct pair_figure figure, struct text *titles, struct doc *doc)
 {
     char line[sizeof figure.title + 2];
@@ -110,7 +112,7 @@ static void add_row(struct pair_figure figure, struct text *titles, struct doc *
     doc_cell(doc, figure.result);
 }
 
-/* The headline's figure, all harms, and the criteria that changed. */
+/* Adds a table of the headline's figure, all harms, and the criteria that changed. */
 static void add_table(const struct compare_report *report, struct doc *doc)
 {
     static const struct doc_column columns[] = {
@@ -135,7 +137,8 @@ static void add_table(const struct compare_report *report, struct doc *doc)
     text_close(&titles);
 }
 
-/* Failed checks, and settings that were not judged or not used, must stay outside the fold. */
+/* Failed checks and unexercised or unused settings must stay outside the collapsed "Details"
+ * section. */
 static void add_warnings(const struct compare_report *report, const char *headline, struct doc *doc)
 {
     const struct variant *b = &report->variants[1];
@@ -165,7 +168,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     compare_headline(report, &headline);
     add_bold(text_of(&headline), &doc);
     compare_notes(report, &doc);
-    add_lists(report, &doc);
+    add_changes_and_objectives(report, &doc);
     add_table(report, &doc);
     add_warnings(report, text_of(&headline), &doc);
     text_close(&headline);

@@ -8,10 +8,10 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind_size.h"
 
-/* A range without a step has about so many. */
+/* A range without a step is divided into about this many steps. */
 enum { USUAL_STEPS = 8 };
 /* Rounding must not lose a range's last value. */
-#define SLACK 1e-9
+#define ROUNDING_MARGIN 1e-9
 
 struct amount amount_read(const char *text, size_t size)
 {
@@ -58,11 +58,12 @@ void parameter_close(struct parameter *parameter)
 struct range {
     struct amount from, to, step;
     bool has_step, multiplies;
-    char suffix[16]; /* of each value, except times: "%", "KiB" */
+    char suffix[16]; /* unit appended to each value except times, such as "%" or "KiB" */
 };
 
-/* An end or a step. Sizes and bandwidths are counted in the unit of the first one that is read. */
-static struct amount read_part(const char *text, size_t size, struct range *range)
+/* Parses one end or the step of a range. Sizes and bandwidths are converted to the unit of the
+ * first one that is read. */
+static struct amount read_range_part(const char *text, size_t size, struct range *range)
 {
     char part[40], one[sizeof range->suffix + 1];
     snprintf(part, sizeof part, "%.*s", (int)size, text);
@@ -77,8 +78,8 @@ static struct amount read_part(const char *text, size_t size, struct range *rang
                            (double)bits(part) / (double)max_u64(bits(one), 1)};
 }
 
-/* False: the text is an ordinary value, such as a path. */
-static bool split_range(const char *text, struct range *range)
+/* Parses a range. Returns false if the text is an ordinary value, such as a path. */
+static bool parse_range(const char *text, struct range *range)
 {
     const char *dots = strstr(text, "..");
     if (!dots)
@@ -86,28 +87,29 @@ static bool split_range(const char *text, struct range *range)
     const char *to = dots + 2;
     const char *step = to + strcspn(to, ":");
     *range = (struct range){.has_step = *step == ':'};
-    range->from = read_part(text, (size_t)(dots - text), range);
-    range->to = read_part(to, (size_t)(step - to), range);
+    range->from = read_range_part(text, (size_t)(dots - text), range);
+    range->to = read_range_part(to, (size_t)(step - to), range);
     if (range->to.unit == AMOUNT_PERCENT) {
         *range->suffix = '%';
-        /* "10..30%" begins at 10 %, but the start of "0.1..30%" could be a share. */
+        /* "10..30%" begins at 10 %, but the start of "0.1..30%" could be a fraction. */
         if (range->from.unit == AMOUNT_PLAIN && range->from.number >= 1 && range->to.number <= 100)
             range->from.unit = AMOUNT_PERCENT;
     }
     if (range->has_step) {
         range->multiplies = step[1] == 'x';
         step += 1 + range->multiplies;
-        range->step = read_part(step, strlen(step), range);
+        range->step = read_range_part(step, strlen(step), range);
     }
     return range->from.unit != AMOUNT_NONE;
 }
 
-/* 1, 2 or 5 times a power of ten; whole if both ends are whole, as nodes and bytes must be. */
-static double usual_step(const struct range *range)
+/* Returns a step of 1, 2 or 5 times a power of ten. It is an integer if both ends are, as node and
+ * byte counts require. */
+static double default_step(const struct range *range)
 {
     double least = (range->to.number - range->from.number) / USUAL_STEPS;
     double power = pow(10, floor(log10(least)));
-    double digit = least / power - SLACK;
+    double digit = least / power - ROUNDING_MARGIN;
     double step = power * (digit > 5 ? 10 : digit > 2 ? 5 : digit > 1 ? 2 : 1);
     bool whole = (range->to.unit == AMOUNT_PLAIN || *range->suffix == 'B') &&
                  range->to.number > 1 && floor(range->from.number) == range->from.number &&
@@ -115,8 +117,8 @@ static double usual_step(const struct range *range)
     return whole ? fmax(step, 1) : step;
 }
 
-/* NULL: nothing is wrong. */
-static const char *flaw_of(const struct range *range)
+/* Returns an error message if the range is invalid, or NULL. */
+static const char *range_error(const struct range *range)
 {
     if (range->to.unit == AMOUNT_NONE ||
         (range->from.unit != range->to.unit && range->from.number != 0))
@@ -145,15 +147,16 @@ static bool add_number(struct parameter *parameter, struct amount amount, const 
     return added;
 }
 
-/* Without a step, the values between the ends are multiples of the usual one. */
+/* Without a step, the values between the ends are multiples of the default step. */
 static bool add_range(struct parameter *parameter, const struct range *range)
 {
     double from = range->from.number;
     double to = range->to.number;
-    double step = range->has_step ? range->step.number : usual_step(range);
-    double base = range->has_step ? from : floor(from / step + SLACK) * step;
+    double step = range->has_step ? range->step.number : default_step(range);
+    double base = range->has_step ? from : floor(from / step + ROUNDING_MARGIN) * step;
     struct amount next = {range->to.unit, from};
-    for (int i = 1; next.number <= to * (range->has_step ? 1 + SLACK : 1 - SLACK); i++) {
+    for (int i = 1;
+         next.number <= to * (range->has_step ? 1 + ROUNDING_MARGIN : 1 - ROUNDING_MARGIN); i++) {
         if (!add_number(parameter, next, range->suffix))
             return false;
         next.number = range->multiplies ? next.number * step : base + i * step;
@@ -163,7 +166,7 @@ static bool add_range(struct parameter *parameter, const struct range *range)
 
 /* ---- lists ---- */
 
-/* Up to a comma that is in no brackets and no quotes. */
+/* Returns the length of the text up to the first comma outside brackets and quotes. */
 static size_t value_size(const char *text)
 {
     int depth = 0;
@@ -178,7 +181,8 @@ static size_t value_size(const char *text)
     return at;
 }
 
-/* In "0,0.5,1%" the second value would be 50 %. */
+/* Rejects a mix of percentages and plain numbers: in "0,0.5,1%" the second value would mean 50
+ * %. */
 static bool check_percent(const struct parameter *parameter, const char *text, struct error *error)
 {
     const char *plain = NULL;
@@ -209,10 +213,10 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
         struct range range;
         text_bytes(&item, value, value_size(value));
         size_t size = item.count;
-        bool is_range = split_range(text_of(&item), &range);
+        bool is_range = parse_range(text_of(&item), &range);
         text_close(&item);
-        if (is_range && flaw_of(&range))
-            return refuse(error, "--matrix %.200s: %s", text, flaw_of(&range));
+        if (is_range && range_error(&range))
+            return refuse(error, "--matrix %.200s: %s", text, range_error(&range));
         if (!size ||
             !(is_range ? add_range(parameter, &range) : parameter_add(parameter, value, size)))
             return refuse(error,

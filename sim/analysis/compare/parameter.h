@@ -1,4 +1,4 @@
-/* The values that one key takes in a parameter study: --matrix PATH=VALUES. */
+/* Parses and names the values of one parameter of a study, given as --matrix PATH=VALUES. */
 #ifndef SIM_ANALYSIS_COMPARE_PARAMETER_H
 #define SIM_ANALYSIS_COMPARE_PARAMETER_H
 
@@ -6,23 +6,23 @@
 
 struct parameter {
     char *path;
-    struct text title;         /* for people: "disk-slow fsync" */
-    char *settings[SIDES_MAX]; /* "PATH=VALUE" */
+    struct text title;         /* readable name, such as "disk-slow fsync" */
+    char *settings[SIDES_MAX]; /* one "PATH=VALUE" per value */
     uint32_t count;
-    bool of_files; /* the values are scenarios, and set no key */
+    bool of_files; /* the values are scenario files, not settings */
     bool in_ms;    /* all values are plain numbers that mean milliseconds */
 };
 
-/* Reads "PATH=V1,V2". A value may be a range: FROM..TO, FROM..TO:STEP or FROM..TO:xFACTOR. The
- * caller closes it, also after a refusal. */
+/* Parses "PATH=V1,V2". A value may be a range: FROM..TO, FROM..TO:STEP or FROM..TO:xFACTOR. The
+ * caller closes `parameter` even on failure. */
 bool parameter_read(struct parameter *parameter, const char *text, struct error *error);
-/* Adds a value, if there is room. */
+/* Adds a value. Returns false if there is no room. */
 bool parameter_add(struct parameter *parameter, const char *value, size_t size);
 const char *parameter_value(const struct parameter *parameter, uint32_t index);
 void parameter_close(struct parameter *parameter);
 
-/* A value as a number: a time in ms, a number of percent, or a plain one. Only ranges have sizes
- * and bandwidths. */
+/* A value parsed as a number: a time in ms, a percentage or a plain number. Sizes and bandwidths
+ * are parsed only in ranges. */
 struct amount {
     enum {
         AMOUNT_NONE,
@@ -39,12 +39,14 @@ struct amount amount_read(const char *text, size_t size);
 /* ---- parameter_names.c ---- */
 
 void parameter_set_title(struct parameter *parameter, const struct scenario *scenario);
-bool parameter_is_switch(const char *value);
-/* Adds a value for a column that has the title: "on", "150ms-155ms". The text is not escaped. */
+bool parameter_is_boolean(const char *value);
+/* Appends a value without its parameter's name, such as "on" or "150ms-155ms", for a table column.
+ * The text is not escaped. */
 void parameter_plain_value(const char *value, struct text *text);
-/* Adds a value for a sentence or a key: "pre-vote on", "5 nodes", "1000 ms". */
+/* Appends a value as a label for a sentence or a legend, such as "pre-vote on", "5 nodes" or "1000
+ * ms". */
 void parameter_label(const struct parameter *parameter, const char *value, struct text *text);
-/* Do its labels show which parameter they belong to? */
-bool parameter_labels_name_it(const struct parameter *parameter);
+/* Returns true if the labels already identify the parameter, as "5 nodes" does. */
+bool parameter_labels_include_name(const struct parameter *parameter);
 
 #endif

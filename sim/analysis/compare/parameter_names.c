@@ -1,4 +1,5 @@
-/* Readable names for the parameters of a study and their values. JSON and CSV keep the paths. */
+/* Builds readable names for the parameters of a study and their values. JSON and CSV keep the
+ * paths. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,7 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 
-static void add_key(const char *key, size_t size, struct text *text)
+static void add_key_name(const char *key, size_t size, struct text *text)
 {
     static const char *const names[][2] = {
         {"cluster", ""},       {"raft", ""},        {"pre_vote", "pre-vote"}, {"for", "duration"},
@@ -22,8 +23,10 @@ static void add_key(const char *key, size_t size, struct text *text)
         text_add(text, "%c", key[i] == '_' ? ' ' : key[i]);
 }
 
-/* Names "timeline[0]" by its action, and returns the rest of the path. */
-static const char *add_item(const char *path, const struct scenario *scenario, struct text *text)
+/* Appends the action's name if the path begins with an item such as "timeline[0]". Returns the rest
+ * of the path. */
+static const char *add_item_name(const char *path, const struct scenario *scenario,
+                                 struct text *text)
 {
     bool chaos = starts_with(path, "chaos[");
     char *end = NULL;
@@ -47,7 +50,7 @@ static const char *add_item(const char *path, const struct scenario *scenario, s
     return end + 1;
 }
 
-static bool counts_nodes(const struct parameter *parameter)
+static bool is_node_count(const struct parameter *parameter)
 {
     const char *value = parameter_value(parameter, 0);
     return setting_has_key(parameter->path, "cluster.nodes") &&
@@ -59,16 +62,16 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
 {
     const char *path = parameter->path;
     struct text words = {0};
-    if (counts_nodes(parameter)) {
+    if (is_node_count(parameter)) {
         text_add(&words, "cluster size");
     } else if (strchr(path, '[') || starts_with(path, "cluster.") ||
                starts_with(path, "network.") || starts_with(path, "disk.") ||
                starts_with(path, "elector.")) {
-        for (path = add_item(path, scenario, &words); *path; path += *path != 0) {
+        for (path = add_item_name(path, scenario, &words); *path; path += *path != 0) {
             size_t size = strcspn(path, ".[]");
             unsigned long position = strtoul(path, NULL, 10);
             if (path[size] != ']')
-                add_key(path, size, &words);
+                add_key_name(path, size, &words);
             else if (position)
                 text_add(&words, " %lu", position + 1);
             path += size;
@@ -78,18 +81,18 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
     text_close(&words);
 }
 
-bool parameter_is_switch(const char *value)
+bool parameter_is_boolean(const char *value)
 {
     return strcmp(value, "true") == 0 || strcmp(value, "false") == 0;
 }
 
-bool parameter_labels_name_it(const struct parameter *parameter)
+bool parameter_labels_include_name(const struct parameter *parameter)
 {
-    return parameter->of_files || counts_nodes(parameter) ||
-           parameter_is_switch(parameter_value(parameter, 0));
+    return parameter->of_files || is_node_count(parameter) ||
+           parameter_is_boolean(parameter_value(parameter, 0));
 }
 
-/* Is this list two rising amounts of one unit? */
+/* Returns true if the list holds two ascending amounts with the same unit. */
 static bool is_interval(const char *list)
 {
     size_t size = strcspn(++list, ",]");
@@ -117,17 +120,17 @@ void parameter_plain_value(const char *value, struct text *text)
             interval = *at == '[' && is_interval(at);
     }
     if (text->count == start)
-        text_add(text, "%s", !parameter_is_switch(value) ? value : *value == 't' ? "on" : "off");
+        text_add(text, "%s", !parameter_is_boolean(value) ? value : *value == 't' ? "on" : "off");
 }
 
 void parameter_label(const struct parameter *parameter, const char *value, struct text *text)
 {
     struct text plain = {0};
     parameter_plain_value(value, &plain);
-    if (parameter_is_switch(value))
+    if (parameter_is_boolean(value))
         text_add(text, "%s ", text_of(&parameter->title));
     text_escape(text, text_of(&plain));
-    if (counts_nodes(parameter))
+    if (is_node_count(parameter))
         text_add(text, strcmp(value, "1") == 0 ? " node" : " nodes");
     else if (parameter->in_ms)
         text_add(text, " ms");

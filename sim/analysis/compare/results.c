@@ -1,4 +1,4 @@
-/* Convergence, term churn and failover of the sides, beside each other. */
+/* Prints the convergence, term churn and failover of both sides in one table. */
 #include <string.h>
 
 #include "sim/analysis/compare/figures.h"
@@ -6,13 +6,13 @@
 
 /* ---- A beside B: a row for each figure ---- */
 
-struct beside {
+struct side_by_side {
     struct doc *doc;
     const struct results *sides[2];
-    const char *name; /* of the result, until its first row has shown it */
+    const char *name; /* the result's name; empty once its first row has printed it */
 };
 
-static struct text *begin_row(struct beside *table, const char *what)
+static struct text *begin_row(struct side_by_side *table, const char *what)
 {
     doc_row(table->doc, table->name);
     table->name = "";
@@ -26,8 +26,8 @@ static void add_time(struct result_time time, struct text *text)
     text_add(text, "%s%s%s", text->count ? ", " : "", least, result_time_text(time).text);
 }
 
-/* NULL: that side has no such times. */
-static void times_cell(const struct result_times *times, struct doc *doc)
+/* Adds a cell with p50, p99 and maximum, or "none" if `times` is NULL or empty. */
+static void add_times_cell(const struct result_times *times, struct doc *doc)
 {
     if (!times || !times->count) {
         doc_cell(doc, "none");
@@ -46,34 +46,35 @@ static struct short_text per_run(const struct results *results, struct result_co
                                    : short_number(mean, mean < 10 ? 2 : 1);
 }
 
-static const struct leader_results *leaders_of(const struct beside *table, int side,
+static const struct leader_results *leaders_of(const struct side_by_side *table, int side,
                                                bool partitions)
 {
     return partitions ? &table->sides[side]->partitions : &table->sides[side]->raft;
 }
 
-static bool has_topics(const struct beside *table)
+static bool has_topics(const struct side_by_side *table)
 {
     return table->sides[0]->topics || table->sides[1]->topics;
 }
 
-/* With topics, each row says which leaders it is about. */
-static const char *subject_of(const struct beside *table, bool partitions)
+/* Returns the label for the kind of leader that a row is about, which is needed if there are
+ * topics. */
+static const char *leader_kind_label(const struct side_by_side *table, bool partitions)
 {
     return partitions ? "partitions" : table->sides[0]->controller ? "controller" : "Raft";
 }
 
-static void convergence_rows(struct beside *table, bool partitions)
+static void add_convergence_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
                                              leaders_of(table, 1, partitions)};
     bool both_cold = table->sides[0]->only_cold_starts && table->sides[1]->only_cold_starts;
-    begin_row(table, has_topics(table) ? subject_of(table, partitions)
+    begin_row(table, has_topics(table) ? leader_kind_label(table, partitions)
                      : both_cold       ? "cold start"
                                        : "after leader loss");
     for (int side = 0; side < 2; side++) {
         bool unlike = !partitions && !both_cold && table->sides[side]->only_cold_starts;
-        times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
+        add_times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
     }
     if (!partitions && table->sides[0]->resumed + table->sides[1]->resumed) {
         begin_row(table, "same leader resumed");
@@ -87,7 +88,7 @@ static void convergence_rows(struct beside *table, bool partitions)
         doc_cell(table->doc, short_count(sides[side]->unconverged).text);
 }
 
-static void first_term_row(struct beside *table)
+static void add_first_term_row(struct side_by_side *table)
 {
     begin_row(table, table->sides[0]->epochs ? "won in first epoch" : "won in first term");
     for (int side = 0; side < 2; side++) {
@@ -101,7 +102,7 @@ static void first_term_row(struct beside *table)
     }
 }
 
-static void churn_rows(struct beside *table)
+static void add_churn_rows(struct side_by_side *table)
 {
     bool topics = has_topics(table);
     begin_row(table, table->sides[0]->epochs ? "epochs per run" : "terms per run");
@@ -117,7 +118,8 @@ static void churn_rows(struct beside *table)
                  topics ? " (partitions)" : "");
 }
 
-static const struct result_times *times_of(const struct leader_results *leaders, const char *cause)
+static const struct result_times *failover_times_for_cause(const struct leader_results *leaders,
+                                                           const char *cause)
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++)
         if (strcmp(leaders->failover[i].words.text, cause) == 0)
@@ -125,27 +127,28 @@ static const struct result_times *times_of(const struct leader_results *leaders,
     return NULL;
 }
 
-/* A row for each cause of A, then for those that only B has. */
-static void failover_rows(struct beside *table, bool partitions)
+/* Adds a row for each cause of failover in A, and then for each cause that only B has. */
+static void add_failover_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leaders_of(table, 0, partitions),
                                              leaders_of(table, 1, partitions)};
     for (int owner = 0; owner < 2; owner++)
         for (uint32_t i = 0; i < sides[owner]->cause_count; i++) {
             const char *cause = sides[owner]->failover[i].words.text;
-            if (owner == 1 && times_of(sides[0], cause))
+            if (owner == 1 && failover_times_for_cause(sides[0], cause))
                 continue;
             struct text *what = begin_row(table, "");
             if (has_topics(table))
-                text_add(what, "%s, ", subject_of(table, partitions));
+                text_add(what, "%s, ", leader_kind_label(table, partitions));
             text_add(what, "%s", cause);
             for (int side = 0; side < 2; side++)
-                times_cell(times_of(sides[side], cause), table->doc);
+                add_times_cell(failover_times_for_cause(sides[side], cause), table->doc);
         }
 }
 
-/* An objective that decides has its own lines above the table. */
-static void lead_row(const struct compare_report *report, struct doc *doc)
+/* Adds a row for the headline's figure. An objective gets no row, because it has its own lines
+ * above the table. */
+static void add_headline_row(const struct compare_report *report, struct doc *doc)
 {
     struct pair_figure lead = figure_of_headline(report);
     if (lead.kind == FIGURE_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
@@ -160,7 +163,7 @@ static void lead_row(const struct compare_report *report, struct doc *doc)
     doc_cell(doc, lead.texts[1].text);
 }
 
-static void print_beside(const struct compare_report *report, struct doc *doc)
+static void print_side_by_side(const struct compare_report *report, struct doc *doc)
 {
     const struct runs *runs = report->runs;
     static const struct doc_column columns[] = {{"", .at = 0},
@@ -168,36 +171,36 @@ static void print_beside(const struct compare_report *report, struct doc *doc)
                                                 {"A", .at = 33},
                                                 {"B", .at = 57, .breaks = true},
                                                 {0}};
-    struct beside table = {doc, {&runs->sides[0].results, &runs->sides[1].results}, ""};
+    struct side_by_side table = {doc, {&runs->sides[0].results, &runs->sides[1].results}, ""};
     doc_table(doc, columns);
     if (doc->format == DOC_TEXT)
-        lead_row(report, doc);
+        add_headline_row(report, doc);
     table.name = result_name(RESULT_CONVERGENCE);
     if (has_topics(&table))
-        convergence_rows(&table, true);
-    convergence_rows(&table, false);
-    first_term_row(&table);
+        add_convergence_rows(&table, true);
+    add_convergence_rows(&table, false);
+    add_first_term_row(&table);
     table.name = result_name(RESULT_CHURN);
-    churn_rows(&table);
+    add_churn_rows(&table);
     table.name = result_name(RESULT_FAILOVER);
-    failover_rows(&table, true);
-    failover_rows(&table, false);
+    add_failover_rows(&table, true);
+    add_failover_rows(&table, false);
     if (*table.name) {
         begin_row(&table, "no leader was lost");
-        times_cell(NULL, doc);
-        times_cell(NULL, doc);
+        add_times_cell(NULL, doc);
+        add_times_cell(NULL, doc);
     }
     if (table.sides[0]->waits.count + table.sides[1]->waits.count == 0)
         return;
     begin_row(&table, table.sides[0]->producers && table.sides[1]->producers ? "producers waited"
                                                                              : "clients waited");
     for (int side = 0; side < 2; side++)
-        times_cell(&table.sides[side]->waits, doc);
+        add_times_cell(&table.sides[side]->waits, doc);
 }
 
 /* ---- a narrow terminal: a row for each side ---- */
 
-static void print_below(const struct compare_report *report, struct doc *doc)
+static void print_row_per_side(const struct compare_report *report, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"", .at = 3, .right = true},
                                                 {"Convergence p50", .at = 5},
@@ -218,7 +221,7 @@ void compare_results(const struct compare_report *report, struct doc *doc)
     if (!report->runs->done)
         return;
     if (doc_is_narrow(doc))
-        print_below(report, doc);
+        print_row_per_side(report, doc);
     else
-        print_beside(report, doc);
+        print_side_by_side(report, doc);
 }

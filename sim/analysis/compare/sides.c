@@ -1,4 +1,5 @@
-/* The sides of a comparison or of a parameter study, from the command line. */
+/* Builds and runs the sides of a comparison or a parameter study from the command-line
+ * arguments. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +9,9 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
 
-/* Several files are a parameter too. Without others, A is its first value. */
-static bool plan_files(struct compare_report *report, const struct sides_request *request)
+/* Treats several --with files as one more parameter. If there is no other parameter, A is its first
+ * value. */
+static bool add_files_parameter(struct compare_report *report, const struct sides_request *request)
 {
     struct parameter *files = &report->axes[report->axis_count++];
     bool fits = true;
@@ -33,7 +35,7 @@ bool sides_plan(struct compare_report *report, const struct sides_request *reque
     report->first_row = report->judged;
     if (request->both->count + request->changes->count + AXES_MAX + 1 > CHANGES_MAX)
         return refuse(error, "at most %d changes are allowed", CHANGES_MAX - AXES_MAX - 1);
-    if (request->files->count > 1 && !plan_files(report, request))
+    if (request->files->count > 1 && !add_files_parameter(report, request))
         return refuse(error, "--with can be given at most %d times", SIDES_MAX - 2);
     if (report->axis_count + matrix->count > AXES_MAX)
         return refuse(error, "--matrix can be given at most %u times",
@@ -60,7 +62,7 @@ uint32_t row_index(const struct compare_report *report, uint32_t row, uint32_t a
     return row % report->axes[axis].count;
 }
 
-static void add_items(struct variant *variant, const struct settings *settings)
+static void append_settings(struct variant *variant, const struct settings *settings)
 {
     for (uint32_t i = 0; i < settings->count; i++)
         variant->items[variant->settings.count++] = settings->items[i];
@@ -95,9 +97,9 @@ static bool read_side(struct compare_report *report, const struct sides_request 
     bool is_b = side > 0;
     variant->file = is_b && request->files->count ? request->files->items[0] : request->file;
     variant->settings.items = variant->items;
-    add_items(variant, request->both);
+    append_settings(variant, request->both);
     if (is_b)
-        add_items(variant, request->changes);
+        append_settings(variant, request->changes);
     if (deployed->count > !is_b)
         variant->items[variant->settings.count++] = deployed->items[is_b ? deployed->count - 1 : 0];
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
@@ -113,7 +115,8 @@ static bool read_side(struct compare_report *report, const struct sides_request 
            inherit_objectives(variant, report->variants, error);
 }
 
-/* Such as etcd's election-timeout, whose plain numbers are milliseconds. */
+/* Returns true if the system setting reads plain numbers as milliseconds, as etcd's
+ * election-timeout does. */
 static bool is_time_setting(const char *preset, const char *path)
 {
     struct system_value second;
@@ -192,7 +195,8 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
         for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
-            variant->objectives.items[i].needs_sweep = false; /* a gate needs every answer */
+            /* A gate needs every objective decided. */
+            variant->objectives.items[i].needs_sweep = false;
         variant->missed = missed_objective(&variant->objectives);
         if (!*variant->missed.name)
             variant->missed = checks[side];
@@ -256,7 +260,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
         text_add(&values, "%s", i ? " / " : "");
         parameter_label(&report->axes[i], report->variants[side].values[i], &values);
     }
-    if (text_width(text_of(&values)) > NAME_COLUMNS) { /* Shortening could remove a value. */
+    /* Use bare values, because truncation could drop one. */
+    if (text_width(text_of(&values)) > NAME_COLUMNS) {
         struct text plain = {0};
         for (uint32_t i = 0; i < report->axis_count; i++) {
             text_add(&plain, "%s", i ? " / " : "");

@@ -11,8 +11,8 @@ bool sweep_checks_exist(const struct scenario *scenario)
     return scenario->sweep_expect.count > 0;
 }
 
-static struct missed_limit describe(const char *kind, const struct expectation *check,
-                                    const struct bound *bound, const char *value)
+static struct missed_limit describe_missed_limit(const char *kind, const struct expectation *check,
+                                                 const struct bound *bound, const char *value)
 {
     struct missed_limit missed;
     snprintf(missed.name, sizeof missed.name, "the %s %s %s", kind, check->text, bound->text);
@@ -20,7 +20,7 @@ static struct missed_limit describe(const char *kind, const struct expectation *
     return missed;
 }
 
-static struct missed_limit first_failed(struct totals *totals)
+static struct missed_limit first_failed_check(struct totals *totals)
 {
     struct sweep sweep;
     struct missed_limit missed = {.name = ""};
@@ -33,7 +33,7 @@ static struct missed_limit first_failed(struct totals *totals)
         bool happened = sweep.answers[one->expectation - checks->items].samples > 0;
         if (happened && !one->held && !one->in_doubt && one->bound &&
             check_side(one) == CHECK_WORSE)
-            missed = describe("check", one->expectation, one->bound, one->got_text);
+            missed = describe_missed_limit("check", one->expectation, one->bound, one->got_text);
     }
     free(findings);
     sweep_close(&sweep);
@@ -58,12 +58,13 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
     runs_execute(runs, jobs, "seeds");
     for (uint32_t i = 0; i < runs->side_count; i++)
         if (runs->sides[i].listener.add)
-            missed[i] = first_failed(runs->sides[i].listener.context);
+            missed[i] = first_failed_check(runs->sides[i].listener.context);
 }
 
 struct missed_limit missed_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);
-    return answer ? describe("objective", answer->objective, answer->limit, answer->value_text)
+    return answer ? describe_missed_limit("objective", answer->objective, answer->limit,
+                                          answer->value_text)
                   : (struct missed_limit){.name = ""};
 }

@@ -1,4 +1,4 @@
-/* The comparison as a page for browsers, with the terminal's tables. */
+/* Writes the comparison as a web page, with the same tables as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
 #include <stdlib.h>
@@ -20,7 +20,7 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     compare_failures(report, doc);
 }
 
-static void add_lead_tile(struct pair_figure lead, struct doc *doc)
+static void add_headline_tile(struct pair_figure lead, struct doc *doc)
 {
     struct text note = {0};
     text_add(&note, "Result for B: %s.", lead.result);
@@ -34,7 +34,7 @@ static void add_lead_tile(struct pair_figure lead, struct doc *doc)
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    add_lead_tile(figure_of_headline(report), doc);
+    add_headline_tile(figure_of_headline(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figures[2], names[2];
         struct text note = {0}, captions[2] = {{0}, {0}};
