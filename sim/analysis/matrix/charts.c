@@ -1,4 +1,5 @@
-/* The charts of a parameter study. Numbers give lines along an axis, and names give a lane each. */
+/* Draws the charts of a parameter study. Numeric parameters give line charts; otherwise each row
+ * gets a horizontal lane. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -17,12 +18,12 @@ struct canvas {
     struct doc *page;
     struct error *error;
     enum drawn drawn;
-    uint32_t along; /* the parameter on the x axis of lines; NO_AXIS: the rows are lanes */
+    uint32_t along; /* the parameter on the x axis, or NO_AXIS if rows are drawn as lanes */
     struct diagram diagram;
-    struct text labels[2]; /* of its axes */
+    struct text labels[2]; /* the diagram's x and y axis labels */
 };
 
-static bool is_marked(const struct canvas *canvas, uint32_t row)
+static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
 {
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
 }
@@ -34,7 +35,7 @@ static struct text *next_note(struct canvas *canvas)
 }
 
 /* Draws the open diagram, and adds it to the page. An empty one leaves no files. */
-static void finish(struct canvas *canvas, const char *suffix, const char *caption)
+static void finish_chart(struct canvas *canvas, const char *suffix, const char *caption)
 {
     struct diagram *diagram = &canvas->diagram;
     const struct runs *runs = canvas->report->runs;
@@ -61,7 +62,7 @@ static void finish(struct canvas *canvas, const char *suffix, const char *captio
     text_close(&file);
 }
 
-/* "failover p99 by network loss" */
+/* Sets a title such as "failover p99 by network loss". */
 static void set_title(struct canvas *canvas, const char *what, const char *statistic)
 {
     text_add(&canvas->diagram.title, "%s%s%s by", what, *statistic ? " " : "", statistic);
@@ -77,13 +78,14 @@ struct extent {
 };
 #define NO_EXTENT ((struct extent){INFINITY, -INFINITY})
 
-static void widen(struct extent *extent, double value)
+static void extend_to_include(struct extent *extent, double value)
 {
     if (isfinite(value))
         *extent = (struct extent){fmin(extent->least, value), fmax(extent->most, value)};
 }
 
-/* From 0, or logarithmic if the values span more than a factor of 20. */
+/* Returns an axis that starts at 0, or a logarithmic one if the values span more than a factor of
+ * 20. */
 static struct axis value_axis(const char *label, bool is_time, struct extent extent)
 {
     enum { LOG_ABOVE = 20 };
@@ -95,24 +97,26 @@ static struct axis value_axis(const char *label, bool is_time, struct extent ext
                          .to = extent.most > 0 ? extent.most * (log ? 1.2 : 1.06) : 1};
 }
 
-static struct axis course_axis(struct canvas *canvas, const struct course *course, int first,
+static struct axis result_axis(struct canvas *canvas, const struct result_series *result, int first,
                                int last)
 {
     const struct table_row *row = canvas->matrix->table.rows;
     struct extent extent = NO_EXTENT;
     bool open = false, bounded = false, unbounded = false,
-         tails[2] = {false, false}; /* missing, known */
+         tails[2] = {false, false}; /* [0]: some p99 is missing; [1]: some p99 is known */
     for (size_t i = 0; i < canvas->matrix->table.count; i++)
-        for (const struct table_figure *one = &course->figures[i][first];
-             one <= &course->figures[i][last]; one++) {
+        for (const struct table_figure *one = &result->figures[i][first];
+             one <= &result->figures[i][last]; one++) {
             open |= one->at_least;
             bounded |= one->known && one->bounds.known;
             unbounded |= one->known && !one->at_least && !one->bounds.known;
-            if (one == &course->figures[i][FIGURE_TAIL] && one[-1].known)
+            if (one == &result->figures[i][FIGURE_TAIL] && one[-1].known)
                 tails[one->known] = true;
-            widen(&extent, one->known ? one->value : (double)NAN);
-            widen(&extent, one->known && one->bounds.known ? one->bounds.low : (double)NAN);
-            widen(&extent, one->known && one->bounds.known ? one->bounds.high : (double)NAN);
+            extend_to_include(&extent, one->known ? one->value : (double)NAN);
+            extend_to_include(&extent,
+                              one->known && one->bounds.known ? one->bounds.low : (double)NAN);
+            extend_to_include(&extent,
+                              one->known && one->bounds.known ? one->bounds.high : (double)NAN);
         }
     if (bounded)
         text_add(next_note(canvas), "%s are 95 %% confidence intervals%s",
@@ -124,14 +128,15 @@ static struct axis course_axis(struct canvas *canvas, const struct course *cours
         text_add(next_note(canvas), "p99 is missing where there are fewer than %d samples",
                  RESULT_P99_SAMPLES);
     text_add(&canvas->labels[1], "%s",
-             course->source == COURSE_HARM          ? "runs"
-             : course->is_time || !course->in_table ? course->title
+             result->source == JUDGED_BY_HARM       ? "runs"
+             : result->is_time || !result->in_table ? result->title
              : row->of_partitions                   ? "partition leader changes per run"
                                                     : "terms per run");
-    return value_axis(text_of(&canvas->labels[1]), course->is_time, extent);
+    return value_axis(text_of(&canvas->labels[1]), result->is_time, extent);
 }
 
-/* Logarithmic if the values span a factor of 10, and most lie in the lowest third. */
+/* Returns the x axis. It is logarithmic if the values span a factor of 10, and most lie in the
+ * lowest third. */
 static struct axis parameter_axis(struct canvas *canvas)
 {
     enum { LOG_FROM = 10 };
@@ -141,7 +146,7 @@ static struct axis parameter_axis(struct canvas *canvas)
     uint32_t low = 0;
     bool whole = !scale->is_time && !scale->is_percent;
     for (uint32_t i = 0; i < parameter->count; i++) {
-        widen(&extent, scale->at[i]);
+        extend_to_include(&extent, scale->at[i]);
         whole = whole && floor(scale->at[i]) == scale->at[i];
     }
     double span = extent.most - extent.least;
@@ -198,7 +203,7 @@ static struct line line_from(const struct canvas *canvas, uint32_t first)
 }
 
 struct point {
-    double x, y, low, high; /* NaN: no interval */
+    double x, y, low, high; /* NaN if there is no confidence interval */
 };
 
 static struct point point_of(struct table_figure figure, double x)
@@ -207,7 +212,8 @@ static struct point point_of(struct table_figure figure, double x)
                           figure.bounds.known ? figure.bounds.high : (double)NAN};
 }
 
-/* Around neighbours that all have intervals. A point by itself gets a narrow bar. */
+/* Draws a confidence band around adjacent points that all have intervals. A single point gets a
+ * narrow bar. */
 static void add_band(struct diagram *diagram, const struct point *points, size_t count,
                      enum colour colour)
 {
@@ -227,7 +233,7 @@ static void add_band(struct diagram *diagram, const struct point *points, size_t
 }
 
 struct stroke {
-    const struct course *course;
+    const struct result_series *result;
     int figure;
     enum colour colour;
     const char *name;
@@ -239,7 +245,7 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
     struct series *floors = NULL;
     size_t count = 0;
     for (uint32_t i = 0; i < line->count; i++) {
-        struct table_figure figure = stroke.course->figures[line->rows[i]][stroke.figure];
+        struct table_figure figure = stroke.result->figures[line->rows[i]][stroke.figure];
         struct point point = point_of(figure, x_of(canvas, line->rows[i]));
         if (figure.at_least) {
             floors =
@@ -261,15 +267,17 @@ static void add_line(struct canvas *canvas, const struct line *line, struct stro
         series_row(series, (double[]){point->x, point->y, point->low, point->high}, 4);
 }
 
-/* A single line has both statistics in one chart; several have a chart for each. */
-static void fill_lines(struct canvas *canvas, const struct course *course, int first, int last)
+/* Draws the statistics `first` to `last` as lines. With one parameter, both statistics share a
+ * chart; with several, each has its own. */
+static void fill_lines(struct canvas *canvas, const struct result_series *result, int first,
+                       int last)
 {
     struct diagram *diagram = &canvas->diagram;
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
     enum colour colour = BLUE;
     struct series *rings = NULL;
     diagram->x = parameter_axis(canvas);
-    diagram->y = course_axis(canvas, course, first, last);
+    diagram->y = result_axis(canvas, result, first, last);
     for (uint32_t row = 0; row < rows; row++) {
         if (row_index(canvas->report, row, canvas->along) > 0)
             continue;
@@ -277,35 +285,37 @@ static void fill_lines(struct canvas *canvas, const struct course *course, int f
         for (int figure = first; figure <= last; figure++)
             add_line(
                 canvas, &line,
-                (struct stroke){course, figure, colour++,
-                                line.name.count ? text_of(&line.name) : course->names[figure]});
+                (struct stroke){result, figure, colour++,
+                                line.name.count ? text_of(&line.name) : result->names[figure]});
         text_close(&line.name);
     }
     for (uint32_t row = 0; row < rows; row++) {
-        if (!is_marked(canvas, row) || !course->figures[row][first].known)
+        if (!has_harm_or_failure(canvas, row) || !result->figures[row][first].known)
             continue;
         rings = rings ? rings : diagram_add(diagram, SERIES_RINGS, BLACK, HARM_KEY);
-        series_row(rings, (double[]){x_of(canvas, row), course->figures[row][first].value}, 2);
+        series_row(rings, (double[]){x_of(canvas, row), result->figures[row][first].value}, 2);
     }
 }
 
 /* ---- lanes ---- */
 
-/* One statistic in all lanes: either its lower bounds, or the others. */
-static void add_bars(struct canvas *canvas, const struct course *course, int figure, bool at_least)
+/* Draws one statistic in all lanes: only the lower bounds if `at_least`, or else only the exact
+ * values. */
+static void add_bars(struct canvas *canvas, const struct result_series *result, int figure,
+                     bool at_least)
 {
     struct diagram *diagram = &canvas->diagram;
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
     struct series *series = NULL;
     for (uint32_t row = 0; row < rows; row++) {
-        struct table_figure one = course->figures[row][figure];
+        struct table_figure one = result->figures[row][figure];
         struct point point = point_of(one, rows - row - .56 - .22 * figure);
         double right = isnan(point.high) ? point.y : fmin(point.high, diagram->x.to);
         if (!one.known || one.at_least != at_least)
             continue;
         if (!series)
             series = diagram_add(diagram, at_least ? SERIES_FLOORS : SERIES_SPANS,
-                                 (enum colour)figure, at_least ? NULL : course->names[figure]);
+                                 (enum colour)figure, at_least ? NULL : result->names[figure]);
         series_row(
             series,
             (double[]){point.y, point.x, point.low, point.high, fmin(point.low, point.y), right},
@@ -313,7 +323,7 @@ static void add_bars(struct canvas *canvas, const struct course *course, int fig
     }
 }
 
-static void fill_lanes(struct canvas *canvas, const struct course *course)
+static void fill_lanes(struct canvas *canvas, const struct result_series *result)
 {
     enum { LANE_PIXELS = 46, TALL_LANE_PIXELS = 72, MARK_COLUMNS = 22 };
     struct diagram *diagram = &canvas->diagram;
@@ -321,15 +331,15 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
     bool two_lines = false;
     for (uint32_t row = 0; row < rows; row++)
         two_lines |=
-            is_marked(canvas, row) &&
+            has_harm_or_failure(canvas, row) &&
             text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
-    diagram->x = course_axis(canvas, course, FIGURE_TYPICAL, FIGURE_TAIL);
+    diagram->x = result_axis(canvas, result, FIGURE_TYPICAL, FIGURE_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
     text_add(&diagram->y.ticks, "'' 0");
     for (int figure = 0; figure < TABLE_FIGURES; figure++) {
-        add_bars(canvas, course, figure, false);
-        add_bars(canvas, course, figure, true);
+        add_bars(canvas, result, figure, false);
+        add_bars(canvas, result, figure, true);
     }
     struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
     for (uint32_t row = 0; row < rows; row++) {
@@ -343,7 +353,7 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
         if (own->light == LIGHT_AMBER && canvas->matrix->outcomes[row].harmed)
             text_add(&name, " (harm in %s)",
                      short_counted(canvas->matrix->outcomes[row].harmed, "run").text);
-        else if (is_marked(canvas, row))
+        else if (has_harm_or_failure(canvas, row))
             text_add(&name, " (%s)", text_of(&own->verdict));
         if (name.count)
             series_words(names, (double[]){diagram->x.from, rows - row - (two_lines ? .36 : .24)},
@@ -354,46 +364,47 @@ static void fill_lanes(struct canvas *canvas, const struct course *course)
 
 /* Returns the result whose files have no suffix. Scripts rely on these names, so they do not
  * follow the order of the page. */
-static const struct course *unsuffixed(const struct matrix *matrix)
+static const struct result_series *result_without_suffix(const struct matrix *matrix)
 {
     static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
                                           QUANTITY_CHURN};
     for (size_t place = 0; place < countof(order); place++)
-        for (uint32_t i = 0; i < matrix->course_count; i++)
-            if (matrix->courses[i].named || matrix->courses[i].key == quantity_key(order[place]))
-                return &matrix->courses[i];
+        for (uint32_t i = 0; i < matrix->result_count; i++)
+            if (matrix->results[i].named || matrix->results[i].key == quantity_key(order[place]))
+                return &matrix->results[i];
     return NULL;
 }
 
-static void draw_course(struct canvas *canvas, const struct course *course)
+static void draw_result(struct canvas *canvas, const struct result_series *result)
 {
     static const char *const captions[] = {"A point has no band if there were too few runs.",
                                            "A point has no bar if there were too few runs."};
-    bool is_main = course == unsuffixed(canvas->matrix);
-    const char *key = course->in_table || course->named ? course->key : "headline";
+    bool is_main = result == result_without_suffix(canvas->matrix);
+    const char *key = result->in_table || result->named ? result->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
     struct text suffix = {0};
-    for (int figure = 0; figure < (apart ? TABLE_FIGURES : 1) && course->names[figure]; figure++) {
-        set_title(canvas, course->title, apart ? course->names[figure] : "");
+    for (int figure = 0; figure < (apart ? TABLE_FIGURES : 1) && result->names[figure]; figure++) {
+        set_title(canvas, result->title, apart ? result->names[figure] : "");
         if (has_lanes)
-            fill_lanes(canvas, course);
+            fill_lanes(canvas, result);
         else
-            fill_lines(canvas, course, figure, apart ? figure : FIGURE_TAIL);
+            fill_lines(canvas, result, figure, apart ? figure : FIGURE_TAIL);
         text_clear(&suffix);
         text_add(&suffix, "%s%s%s", is_main ? "" : key, figure && !is_main ? "-" : "",
-                 figure ? course->names[figure] : "");
-        finish(canvas, text_of(&suffix),
-               course->source == COURSE_HARM || course->source == COURSE_OUTAGES
-                   ? "This result has no confidence intervals."
-                   : captions[has_lanes]);
+                 figure ? result->names[figure] : "");
+        finish_chart(canvas, text_of(&suffix),
+                     result->source == JUDGED_BY_HARM || result->source == JUDGED_BY_OUTAGES
+                         ? "This result has no confidence intervals."
+                         : captions[has_lanes]);
     }
     text_close(&suffix);
 }
 
 /* ---- whole distributions ---- */
 
-/* Of more rows than there are colours, an even choice. */
+/* Draws each row's distribution. If there are more rows than colours, it picks evenly spaced
+ * rows. */
 static void draw_curves(struct canvas *canvas)
 {
     const struct matrix *matrix = canvas->matrix;
@@ -412,22 +423,25 @@ static void draw_curves(struct canvas *canvas)
                                             matrix_row_name(canvas->matrix, row).text);
         for (size_t percent = 0; percent < CURVE_POINTS && isfinite(curve[percent]); percent++) {
             series_row(series, (double[]){curve[percent], (double)percent}, 2);
-            widen(&extent, curve[percent]);
+            extend_to_include(&extent, curve[percent]);
         }
     }
     if (shown < rows)
         text_add(&diagram->note, "%u of %u rows", shown, rows);
     diagram->x = value_axis(what, true, extent);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 100};
-    finish(canvas, "curves", "A curve stops short of 100 % if some runs ended before recovery.");
+    finish_chart(canvas, "curves",
+                 "A curve stops short of 100 % if some runs ended before recovery.");
 }
 
 /* ---- a heat map of two parameters ---- */
 
 enum { CHARACTER_PIXELS = 9, ROW_LABEL_MAX = 12 };
 
-/* Names each value, in at most so many columns. Returns the widest. */
-static size_t set_lanes(struct axis *axis, const struct parameter *parameter, size_t columns)
+/* Labels one tick per value, in at most `columns` characters. Returns the width of the widest
+ * label. */
+static size_t label_value_ticks(struct axis *axis, const struct parameter *parameter,
+                                size_t columns)
 {
     size_t widest = 0;
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
@@ -443,8 +457,9 @@ static size_t set_lanes(struct axis *axis, const struct parameter *parameter, si
     return widest;
 }
 
-/* From near white to a blue on which black can still be read. */
-static double shade_of(double share)
+/* Returns an RGB colour between near white (0) and a blue on which black text is still readable
+ * (1). */
+static double heat_colour(double share)
 {
     static const double ends[3][2] = {{0xf2, 0x4a}, {0xf7, 0x9c}, {0xfc, 0xd6}};
     double colour = 0;
@@ -453,23 +468,23 @@ static double shade_of(double share)
     return colour;
 }
 
-static void add_cells(struct canvas *canvas, const struct course *course, uint32_t across)
+static void add_cells(struct canvas *canvas, const struct result_series *result, uint32_t across)
 {
     struct diagram *diagram = &canvas->diagram;
-    struct axis values = course_axis(canvas, course, FIGURE_TYPICAL, FIGURE_TYPICAL);
-    double unit = course->is_time && values.to > 1000 ? 1000 : 1;
+    struct axis values = result_axis(canvas, result, FIGURE_TYPICAL, FIGURE_TYPICAL);
+    double unit = result->is_time && values.to > 1000 ? 1000 : 1;
     bool crowded = canvas->report->axes[across].count > 4;
     struct series *frames = NULL;
-    text_clear(&diagram->note); /* its cells mark lower bounds themselves */
-    text_add(&diagram->title, "%s", !course->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
+    text_clear(&diagram->note); /* the cells mark lower bounds, so no note is needed */
+    text_add(&diagram->title, "%s", !result->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
     diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
     for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
-        struct table_figure figure = course->figures[row][FIGURE_TYPICAL];
+        struct table_figure figure = result->figures[row][FIGURE_TYPICAL];
         double shown = figure.value / unit;
         double cell[] = {row_index(canvas->report, row, across),
                          row_index(canvas->report, row, !across), figure.value,
-                         shade_of(axis_share(&values, figure.value))};
+                         heat_colour(axis_share(&values, figure.value))};
         int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
         struct text words = {0};
         text_add(&words, "%s%s", figure.at_least ? ">=" : "",
@@ -478,15 +493,16 @@ static void add_cells(struct canvas *canvas, const struct course *course, uint32
             series_row(&diagram->series[0], cell, countof(cell));
         series_words(&diagram->series[1], cell, text_of(&words));
         text_close(&words);
-        if (!is_marked(canvas, row))
+        if (!has_harm_or_failure(canvas, row))
             continue;
         frames = frames ? frames : diagram_add(diagram, SERIES_FRAMES, BLACK, HARM_KEY);
         series_row(frames, cell, 2);
     }
 }
 
-/* Columns are narrow, so they get the parameter with fewer values, or else the one of numbers. */
-static void draw_map(struct canvas *canvas, const struct course *course)
+/* Draws the heat map. Columns are narrow, so they get the parameter with fewer values, or the
+ * numeric one if only one is. */
+static void draw_heat_map(struct canvas *canvas, const struct result_series *result)
 {
     enum { ROW_PIXELS = 30, TICK_ROOM = 16 };
     const struct parameter *axes = canvas->report->axes;
@@ -497,21 +513,21 @@ static void draw_map(struct canvas *canvas, const struct course *course)
         across = !across;
     diagram->height = axes[!across].count * ROW_PIXELS;
     diagram->left =
-        (uint32_t)set_lanes(&diagram->y, &axes[!across], ROW_LABEL_MAX) * CHARACTER_PIXELS +
+        (uint32_t)label_value_ticks(&diagram->y, &axes[!across], ROW_LABEL_MAX) * CHARACTER_PIXELS +
         TICK_ROOM;
     struct panel narrow = diagram_panel(true);
     size_t width = narrow.left + narrow.width - max_u64(diagram->left, narrow.left);
-    set_lanes(&diagram->x, &axes[across],
-              max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
+    label_value_ticks(&diagram->x, &axes[across],
+                      max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
     diagram->x.label = table_key_title(&canvas->matrix->table, across);
     diagram->y.label = table_key_title(&canvas->matrix->table, !across);
-    set_title(canvas, course->title, course->names[FIGURE_TYPICAL]);
-    add_cells(canvas, course, across);
-    finish(canvas, "map", "Darker cells have higher values.");
+    set_title(canvas, result->title, result->names[FIGURE_TYPICAL]);
+    add_cells(canvas, result, across);
+    finish_chart(canvas, "map", "Darker cells have higher values.");
 }
 
-/* The first parameter of numbers that leaves few enough lines. */
-static uint32_t choose_along(const struct matrix *matrix)
+/* Returns the first numeric parameter that gives at most LINES_MAX lines, or NO_AXIS. */
+static uint32_t choose_x_parameter(const struct matrix *matrix)
 {
     for (uint32_t i = 0; i < matrix->report->axis_count; i++) {
         uint32_t values = matrix->report->axes[i].count;
@@ -525,7 +541,7 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
                        struct doc *page, struct error *error)
 {
     struct canvas canvas = {matrix, matrix->report, folder, name,
-                            page,   error,          DRAWN,  .along = choose_along(matrix)};
+                            page,   error,          DRAWN,  .along = choose_x_parameter(matrix)};
     bool missed = false;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         missed |=
@@ -534,13 +550,13 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
         return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
     if (matrix->lead)
-        draw_course(&canvas, matrix->lead);
+        draw_result(&canvas, matrix->lead);
     if (matrix->lead && matrix->report->axis_count == 2)
-        draw_map(&canvas, matrix->lead);
-    for (uint32_t i = 0; i < matrix->course_count; i++) {
-        const struct course *course = &matrix->courses[i];
-        if (course != matrix->lead && (course->in_table || course->named))
-            draw_course(&canvas, course);
+        draw_heat_map(&canvas, matrix->lead);
+    for (uint32_t i = 0; i < matrix->result_count; i++) {
+        const struct result_series *result = &matrix->results[i];
+        if (result != matrix->lead && (result->in_table || result->named))
+            draw_result(&canvas, result);
     }
     draw_curves(&canvas);
     doc_print(page, "</div>\n");
@@ -549,7 +565,8 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 
-/* Which result gets the chart without a suffix is known only after the runs. */
+/* Declares every file name that a result's charts may get, because the result whose chart has no
+ * suffix is known only after the runs. */
 static void declare_result(struct paths *names, const char *name, const char *key, const char *tail)
 {
     struct text suffix = {0};

@@ -1,51 +1,51 @@
-/* The results that a study can report, in the order in which they count for a verdict. */
+/* Collects the results that a study can report, ordered by their importance for a verdict. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/matrix/matrix.h"
 
-/* Returns the next course, which counts only after keep_if_known. */
-static struct course *open_course(struct matrix *matrix, const char *title,
-                                  enum course_source source, uint32_t index)
+/* Initialises the next series. It is not counted until keep_if_known accepts it. */
+static struct result_series *begin_series(struct matrix *matrix, const char *title,
+                                          enum judged_by source, uint32_t index)
 {
-    must(matrix->course_count < COURSES_MAX);
-    struct course *course = &matrix->courses[matrix->course_count];
-    *course = (struct course){.source = source, .index = index, .worse = WORSE_HIGHER};
-    snprintf(course->title, sizeof course->title, "%s", title);
-    return course;
+    must(matrix->result_count < RESULT_SERIES_MAX);
+    struct result_series *result = &matrix->results[matrix->result_count];
+    *result = (struct result_series){.source = source, .index = index, .worse = WORSE_HIGHER};
+    snprintf(result->title, sizeof result->title, "%s", title);
+    return result;
 }
 
 static void keep_if_known(struct matrix *matrix)
 {
     for (size_t row = 0; row < matrix->table.count; row++)
-        if (matrix->courses[matrix->course_count].figures[row][FIGURE_TYPICAL].known) {
-            matrix->course_count++;
+        if (matrix->results[matrix->result_count].figures[row][FIGURE_TYPICAL].known) {
+            matrix->result_count++;
             return;
         }
 }
 
-/* Adds a column of the table, unless it has a course already. */
-static void add_quantity(struct matrix *matrix, enum quantity quantity, enum course_source source,
+/* Adds the series for a column of the table, unless it exists already. */
+static void add_quantity(struct matrix *matrix, enum quantity quantity, enum judged_by source,
                          uint32_t index)
 {
-    for (uint32_t i = 0; i < matrix->course_count; i++)
-        if (matrix->courses[i].key == quantity_key(quantity))
+    for (uint32_t i = 0; i < matrix->result_count; i++)
+        if (matrix->results[i].key == quantity_key(quantity))
             return;
     bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_producers;
-    struct course *course = open_course(
+    struct result_series *result = begin_series(
         matrix, of_producers ? "producer wait" : quantity_title(quantity), source, index);
-    course->key = quantity_key(quantity);
-    course->is_time = quantity != QUANTITY_CHURN;
-    course->in_table = true;
+    result->key = quantity_key(quantity);
+    result->is_time = quantity != QUANTITY_CHURN;
+    result->in_table = true;
     for (int figure = 0; figure < TABLE_FIGURES; figure++) {
-        course->names[figure] = figure_name(quantity, figure);
+        result->names[figure] = figure_name(quantity, figure);
         for (size_t row = 0; row < matrix->table.count; row++)
-            course->figures[row][figure] = matrix->table.rows[row].figures[quantity][figure];
+            result->figures[row][figure] = matrix->table.rows[row].figures[quantity][figure];
     }
     keep_if_known(matrix);
 }
 
-static struct table_figure figure_of(const struct drawn_samples *samples, uint64_t percent)
+static struct table_figure percentile_figure(const struct drawn_samples *samples, uint64_t percent)
 {
     uint64_t rank = quantile_rank(samples->all, percent, 100);
     if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
@@ -57,24 +57,24 @@ static struct table_figure figure_of(const struct drawn_samples *samples, uint64
                                      result_quantile_bounds(sorted, samples->independent, percent)};
 }
 
-static void fill_metric(struct matrix *matrix, struct course *course, uint32_t position)
+static void fill_metric(struct matrix *matrix, struct result_series *result, uint32_t position)
 {
     const struct compare_report *report = matrix->report;
     const struct asked_metric *metric = &report->runs->metrics[position];
-    bool by_mean = course->source == COURSE_OUTAGES;
-    course->key = metric->name;
-    course->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
-    course->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
-    course->is_time = metric->ref.metric->unit == UNIT_MS;
-    course->worse = metric->ref.metric->worse;
+    bool by_mean = result->source == JUDGED_BY_OUTAGES;
+    result->key = metric->name;
+    result->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
+    result->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
+    result->is_time = metric->ref.metric->unit == UNIT_MS;
+    result->worse = metric->ref.metric->worse;
     for (uint32_t side = report->first_row; side < report->side_count; side++) {
-        struct table_figure *figures = course->figures[side - report->first_row];
+        struct table_figure *figures = result->figures[side - report->first_row];
         struct comparison own;
         compare_pairs(&own, report->runs, position, side, side);
         struct drawn_samples samples = samples_to_draw(own.samples);
         if (!by_mean) {
-            figures[FIGURE_TYPICAL] = figure_of(&samples, 50);
-            figures[FIGURE_TAIL] = figure_of(&samples, 99);
+            figures[FIGURE_TYPICAL] = percentile_figure(&samples, 50);
+            figures[FIGURE_TAIL] = percentile_figure(&samples, 99);
         } else if (samples.count) {
             figures[FIGURE_TYPICAL] =
                 (struct table_figure){true, .value = sample_mean(own.samples)};
@@ -107,14 +107,14 @@ static void add_criterion(struct matrix *matrix, uint32_t index)
     const struct chosen_criterion *chosen = &report->criteria.items[index];
     const char *title = criteria_tolerance(&report->criteria, chosen, report->runs, 0).title;
     if (column_of(matrix, chosen->row) < QUANTITIES) {
-        add_quantity(matrix, column_of(matrix, chosen->row), COURSE_CRITERION, index);
+        add_quantity(matrix, column_of(matrix, chosen->row), JUDGED_BY_CRITERION, index);
         return;
     }
-    struct course *course =
-        open_course(matrix, title ? title : report->runs->metrics[chosen->metric].name,
-                    COURSE_CRITERION, index);
-    course->named = !chosen->row;
-    fill_metric(matrix, course, chosen->metric);
+    struct result_series *result =
+        begin_series(matrix, title ? title : report->runs->metrics[chosen->metric].name,
+                     JUDGED_BY_CRITERION, index);
+    result->named = !chosen->row;
+    fill_metric(matrix, result, chosen->metric);
 }
 
 /* The comparison of Raft's elections also judges the time in outages and term churn. */
@@ -123,14 +123,14 @@ static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
     const struct runs *runs = matrix->report->runs;
     for (uint32_t i = 0; i < runs->metric_count; i++)
         if (strcmp(runs->metrics[i].name, "outage.total_ms") == 0)
-            fill_metric(matrix, open_course(matrix, "time without a leader", COURSE_OUTAGES, index),
-                        i);
+            fill_metric(matrix,
+                        begin_series(matrix, "time without a leader", JUDGED_BY_OUTAGES, index), i);
     if (!matrix->table.rows[0].of_partitions)
-        add_quantity(matrix, QUANTITY_CHURN, COURSE_CHURN, index);
+        add_quantity(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);
 }
 
-/* The length of failovers says little if some rows have none, so then it comes after the outages.
- */
+/* Failover times mean little if some rows have no failover, so in that case they rank after the
+ * time without a leader. */
 static void add_criteria(struct matrix *matrix)
 {
     const struct criteria *criteria = &matrix->report->criteria;
@@ -154,25 +154,25 @@ static void add_harms(struct matrix *matrix, bool events)
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         if (events != (harm_at(id)->kind == HARM_EVENT && !harms_have(HARMS_OF_SCENARIO, id)))
             continue;
-        struct course *course = open_course(matrix, "", COURSE_HARM, id);
+        struct result_series *result = begin_series(matrix, "", JUDGED_BY_HARM, id);
         bool occurs = false;
-        snprintf(course->title, sizeof course->title, "number of runs that %s",
+        snprintf(result->title, sizeof result->title, "number of runs that %s",
                  harm_predicate(id, runs_failed_library(matrix->report->runs)));
-        course->key = harm_at(id)->name;
-        course->names[FIGURE_TYPICAL] = "count";
+        result->key = harm_at(id)->name;
+        result->names[FIGURE_TYPICAL] = "count";
         for (size_t row = 0; row < matrix->table.count; row++) {
             uint64_t runs = matrix->outcomes[row].with_harm[id].runs;
-            course->figures[row][FIGURE_TYPICAL] =
+            result->figures[row][FIGURE_TYPICAL] =
                 (struct table_figure){true, .value = (double)runs};
             occurs |= runs > 0;
         }
-        matrix->course_count += occurs;
+        matrix->result_count += occurs;
     }
 }
 
-/* No time shows lost data or broken safety, so these come first. For the other harms, the times
- * say more than a count of runs. */
-void matrix_add_courses(struct matrix *matrix)
+/* Lost data and broken safety do not show in any time, so they come first. For the other harms,
+ * times are more informative than a count of runs. */
+void matrix_add_series(struct matrix *matrix)
 {
     static const enum quantity columns[] = {QUANTITY_WAIT, QUANTITY_FAILOVER, QUANTITY_CONVERGENCE,
                                             QUANTITY_CHURN};
@@ -183,5 +183,5 @@ void matrix_add_courses(struct matrix *matrix)
         add_harms(matrix, true);
     add_harms(matrix, false);
     for (size_t i = 0; i < countof(columns); i++)
-        add_quantity(matrix, columns[i], COURSE_UNJUDGED, 0);
+        add_quantity(matrix, columns[i], JUDGED_BY_NOTHING, 0);
 }

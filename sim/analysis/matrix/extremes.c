@@ -10,7 +10,8 @@ static bool beats(const struct matrix *matrix, uint32_t row, uint32_t other)
     return there == WORTH_BETTER;
 }
 
-/* A failed check may describe a symptom, so the judge decides what it means. */
+/* A failed check may only describe a symptom, so it is no obstacle by itself; the comparison of the
+ * rows judges it. */
 enum row_obstacle matrix_obstacle(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
@@ -28,7 +29,7 @@ static bool outdoes(const struct matrix *matrix, uint32_t row, uint32_t other, b
 
 /* Returns the rows that no other row in `rows` outdoes. Most lose to the winner of a first pass,
  * which saves comparing all pairs. */
-static uint64_t unbeaten(const struct matrix *matrix, uint64_t rows, bool as_worst)
+static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool as_worst)
 {
     enum { ALL_PAIRS_MAX = 8 };
     uint32_t winner = rows ? rows_first(rows) : 0;
@@ -52,7 +53,7 @@ bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t oth
 }
 
 /* Among rows that the runs cannot tell apart, those without any harm or failure are preferred. */
-static uint64_t cleanest(const struct matrix *matrix, uint64_t rows)
+static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
 {
     uint64_t clean = 0;
     for (uint64_t left = rows; left; left &= left - 1)
@@ -61,7 +62,8 @@ static uint64_t cleanest(const struct matrix *matrix, uint64_t rows)
     return clean ? clean : rows;
 }
 
-/* In `compare`, the best row is not worse than A, and the worst row is not better. */
+/* Removes the rows with this verdict against A: the best row must not be worse than A, and the
+ * worst must not be better. */
 static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum worth worth)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -87,16 +89,17 @@ struct extremes matrix_extremes(const struct matrix *matrix)
     struct extremes extremes = {0};
     for (uint32_t row = 0; row < matrix->table.count; row++)
         with[matrix_obstacle(matrix, row)] |= row_bit(row) & all;
-    uint64_t best = unbeaten(matrix, with[OBSTACLE_NONE], false);
-    uint64_t worst = with[OBSTACLE_UNSAFE] ? with[OBSTACLE_UNSAFE] : unbeaten(matrix, all, true);
+    uint64_t best = unbeaten_rows(matrix, with[OBSTACLE_NONE], false);
+    uint64_t worst =
+        with[OBSTACLE_UNSAFE] ? with[OBSTACLE_UNSAFE] : unbeaten_rows(matrix, all, true);
     for (uint64_t left = best; left; left &= left - 1)
         if (matrix_is_trade_off(matrix, rows_first(best), rows_first(left)))
             extremes.traded = best;
-    uint64_t measured = unbeaten(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_VETO], false);
+    uint64_t measured = unbeaten_rows(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_VETO], false);
     if (!(measured & best) && measured != all)
         extremes.measured = measured;
     if (!extremes.traded && measured != all)
-        extremes.best = without_verdict(matrix, cleanest(matrix, best), WORTH_WORSE);
+        extremes.best = without_verdict(matrix, prefer_harmless_rows(matrix, best), WORTH_WORSE);
     if (best && !(worst & best))
         extremes.worst = without_verdict(matrix, worst, WORTH_BETTER);
     return extremes;

@@ -1,4 +1,4 @@
-/* The sentences about what each parameter changes, its thresholds, and the best rows. */
+/* Writes the sentences about what each parameter changes, its thresholds, and the best rows. */
 #include <ctype.h>
 #include <string.h>
 
@@ -26,11 +26,12 @@ static void add_value(const struct matrix *matrix, uint32_t axis, uint32_t place
 static bool needs_title(const struct matrix *matrix, uint32_t axis, const struct text *text)
 {
     const struct parameter *parameter = &matrix->report->axes[axis];
-    return !parameter_labels_name_it(parameter) &&
+    return !parameter_labels_include_name(parameter) &&
            (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
 }
 
-/* Adds "3 or 5", "up to 800ms" or "1s to 4s". `at` precedes values that need a preposition. */
+/* Appends a set of values, such as "3 or 5", "up to 800ms" or "1s to 4s". `at` is the preposition
+ * to put before them where one is needed. */
 static void add_values(const struct matrix *matrix, uint32_t axis, uint64_t places, const char *at,
                        struct text *text)
 {
@@ -55,17 +56,18 @@ static void add_values(const struct matrix *matrix, uint32_t axis, uint64_t plac
     add_value(matrix, axis, last, text);
 }
 
-/* Adds "OPENING ROWS", without the parameters that make no difference. False: the rows are none,
- * all, or too scattered to name. */
-static bool add_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
-                     const char *at, struct text *text)
+/* Appends `opening` and a description of the rows, leaving out parameters that make no difference.
+ * Returns false, appending nothing, if the set is empty, has all rows, or is too scattered to
+ * name. */
+static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
+                          const char *at, struct text *text)
 {
     const struct compare_report *report = matrix->report;
     uint64_t places[AXES_MAX] = {0};
     uint32_t combinations = 1;
     for (uint32_t axis = 0; axis < report->axis_count; axis++) {
         for (uint64_t left = rows; left; left &= left - 1)
-            places[axis] |= row_bit(matrix_place(matrix, rows_first(left), axis));
+            places[axis] |= row_bit(matrix_value_rank(matrix, rows_first(left), axis));
         combinations *= rows_count(places[axis]);
     }
     bool is_grid = combinations == rows_count(rows);
@@ -83,79 +85,82 @@ static bool add_rows(const struct matrix *matrix, uint64_t rows, const char *ope
     return true;
 }
 
-void matrix_add_where(const struct matrix *matrix, uint64_t rows, struct text *text)
+void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
     if (rows == matrix_rows(matrix))
         text_add(text, "in every row");
-    else if (!add_rows(matrix, rows, "", "with ", text))
+    else if (!describe_rows(matrix, rows, "", "with ", text))
         text_add(text, "in %u of %zu rows", rows_count(rows), matrix->table.count);
 }
 
 /* ---- what each parameter changes ---- */
 
-static void add_subject(const struct course *course, struct text *text)
+static void add_result_name(const struct result_series *result, struct text *text)
 {
-    const char *title = course->title;
-    text_add(text, "%c%s", course->named ? *title : toupper((unsigned char)*title), title + 1);
+    const char *title = result->title;
+    text_add(text, "%c%s", result->named ? *title : toupper((unsigned char)*title), title + 1);
 }
 
-static struct short_text end_text(const struct row_step *step, int end)
+static struct short_text endpoint_text(const struct row_step *step, int end)
 {
-    return figure_text(step->figures[end], step->course->is_time);
+    return figure_text(step->figures[end], step->result->is_time);
 }
 
-/* "client wait p50 rises from 17 s to 32 s" */
+/* Appends a clause such as "client wait p50 rises from 17 s to 32 s". */
 static void add_step(const struct row_step *step, struct text *text)
 {
-    const struct course *course = step->course;
-    if (course->source == COURSE_HARM)
-        text_add(text, "the %s", course->title);
+    const struct result_series *result = step->result;
+    if (result->source == JUDGED_BY_HARM)
+        text_add(text, "the %s", result->title);
     else if (strcmp(step->statistic, "mean") == 0)
-        text_add(text, "mean %s", course->title);
+        text_add(text, "mean %s", result->title);
     else
-        text_add(text, "%s %s", course->title, step->statistic);
+        text_add(text, "%s %s", result->title, step->statistic);
     text_add(text, " %s from %s to %s", step_rises(step) ? "rises" : "falls",
-             end_text(step, 0).text, end_text(step, 1).text);
+             endpoint_text(step, 0).text, endpoint_text(step, 1).text);
 }
 
 /* Adds a value in a sentence that has named its parameter. */
 static void add_label(const struct matrix *matrix, uint32_t axis, const char *value,
                       struct text *text)
 {
-    if (parameter_is_switch(value))
+    if (parameter_is_boolean(value))
         parameter_plain_value(value, text);
     else
         parameter_label(&matrix->report->axes[axis], value, text);
 }
 
-/* Adds the values of the other parameters: " (with pre-vote on)". */
-static void add_fixed(const struct matrix *matrix, uint32_t own, uint32_t axis, struct text *text)
+/* Appends the values of the other parameters, such as " (with pre-vote on)". */
+static void add_other_parameters(const struct matrix *matrix, uint32_t own, uint32_t axis,
+                                 struct text *text)
 {
     uint64_t alike = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        alike |= matrix_in_line(matrix, row, own, axis) ? row_bit(row) : 0;
-    if (add_rows(matrix, alike, " (with ", "", text))
+        alike |= matrix_same_except_axis(matrix, row, own, axis) ? row_bit(row) : 0;
+    if (describe_rows(matrix, alike, " (with ", "", text))
         text_add(text, ")");
 }
 
-/* " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)", beginning with the end `first`. */
-static void add_span(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
-                     int first, struct text *text)
+/* Appends a phrase such as " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)". If `first` is
+ * 1, only the "to" part is written. */
+static void add_step_endpoints(const struct matrix *matrix, const struct row_step *step,
+                               uint32_t axis, int first, struct text *text)
 {
     for (int end = first; end < 2; end++) {
         const char *value = matrix_variant(matrix, step->rows[end])->values[axis];
-        text_add(text, " %s %s ", end ? "to" : "from", end_text(step, end).text);
-        text_add(text, parameter_is_switch(value)     ? "when "
+        text_add(text, " %s %s ", end ? "to" : "from", endpoint_text(step, end).text);
+        text_add(text, parameter_is_boolean(value)    ? "when "
                        : matrix->scales[axis].numeric ? "at "
                                                       : "with ");
         add_label(matrix, axis, value, text);
     }
     if (!first)
-        add_fixed(matrix, step->rows[0], axis, text);
+        add_other_parameters(matrix, step->rows[0], axis, text);
 }
 
-/* Returns what changes the other way between the same rows, or NULL. */
-static const struct row_step *price_of(const struct matrix *matrix, const struct row_step *step)
+/* Returns a result that changes in the opposite direction between the same rows, or NULL. */
+static const struct row_step *opposing_step(const struct matrix *matrix,
+                                            const struct row_step *step)
 {
     if (!step || step->worth == WORTH_DIFFERS)
         return NULL;
@@ -164,8 +169,8 @@ static const struct row_step *price_of(const struct matrix *matrix, const struct
 }
 
 /* A row with the better figure may still have a harm, which the text must not hide. */
-static void add_price(const struct matrix *matrix, const struct row_step *step, uint32_t axis,
-                      struct text *text)
+static void add_side_effects(const struct matrix *matrix, const struct row_step *step,
+                             uint32_t axis, struct text *text)
 {
     uint32_t better = step->rows[step->worth == WORTH_BETTER];
     const struct row_step *larger = matrix_larger_step(matrix, step);
@@ -173,14 +178,14 @@ static void add_price(const struct matrix *matrix, const struct row_step *step, 
         text_add(text, ", and ");
         add_step(larger, text);
     }
-    if (price_of(matrix, step)) {
+    if (opposing_step(matrix, step)) {
         text_add(text, ", but ");
-        add_step(price_of(matrix, step), text);
+        add_step(opposing_step(matrix, step), text);
     } else if (matrix->outcomes[step->rows[0]].harms && matrix->outcomes[step->rows[1]].harms) {
         text_add(text, ", with harm in both rows");
     } else if (matrix->outcomes[better].harms) {
         text_add(text, ", but there is harm at ");
-        add_value(matrix, axis, matrix_place(matrix, better, axis), text);
+        add_value(matrix, axis, matrix_value_rank(matrix, better, axis), text);
     }
 }
 
@@ -194,10 +199,10 @@ static void add_harm_trend(const struct matrix *matrix, uint32_t axis, struct te
         text_add(text, end ? " to " : " from ");
         add_label(matrix, axis, value, text);
     }
-    add_fixed(matrix, step->rows[0], axis, text);
+    add_other_parameters(matrix, step->rows[0], axis, text);
     text_add(text, ", ");
     add_step(step, text);
-    add_price(matrix, step, axis, text);
+    add_side_effects(matrix, step, axis, text);
     text_add(text, ".");
 }
 
@@ -206,27 +211,27 @@ static void add_trend(const struct matrix *matrix, uint32_t axis, struct text *t
     const struct trend *trend = &matrix->trends[axis];
     const struct row_step *first = trend->step, *second = trend->reverse;
     bool numeric = matrix->scales[axis].numeric;
-    bool in_line = second && matrix_in_line(matrix, first->rows[0], second->rows[0], axis);
+    bool in_line = second && matrix_same_except_axis(matrix, first->rows[0], second->rows[0], axis);
     if (!numeric && matrix->report->axes[axis].count > 2)
         second = NULL;
-    if (second &&
-        matrix_place(matrix, second->rows[1], axis) < matrix_place(matrix, first->rows[1], axis)) {
+    if (second && matrix_value_rank(matrix, second->rows[1], axis) <
+                      matrix_value_rank(matrix, first->rows[1], axis)) {
         first = trend->reverse;
         second = trend->step;
     }
-    add_subject(first->course, text);
+    add_result_name(first->result, text);
     text_add(text, " %s %s: %s%s goes",
              !numeric || (second && !in_line) ? "depends on"
              : step_rises(first)              ? (second ? "rises and falls with" : "rises with")
                                               : (second ? "falls and rises with" : "falls with"),
              text_of(&matrix->report->axes[axis].title), *first->statistic == 'p' ? "" : "the ",
              first->statistic);
-    add_span(matrix, first, axis, 0, text);
+    add_step_endpoints(matrix, first, axis, 0, text);
     if (second) {
         text_add(text, in_line ? ", then" : ", but");
-        add_span(matrix, second, axis, second->rows[0] == first->rows[1], text);
+        add_step_endpoints(matrix, second, axis, second->rows[0] == first->rows[1], text);
     } else {
-        add_price(matrix, first, axis, text);
+        add_side_effects(matrix, first, axis, text);
     }
     text_add(text, ".");
 }
@@ -236,7 +241,7 @@ static bool changes_no_run(const struct matrix *matrix, uint32_t axis)
     const struct compare_report *report = matrix->report;
     for (uint32_t row = 0; row < matrix->table.count; row++)
         for (uint32_t other = 0; other < row; other++)
-            if (matrix_in_line(matrix, row, other, axis) &&
+            if (matrix_same_except_axis(matrix, row, other, axis) &&
                 !runs_are_identical(report->runs, report->first_row + row,
                                     report->first_row + other))
                 return false;
@@ -261,24 +266,25 @@ static void add_no_trend(const struct matrix *matrix, uint32_t axis, struct text
         text_add(text, "No time changes clearly with %s, but the verdict does.", title);
 }
 
-/* "Failover p50 is between 1.2 s and 1.3 s." */
+/* Appends the range of the main result, such as "Failover: p50 is between 1.2 s and 1.3 s." */
 static void add_range(const struct matrix *matrix, struct text *text)
 {
-    const struct course *course = matrix->lead;
-    struct row_step range = {.course = course};
+    const struct result_series *result = matrix->lead;
+    struct row_step range = {.result = result};
     bool has_gaps = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        struct table_figure figure = course->figures[row][FIGURE_TYPICAL];
+        struct table_figure figure = result->figures[row][FIGURE_TYPICAL];
         has_gaps |= !figure.known;
         for (int most = 0; most < 2 && figure.known; most++)
             if (!range.figures[most].known || (figure.value > range.figures[most].value) == most)
                 range.figures[most] = figure;
     }
-    add_subject(course, text);
-    text_add(text, ": %s is ", course->names[FIGURE_TYPICAL]);
-    if (strcmp(end_text(&range, 0).text, end_text(&range, 1).text) != 0)
-        text_add(text, "between %s and ", end_text(&range, 0).text);
-    text_add(text, "%s%s.", end_text(&range, 1).text, has_gaps ? " where it was measured" : "");
+    add_result_name(result, text);
+    text_add(text, ": %s is ", result->names[FIGURE_TYPICAL]);
+    if (strcmp(endpoint_text(&range, 0).text, endpoint_text(&range, 1).text) != 0)
+        text_add(text, "between %s and ", endpoint_text(&range, 0).text);
+    text_add(text, "%s%s.", endpoint_text(&range, 1).text,
+             has_gaps ? " where it was measured" : "");
 }
 
 /* The table cannot show weaker acknowledgements, but they count in the ranking even without harm.
@@ -293,19 +299,19 @@ static void add_acknowledgements(const struct matrix *matrix, struct text *text)
     if (!(weaker & ~matrix->harmed))
         return;
     text_add(text, " Acknowledgements are weaker ");
-    matrix_add_where(matrix, weaker, text);
+    matrix_describe_rows(matrix, weaker, text);
     text_add(text, ".");
 }
 
 static void add_trends(const struct matrix *matrix, struct text *text)
 {
     size_t start = text->count;
-    for (uint32_t i = 0; i < matrix->course_count; i++)
+    for (uint32_t i = 0; i < matrix->result_count; i++)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
             if (matrix->trends[axis].step &&
-                matrix->trends[axis].step->course == &matrix->courses[i]) {
+                matrix->trends[axis].step->result == &matrix->results[i]) {
                 text_add(text, "%s", text->count > start ? " " : "");
-                if (matrix->courses[i].source == COURSE_HARM)
+                if (matrix->results[i].source == JUDGED_BY_HARM)
                     add_harm_trend(matrix, axis, text);
                 else
                     add_trend(matrix, axis, text);
@@ -334,7 +340,8 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->results.raft.cause_count && side->results.raft.elections.most > 1);
 }
 
-/* Good news is given only about rows without harm. */
+/* States at which values the leader survives and the objectives are met. Only rows without harm are
+ * reported as successes. */
 static void add_thresholds(const struct matrix *matrix, struct text *text)
 {
     const struct compare_report *report = matrix->report;
@@ -359,18 +366,19 @@ static void add_thresholds(const struct matrix *matrix, struct text *text)
     const char *opening =
         matrix->table.rows[0].of_partitions ? " All leaders survive " : " The leader survives ";
     if (survives && lost &&
-        ((!(survives & matrix->harmed) && add_rows(matrix, survives, opening, at, text)) ||
-         add_rows(matrix, lost, " A leader is lost ", at, text)))
+        ((!(survives & matrix->harmed) && describe_rows(matrix, survives, opening, at, text)) ||
+         describe_rows(matrix, lost, " A leader is lost ", at, text)))
         text_add(text, ".");
     if (missed && !(meets & matrix->harmed) && meets != matrix->extremes.best &&
-        add_rows(matrix, meets, " The objectives are met ", at, text))
+        describe_rows(matrix, meets, " The objectives are met ", at, text))
         text_add(text, ".");
 }
 
 /* ---- the best and the worst ---- */
 
-/* Names both sides of the change between two rows, unless a parameter's sentence already did. */
-static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, struct text *text)
+/* Describes the gain and the loss between two rows, unless a parameter's sentence already did. */
+static void add_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to,
+                              struct text *text)
 {
     static const char *const obstacles[OBSTACLES] = {[OBSTACLE_LIMIT] = "a limit is missed",
                                                      [OBSTACLE_UNFINISHED] =
@@ -381,9 +389,10 @@ static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, s
     const struct row_step *loss = matrix_step(matrix, from, to, WORTH_WORSE);
     const char *reason = obstacles[matrix_obstacle(matrix, to)];
     for (uint32_t axis = 0; !reason && axis < matrix->report->axis_count; axis++) {
-        const struct row_step *told = matrix->trends[axis].step;
-        if (price_of(matrix, told) && !matrix->trends[axis].reverse &&
-            (row_bit(told->rows[0]) | row_bit(told->rows[1])) == (row_bit(from) | row_bit(to)))
+        const struct row_step *reported = matrix->trends[axis].step;
+        if (opposing_step(matrix, reported) && !matrix->trends[axis].reverse &&
+            (row_bit(reported->rows[0]) | row_bit(reported->rows[1])) ==
+                (row_bit(from) | row_bit(to)))
             return;
     }
     if (!reason && !loss)
@@ -403,9 +412,9 @@ static void add_trade(const struct matrix *matrix, uint32_t from, uint32_t to, s
 }
 
 /* Returns the row that looks best, or worst, in the first chart. */
-static uint32_t outermost(const struct matrix *matrix, uint64_t rows, bool worst)
+static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, bool worst)
 {
-    const struct course *lead = matrix->lead;
+    const struct result_series *lead = matrix->lead;
     uint32_t found = rows_first(rows);
     for (; rows; rows &= rows - 1) {
         struct table_figure one = lead->figures[rows_first(rows)][FIGURE_TYPICAL];
@@ -419,20 +428,20 @@ static uint32_t outermost(const struct matrix *matrix, uint64_t rows, bool worst
 
 uint32_t matrix_best_row(const struct matrix *matrix)
 {
-    return matrix->extremes.best ? outermost(matrix, matrix->extremes.best, false) : 0;
+    return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;
 }
 
 static void add_ranked(const struct matrix *matrix, uint64_t rows, const char *opening,
                        struct text *text)
 {
-    if (add_rows(matrix, rows, opening, "", text))
+    if (describe_rows(matrix, rows, opening, "", text))
         text_add(text, "%s.", rows & matrix->harmed ? ", although harm occurs there too" : "");
 }
 
-static void add_short_timeouts(const struct matrix *matrix, uint64_t rows, struct text *text)
+static void warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
     text_add(text, matrix->has_placeholders ? " As a precaution, avoid " : " Avoid ");
-    if (!add_rows(matrix, rows, "", "", text))
+    if (!describe_rows(matrix, rows, "", "", text))
         text_add(text, "%s", short_counted(rows_count(rows), "row").text);
     text_add(text, ": %s healthy leaders.",
              matrix->has_placeholders
@@ -447,26 +456,26 @@ static void add_best(const struct matrix *matrix, struct text *text)
         vetoed |= matrix->outcomes[row].vetoed ? row_bit(row) : 0;
     add_ranked(matrix, measured, " Measured best: ", text);
     if (vetoed)
-        add_short_timeouts(matrix, vetoed, text);
+        warn_of_short_timeouts(matrix, vetoed, text);
     if (!rows || (measured && (rows | vetoed) == matrix_rows(matrix)))
         return;
     add_ranked(matrix, rows, measured ? " Best of the rest: " : " Best: ", text);
-    uint32_t rival = outermost(matrix, matrix_rows(matrix), false);
+    uint32_t rival = most_extreme_row(matrix, matrix_rows(matrix), false);
     if (!(row_bit(rival) & (rows | vetoed)))
-        add_trade(matrix, matrix_best_row(matrix), rival, text);
+        add_gain_and_loss(matrix, matrix_best_row(matrix), rival, text);
 }
 
 static void add_trade_off(const struct matrix *matrix, struct text *text)
 {
     uint64_t rows = matrix->extremes.traded;
-    uint32_t to = outermost(matrix, rows, false), from = to;
+    uint32_t to = most_extreme_row(matrix, rows, false), from = to;
     for (uint64_t left = rows; left && from == to; left &= left - 1)
         if (matrix_is_trade_off(matrix, rows_first(left), to))
             from = rows_first(left);
     text_add(text, " The choice");
-    add_rows(matrix, rows, " of ", "", text);
+    describe_rows(matrix, rows, " of ", "", text);
     text_add(text, " is a trade-off.");
-    add_trade(matrix, from, to, text);
+    add_gain_and_loss(matrix, from, to, text);
 }
 
 void matrix_findings(const struct matrix *matrix, struct text *text)
@@ -477,6 +486,6 @@ void matrix_findings(const struct matrix *matrix, struct text *text)
     if (matrix->extremes.traded)
         add_trade_off(matrix, text);
     add_best(matrix, text);
-    if (add_rows(matrix, matrix->extremes.worst, " Worst: ", "", text))
+    if (describe_rows(matrix, matrix->extremes.worst, " Worst: ", "", text))
         text_add(text, ".");
 }

@@ -1,10 +1,10 @@
-/* The headline of a study: its failures, its harms and its findings (findings.c). */
+/* Writes the headline of a study: its failures, its harms and its findings (findings.c). */
 #include <inttypes.h>
 
 #include "sim/analysis/matrix/matrix.h"
 #include "sim/show/light.h"
 
-/* In the order of the values, whatever the order in which they were given. */
+/* Orders two rows by their parameter values, not by the order in which the values were given. */
 static bool precedes(const struct matrix *matrix, uint32_t first, uint32_t second)
 {
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
@@ -46,7 +46,8 @@ static uint32_t count_rows(const struct matrix *matrix, enum verdict verdict, ui
     return count;
 }
 
-/* The figures of such a row leave out what its runs did not get to. */
+/* Mentions rows with undecided runs, because their figures omit whatever those runs did not
+ * reach. */
 static void add_undecided(const struct matrix *matrix, struct text *text)
 {
     uint32_t first = 0, rows = count_rows(matrix, VERDICT_UNDECIDED, &first);
@@ -59,7 +60,8 @@ static void add_undecided(const struct matrix *matrix, struct text *text)
     text_add(text, ". ");
 }
 
-/* Broken safety comes first even if the scenario expects it; else a missing leader. */
+/* Reports the first row that broke safety, even if the scenario expects that, or else the first row
+ * that elected no leader. */
 static void add_failure(const struct matrix *matrix, struct text *text)
 {
     for (int of_safety = 1; of_safety >= 0; of_safety--)
@@ -77,8 +79,9 @@ static void add_failure(const struct matrix *matrix, struct text *text)
         }
 }
 
-/* Objectives open the headline, and the checks of sweep.expect close it. */
-static void add_misses(const struct matrix *matrix, bool of_objectives, struct text *text)
+/* Reports missed objectives, which open the headline, or else failed checks of sweep.expect, which
+ * close it. */
+static void add_missed_limits(const struct matrix *matrix, bool of_objectives, struct text *text)
 {
     uint32_t first = 0;
     uint32_t rows = 0;
@@ -103,7 +106,7 @@ static void add_misses(const struct matrix *matrix, bool of_objectives, struct t
 }
 
 /* Returns the largest number of runs with this harm in any row. */
-static uint64_t most_runs(const struct matrix *matrix, enum harm_id harm)
+static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id harm)
 {
     uint64_t most = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -114,7 +117,7 @@ static uint64_t most_runs(const struct matrix *matrix, enum harm_id harm)
 static void add_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
 {
     const struct runs *runs = matrix->report->runs;
-    uint64_t most = most_runs(matrix, harm), rows = 0;
+    uint64_t most = max_runs_with_harm(matrix, harm), rows = 0;
     bool varies = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         uint64_t own = matrix->outcomes[row].with_harm[harm].runs;
@@ -129,7 +132,7 @@ static void add_harm(const struct matrix *matrix, enum harm_id harm, struct text
     text_add(text, " %s", harm_predicate(harm, runs_failed_library(runs)));
     if (rows != matrix->harmed) {
         text_add(text, " (");
-        matrix_add_where(matrix, rows, text);
+        matrix_describe_rows(matrix, rows, text);
         text_add(text, ")");
     }
 }
@@ -147,10 +150,12 @@ static void add_harms(const struct matrix *matrix, struct text *text)
     enum harm_id serious = harms_take(&harms, outweighed), frequent = serious;
     while (harms) {
         enum harm_id next = harms_take(&harms, outweighed);
-        frequent = most_runs(matrix, next) > most_runs(matrix, frequent) ? next : frequent;
+        frequent = max_runs_with_harm(matrix, next) > max_runs_with_harm(matrix, frequent)
+                       ? next
+                       : frequent;
     }
     text_add(text, "Harm ");
-    matrix_add_where(matrix, matrix->harmed, text);
+    matrix_describe_rows(matrix, matrix->harmed, text);
     text_add(text, ": ");
     add_harm(matrix, serious, text);
     if (frequent != serious) {
@@ -193,17 +198,17 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
                  short_counted(runs->last - runs->first + 1, "seed").text);
     if (runs->lost)
         text_add(text, "raftsim crashed on seed %" PRIu64 ". ", runs->lost_seed);
-    if (!matrix->course_count)
+    if (!matrix->result_count)
         return;
     add_failure(matrix, text);
-    add_misses(matrix, true, text);
+    add_missed_limits(matrix, true, text);
     add_undecided(matrix, text);
-    if (matrix->has_named && !matrix->courses[0].named)
+    if (matrix->has_named && !matrix->results[0].named)
         text_add(text, "These runs have no value for --metric, so nothing was judged. ");
     add_harms(matrix, text);
     matrix_findings(matrix, text);
     if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
         text_add(text, " No harm was found.");
     add_failed_checks(matrix, text);
-    add_misses(matrix, false, text);
+    add_missed_limits(matrix, false, text);
 }

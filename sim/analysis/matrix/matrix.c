@@ -50,8 +50,8 @@ const char *matrix_first_check(const struct row_outcome *outcome, const struct s
                            : "strict";
 }
 
-static void describe(struct table_row *row, const struct row_outcome *outcome,
-                     const struct compare_report *report, uint32_t side)
+static void describe_outcome(struct table_row *row, const struct row_outcome *outcome,
+                             const struct compare_report *report, uint32_t side)
 {
     static const char *const words[VERDICT_COUNT] = {
         [VERDICT_NONDETERMINISTIC] = "failed", [VERDICT_SAFETY] = "unsafe",
@@ -107,7 +107,7 @@ static void describe_limits(struct table_row *row, const struct row_outcome *out
                                                         : "check failed");
 }
 
-static const char *change_word(const struct change_verdict *change)
+static const char *change_label(const struct change_verdict *change)
 {
     if (change->veto.count && change->worth != WORTH_UNSAFE && change_gate(change) == VERDICT_PASS)
         return "vetoed";
@@ -119,7 +119,7 @@ static const char *change_word(const struct change_verdict *change)
 
 /* All rows show failovers of one cause, although another may be commoner in some of them. */
 struct chosen_cause {
-    const struct result_cause *cause; /* of the first row that has any; or NULL */
+    const struct result_cause *cause; /* main cause in the first row that has a failover, or NULL */
     bool of_partitions;
 };
 
@@ -135,8 +135,8 @@ static struct chosen_cause choose_cause(const struct runs *runs)
 }
 
 /* Other scenario files have other faults, so each shows its own main failover. */
-static struct chosen_cause cause_in(const struct results *results, struct chosen_cause wanted,
-                                    bool of_files)
+static struct chosen_cause failover_cause_for_row(const struct results *results,
+                                                  struct chosen_cause wanted, bool of_files)
 {
     const struct leader_results *leaders =
         wanted.of_partitions ? &results->partitions : &results->raft;
@@ -155,7 +155,8 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
     const struct compare_report *report = matrix->report;
     const struct variant *variant = &report->variants[side];
     const struct side *runs = &report->runs->sides[side];
-    struct chosen_cause own = cause_in(&runs->results, wanted, report->axes[0].of_files);
+    struct chosen_cause own =
+        failover_cause_for_row(&runs->results, wanted, report->axes[0].of_files);
     size_t at = matrix->table.count;
     struct row_outcome *outcome = &matrix->outcomes[at];
     struct table_row *row = table_add(&matrix->table, &runs->results, own.cause);
@@ -164,13 +165,13 @@ static void add_row(struct matrix *matrix, uint32_t side, struct chosen_cause wa
     *outcome = outcome_of(report->runs, side);
     matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
     outcome->misses = *variant->missed.name != 0;
-    describe(row, outcome, report, side);
+    describe_outcome(row, outcome, report, side);
     describe_limits(row, outcome, report, side);
     outcome->vetoed = base ? shorter_is_ruled_out(base, &variant->scenario,
                                                   matrix->veto.count ? NULL : &matrix->veto)
                            : variant->change.veto.count > 0;
     if (!base && side > 0)
-        text_add(&row->change, "%s", change_word(&variant->change));
+        text_add(&row->change, "%s", change_label(&variant->change));
     else if (outcome->vetoed)
         text_add(&row->change, "vetoed");
     if (!base && outcome->vetoed && !matrix->veto.count)
@@ -225,9 +226,10 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     }
 }
 
-/* The scenario's own timeout may be too short as well. Finding out takes extra runs, so only the
- * best rows are checked, and only if the timeout varies. True: a row was vetoed. */
-static bool veto_best(struct matrix *matrix, uint64_t *checked)
+/* Vetoes best rows whose timeout is too short, which even the scenario's own timeout may be. This
+ * takes extra runs, so only the best rows are checked, and only if the timeout varies. Returns true
+ * if a row was vetoed. */
+static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
 {
     bool vetoed = false;
     for (uint64_t left = matrix->extremes.best & ~*checked; left; left &= left - 1) {
@@ -255,21 +257,21 @@ static void judge_rows(struct matrix *matrix)
     matrix->changes =
         allocate(matrix->table.count * matrix->table.count, sizeof(struct row_change *));
     matrix->has_named = !matrix->report->criteria.items[0].row;
-    matrix_add_courses(matrix);
+    matrix_add_series(matrix);
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
         matrix->trends[axis] = matrix_trend(matrix, axis);
         const struct row_step *step = matrix->trends[axis].step;
-        if (step && (!matrix->lead || step->course < matrix->lead))
-            matrix->lead = step->course;
+        if (step && (!matrix->lead || step->result < matrix->lead))
+            matrix->lead = step->result;
     }
-    for (uint32_t i = 0; !matrix->lead && i < matrix->course_count; i++)
-        if (matrix->courses[i].named || (matrix->courses[i].in_table && matrix->courses[i].is_time))
-            matrix->lead = &matrix->courses[i];
-    if (!matrix->lead && matrix->course_count)
-        matrix->lead = matrix->courses;
+    for (uint32_t i = 0; !matrix->lead && i < matrix->result_count; i++)
+        if (matrix->results[i].named || (matrix->results[i].in_table && matrix->results[i].is_time))
+            matrix->lead = &matrix->results[i];
+    if (!matrix->lead && matrix->result_count)
+        matrix->lead = matrix->results;
     do
         matrix->extremes = matrix_extremes(matrix);
-    while (veto_best(matrix, &checked));
+    while (veto_best_rows(matrix, &checked));
 }
 
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
@@ -325,7 +327,8 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     return worst;
 }
 
-/* A value that is worse than A is what a study looks for, so only a gate turns red by it. */
+/* A study is expected to find values that are worse than A, so these turn the light red only in a
+ * gate. */
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

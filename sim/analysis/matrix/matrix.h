@@ -1,4 +1,5 @@
-/* A parameter study: the results of each combination of values, as a table and as charts. */
+/* Analyses a parameter study: judges each combination of values as one row, and presents the
+ * rows as a table and as charts. */
 #ifndef SIM_ANALYSIS_MATRIX_MATRIX_H
 #define SIM_ANALYSIS_MATRIX_MATRIX_H
 
@@ -7,44 +8,51 @@
 
 /* How the runs of one row ended. */
 struct row_outcome {
-    enum verdict verdict; /* the most serious of any run */
+    enum verdict verdict; /* the most serious verdict of any run */
     struct side_failure failure;
-    uint64_t missed;            /* the checks that the first of those runs failed */
-    struct side_failure broken; /* runs that broke safety, also if that is expected */
-    uint32_t harms, outweighed; /* without harms that only follow from others */
+    uint64_t missed;            /* the checks failed by the first run with that verdict */
+    struct side_failure broken; /* runs that broke safety, even if that is expected */
+    uint32_t harms, outweighed; /* bit sets; `harms` omits those that other harms imply */
     struct side_failure with_harm[HARM_COUNT];
     uint64_t harmed;      /* runs with any harm */
-    bool beyond_symptoms; /* a run failed a check other than by losing its symptom */
-    bool misses;          /* an objective, or a check of sweep.expect */
+    bool beyond_symptoms; /* a check failed for a reason other than a symptom being gone */
+    bool misses;          /* the row misses an objective or a check of sweep.expect */
     bool vetoed;          /* its timeout is too short to be advised */
 };
 
-/* The part of a change_verdict that says whether a course differs between two rows. */
-enum course_source { COURSE_UNJUDGED, COURSE_CRITERION, COURSE_OUTAGES, COURSE_CHURN, COURSE_HARM };
+/* The part of a change_verdict that decides whether a result differs between two rows. */
+enum judged_by {
+    JUDGED_BY_NOTHING,
+    JUDGED_BY_CRITERION,
+    JUDGED_BY_OUTAGES,
+    JUDGED_BY_CHURN,
+    JUDGED_BY_HARM
+};
 
-/* One result, or a metric that the user named, over all rows. */
-struct course {
+/* The values of one result, or of a metric that the user named, across all rows. */
+struct result_series {
     const char *key, *names[TABLE_FIGURES];
     char title[128];
-    enum course_source source;
-    uint32_t index; /* of the criterion or the harm */
+    enum judged_by source;
+    uint32_t index; /* which criterion or harm, depending on `source` */
     bool is_time, named, in_table;
     enum worse worse;
     struct table_figure figures[SIDES_MAX][TABLE_FIGURES];
 };
 
-/* The values of a parameter as numbers, if all are. */
+/* The positions of a parameter's values on an axis. `at` holds the numbers if all values are
+ * numeric, and otherwise their indices. */
 struct scale {
     bool numeric, is_time, is_percent;
     double at[SIDES_MAX];
-    uint32_t places[SIDES_MAX]; /* of each value in rising order, from 0 */
+    uint32_t places[SIDES_MAX]; /* rank of each value in ascending order, from 0 */
 };
 
-enum { COURSES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
+enum { RESULT_SERIES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
 
 /* A significant change in one statistic from one row to another. */
 struct row_step {
-    const struct course *course; /* NULL: there is no such change */
+    const struct result_series *result; /* NULL if there is no such change */
     const char *statistic;
     enum worth worth;
     uint32_t rows[2];
@@ -61,12 +69,12 @@ static inline bool step_rises(const struct row_step *step)
 struct row_change {
     enum worth worth;
     bool weaker_acks, fails_checks;
-    struct row_step steps[][STEPS]; /* [course] */
+    struct row_step steps[][STEPS]; /* indexed like matrix->results */
 };
 
 /* The most important result that a parameter changes. */
 struct trend {
-    const struct row_step *step;    /* its largest change; NULL: no result changes */
+    const struct row_step *step;    /* its largest change, or NULL if no result changes */
     const struct row_step *reverse; /* its largest change in the other direction, or NULL */
     enum worth worth;               /* the worst verdict between two values */
 };
@@ -89,7 +97,7 @@ static inline uint32_t rows_count(uint64_t rows)
 struct extremes {
     uint64_t best, worst;
     uint64_t measured; /* rows that beat `best`, but whose timeout is too short */
-    uint64_t traded;   /* instead of `best`: unbeaten rows that are trade-offs */
+    uint64_t traded;   /* unbeaten rows that are trade-offs; `best` is then empty */
 };
 
 struct matrix {
@@ -97,26 +105,30 @@ struct matrix {
     struct results_table table;
     struct row_outcome outcomes[SIDES_MAX];
     struct scale scales[AXES_MAX];
-    struct course courses[COURSES_MAX]; /* those that any row has; the most important first */
-    uint32_t course_count;
-    const struct course *lead;   /* of the headline and the first chart; NULL: nothing ran */
-    struct row_change **changes; /* [from * rows + to]: the cache of matrix_change */
+    struct result_series
+        results[RESULT_SERIES_MAX]; /* the results that any row has, most important first */
+    uint32_t result_count;
+    /* The result in the headline and the first chart; NULL if nothing ran. */
+    const struct result_series *lead;
+    struct row_change **changes; /* cache of matrix_change, at [from * rows + to] */
     struct trend trends[AXES_MAX];
     struct extremes extremes;
     uint64_t harmed;                 /* the rows with any harm */
-    const double *curves[SIDES_MAX]; /* of each row's failover or cold start; or NULL */
+    const double *curves[SIDES_MAX]; /* each row's failover or cold-start percentiles, or NULL */
     bool of_cold_starts, of_partitions;
-    bool has_named;        /* the user named a metric, which may have no values and so no course */
+    bool has_named;        /* the user named a metric; it is in `results` only if it has values */
     bool has_placeholders; /* the original scenario's delays were not measured */
     struct text veto;      /* the reason for the first vetoed row */
 };
 
-/* Before the runs of a study without side A: requests the named metrics, or else the criteria. */
+/* Requests the named metrics, or else the default criteria. Call it before the runs of a study that
+ * has no side A. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
-/* From finished runs. `base` is the scenario without the parameters, if that is not side A. */
+/* Builds the study from finished runs. `base` is the scenario without the parameters, or NULL if
+ * side A is that scenario. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
-/* The name of a check that a row with the verdict EXPECTATION failed. */
+/* Returns the name of a check that a row with the verdict EXPECTATION failed. */
 const char *matrix_first_check(const struct row_outcome *outcome, const struct scenario *scenario);
 /* Did all seeds run? */
 bool matrix_is_complete(const struct matrix *matrix);
@@ -132,17 +144,17 @@ static inline struct short_text matrix_row_name(const struct matrix *matrix, uin
 {
     return side_name(matrix->report, matrix->report->first_row + row);
 }
-static inline uint32_t matrix_place(const struct matrix *matrix, uint32_t row, uint32_t axis)
+static inline uint32_t matrix_value_rank(const struct matrix *matrix, uint32_t row, uint32_t axis)
 {
     return matrix->scales[axis].places[row_index(matrix->report, row, axis)];
 }
-/* The most serious verdict of any run or objective of any row. */
+/* Returns the most serious verdict of any run or objective of any row. */
 enum verdict matrix_verdict(const struct matrix *matrix);
 enum light matrix_light(const struct matrix *matrix);
 
-/* ---- courses.c ---- */
+/* ---- series.c ---- */
 
-void matrix_add_courses(struct matrix *matrix);
+void matrix_add_series(struct matrix *matrix);
 
 /* ---- steps.c ---- */
 
@@ -153,8 +165,9 @@ const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, u
 /* Returns a time that changes the same way between the step's rows, but by far more; or NULL. A
  * client's own timeout, for example, can hide a much slower failover. */
 const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step);
-/* Do the rows have the same values of all other parameters? */
-bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second, uint32_t axis);
+/* Returns true if the two rows have the same value for every parameter except `axis`. */
+bool matrix_same_except_axis(const struct matrix *matrix, uint32_t first, uint32_t second,
+                             uint32_t axis);
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis);
 
 /* ---- extremes.c ---- */
@@ -177,16 +190,17 @@ struct extremes matrix_extremes(const struct matrix *matrix);
 
 /* Returns one of the best rows, or 0 if there is none. */
 uint32_t matrix_best_row(const struct matrix *matrix);
-/* Adds "with 3 nodes or 5 nodes", "in every row" or "in 4 of 9 rows". */
-void matrix_add_where(const struct matrix *matrix, uint64_t rows, struct text *text);
+/* Appends a phrase that names the rows, such as "with 3 nodes or 5 nodes", "in every row" or "in 4
+ * of 9 rows". */
+void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text);
 void matrix_findings(const struct matrix *matrix, struct text *text);
 
 /* ---- headline.c ---- */
 
-/* In the order of the values, the first row with a harm that not all rows have, or else the first
- * with any; the number of rows if there is none. */
+/* Returns the first row, in order of value, with a harm that not all rows have, or else the first
+ * with any harm. Returns the number of rows if there is none. */
 uint32_t matrix_first_harm(const struct matrix *matrix, enum harm_id *harm);
-/* Failures, harms, the trend, and the best and worst value. */
+/* Appends the headline: failures, harms, trends, and the best and worst values. */
 void matrix_headline(const struct matrix *matrix, struct text *text);
 
 /* ---- charts.c ---- */
@@ -194,7 +208,7 @@ void matrix_headline(const struct matrix *matrix, struct text *text);
 /* Draws the charts into the folder, and adds them to a page. Their files begin with `name`. */
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error);
-/* Declares all that matrix_web may write. `metrics` are those that --metric names. */
+/* Declares all files that matrix_web may write. `metrics` are the names given with --metric. */
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,
                           uint32_t metric_count);
 
@@ -202,9 +216,10 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
 
 void matrix_print(const struct matrix *matrix, struct doc *doc);
 void matrix_markdown(const struct matrix *matrix, FILE *out);
-/* The caller owns it. */
+/* Returns the study as JSON. The caller owns the result. */
 struct cJSON *matrix_tree(const struct matrix *matrix);
-/* index.html, the charts, results.csv and results.json. `matrix`: a struct matrix. */
+/* Writes index.html, the charts, results.csv and results.json. `matrix` points to a struct
+ * matrix. */
 enum drawn matrix_web(const void *matrix, const char *folder, const char *name,
                       struct error *error);
 

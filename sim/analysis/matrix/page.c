@@ -1,4 +1,4 @@
-/* A parameter study in the terminal, as Markdown, as JSON and as a page. */
+/* Prints a parameter study as terminal text, Markdown, JSON or a web page. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,29 +14,31 @@
 
 /* ---- the parts of all formats ---- */
 
-/* A row's answer for the same limit, if it has the same state; else NULL. */
-static const struct objective_answer *same_answer(const struct matrix *matrix, uint32_t row,
-                                                  const struct objective_answer *wanted)
+/* Returns the row's result for the same objective if its state equals that of `wanted`, or else
+ * NULL. */
+static const struct objective_answer *
+matching_objective_result(const struct matrix *matrix, uint32_t row,
+                          const struct objective_answer *wanted)
 {
     const struct objective_answer *own =
-        answer_like(&matrix_variant(matrix, row)->objectives, wanted);
+        find_matching_objective(&matrix_variant(matrix, row)->objectives, wanted);
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* One line for all rows with this answer, unless an earlier row has printed it. */
+/* Prints one line for all rows with this objective result, unless an earlier row has printed it. */
 static void print_objective(const struct matrix *matrix, uint32_t first,
                             const struct objective_answer *answer, struct doc *doc)
 {
     enum { ROWS_NAMED = 8 };
     for (uint32_t row = 0; row < first; row++)
-        if (same_answer(matrix, row, answer))
+        if (matching_objective_result(matrix, row, answer))
             return;
     struct text *text = doc_paragraph(doc, "", 2);
     uint32_t rows = 0;
     objective_name_text(answer, text);
     bool always_met = answer->state == OBJECTIVE_MET, has_value = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        const struct objective_answer *own = same_answer(matrix, row, answer);
+        const struct objective_answer *own = matching_objective_result(matrix, row, answer);
         always_met &= own != NULL;
         has_value |= own && own->value.known;
     }
@@ -45,7 +47,7 @@ static void print_objective(const struct matrix *matrix, uint32_t first,
     if (always_met && !has_value)
         text_add(text, " (%s)", answer->value_text);
     for (uint32_t row = first; !always_met && row < matrix->table.count; row++) {
-        const struct objective_answer *own = same_answer(matrix, row, answer);
+        const struct objective_answer *own = matching_objective_result(matrix, row, answer);
         if (own && rows++ < ROWS_NAMED)
             text_add(text, "%s %s (%s)", rows > 1 ? "," : "", matrix_row_name(matrix, row).text,
                      own->value_text);
@@ -65,7 +67,7 @@ static void print_objectives(const struct matrix *matrix, struct doc *doc)
                                 doc);
 }
 
-static void print_reference(const struct compare_report *report, struct doc *doc)
+static void print_comparison_with_a(const struct compare_report *report, struct doc *doc)
 {
     const struct results *results = &report->runs->sides[0].results;
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
@@ -89,12 +91,12 @@ static void print_reference(const struct compare_report *report, struct doc *doc
         text_add(text, "No row was shown to be worse than A.");
 }
 
-/* A gate must also say why it fails. */
+/* Prints how the rows compare with A, and why the gate fails if it does. */
 static void print_gate(const struct compare_report *report, struct doc *doc)
 {
     if (!report->judged)
         return;
-    print_reference(report, doc);
+    print_comparison_with_a(report, doc);
     struct compare_findings findings = findings_in_order(report);
     const struct compare_finding *first = findings.items;
     if (report->is_gate && change_gate(&report->variants[first->side].change) != VERDICT_PASS) {
@@ -109,26 +111,27 @@ static void print_gate(const struct compare_report *report, struct doc *doc)
         compare_failures(report, doc);
 }
 
-static void print_course(const struct matrix *matrix, const struct course *course, struct doc *doc)
+static void print_series(const struct matrix *matrix, const struct result_series *result,
+                         struct doc *doc)
 {
     int figures = 1;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        figures = course->figures[row][FIGURE_TAIL].known ? TABLE_FIGURES : figures;
+        figures = result->figures[row][FIGURE_TAIL].known ? TABLE_FIGURES : figures;
     const struct doc_column columns[] = {
-        {course->title, .heading = true},
-        {course->names[0], .at = 44, .right = true},
-        {figures > 1 ? course->names[1] : NULL, .at = 60, .right = true},
+        {result->title, .heading = true},
+        {result->names[0], .at = 44, .right = true},
+        {figures > 1 ? result->names[1] : NULL, .at = 60, .right = true},
         {0}};
     doc_print(doc, "\n");
     doc_table(doc, columns);
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         doc_row(doc, matrix_row_name(matrix, row).text);
         for (int figure = 0; figure < figures; figure++)
-            figure_cell(course->figures[row][figure], course->is_time, doc);
+            figure_cell(result->figures[row][figure], result->is_time, doc);
     }
 }
 
-/* The terminal's table has no column for them. */
+/* Lists the runs with harm per row, because the terminal's table has no column for them. */
 static void print_harms(const struct matrix *matrix, struct doc *doc)
 {
     enum { ROWS_NAMED = 8 };
@@ -153,8 +156,9 @@ static void print_harms(const struct matrix *matrix, struct doc *doc)
     }
 }
 
-/* Of the row with the most serious failure, or else with the most harmed runs. */
-static void print_replay(const struct matrix *matrix, struct doc *doc)
+/* Prints the command that explains a run of the row with the most serious failure, or else with the
+ * most harmed runs. */
+static void print_replay_command(const struct matrix *matrix, struct doc *doc)
 {
     uint32_t worst = 0;
     for (uint32_t row = 1; row < matrix->table.count; row++) {
@@ -172,7 +176,8 @@ static void print_replay(const struct matrix *matrix, struct doc *doc)
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
 }
 
-/* The table's own keys and the word "vetoed" stay as they are, for JSON and CSV. */
+/* Prints a copy of the table with readable labels, because JSON and CSV need the original keys and
+ * the word "vetoed". */
 static void print_rows(const struct matrix *matrix, struct doc *doc)
 {
     struct results_table table = matrix->table;
@@ -198,16 +203,16 @@ static void print_rows(const struct matrix *matrix, struct doc *doc)
 
 static void print_table(const struct matrix *matrix, struct doc *doc)
 {
-    for (uint32_t i = 0; i < matrix->course_count; i++) {
-        const struct course *course = &matrix->courses[i];
-        if (course->named ||
-            (course == matrix->lead && !course->in_table && course->source != COURSE_HARM))
-            print_course(matrix, course, doc);
+    for (uint32_t i = 0; i < matrix->result_count; i++) {
+        const struct result_series *result = &matrix->results[i];
+        if (result->named ||
+            (result == matrix->lead && !result->in_table && result->source != JUDGED_BY_HARM))
+            print_series(matrix, result, doc);
     }
     print_rows(matrix, doc);
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
-    print_replay(matrix, doc);
+    print_replay_command(matrix, doc);
 }
 
 static void print_method(const struct matrix *matrix, struct doc *doc)
@@ -279,11 +284,11 @@ static cJSON *tree_of_study_row(const struct matrix *matrix, uint32_t row)
         if (outcome->with_harm[id].runs)
             tree_add_count(harms, harm_at(id)->name, outcome->with_harm[id].runs);
     cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
-    for (const struct course *course = matrix->courses;
-         course < matrix->courses + matrix->course_count && course->named; course++) {
-        cJSON *one = cJSON_AddObjectToObject(metrics, course->key);
+    for (const struct result_series *result = matrix->results;
+         result < matrix->results + matrix->result_count && result->named; result++) {
+        cJSON *one = cJSON_AddObjectToObject(metrics, result->key);
         for (int figure = 0; figure < TABLE_FIGURES; figure++)
-            tree_add_figure(one, course->names[figure], "", course->figures[row][figure]);
+            tree_add_figure(one, result->names[figure], "", result->figures[row][figure]);
     }
     cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
     for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
@@ -324,9 +329,9 @@ static void add_tile(const struct matrix *matrix, const struct row_step *step, u
     struct text note = {0}, rows[2] = {{0}};
     text_add(&note, "%s; the largest change with %s", step->statistic,
              text_of(&matrix->report->axes[axis].title));
-    struct web_tile tile = {.title = step->course->title, .note = text_of(&note)};
+    struct web_tile tile = {.title = step->result->title, .note = text_of(&note)};
     for (int end = 0; end < 2; end++) {
-        values[end] = figure_text(step->figures[end], step->course->is_time);
+        values[end] = figure_text(step->figures[end], step->result->is_time);
         uint64_t harmed = matrix->outcomes[step->rows[end]].harmed;
         text_add(&rows[end], "%s", matrix_row_name(matrix, step->rows[end]).text);
         if (harmed)
@@ -342,10 +347,10 @@ static void add_tile(const struct matrix *matrix, const struct row_step *step, u
 static void add_tiles(const struct matrix *matrix, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    for (uint32_t i = 0; i < matrix->course_count; i++)
+    for (uint32_t i = 0; i < matrix->result_count; i++)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
             if (matrix->trends[axis].step &&
-                matrix->trends[axis].step->course == &matrix->courses[i])
+                matrix->trends[axis].step->result == &matrix->results[i])
                 add_tile(matrix, matrix->trends[axis].step, axis, doc);
     doc_print(doc, "</div>\n");
 }

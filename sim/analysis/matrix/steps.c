@@ -1,5 +1,5 @@
-/* Asks sim/analysis/change how two rows differ, and finds the result that each parameter changes.
- */
+/* Compares pairs of rows with sim/analysis/change, and finds the result that each parameter
+ * changes. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,72 +8,76 @@
 
 /* ---- two rows ---- */
 
-/* A change counts only if the reader can see it in these figures. */
-static void keep_step(struct row_step *steps, struct row_step step)
+/* Stores the step only if the printed figures differ, and in the direction of its verdict. */
+static void store_step_if_visible(struct row_step *steps, struct row_step step)
 {
-    const struct course *course = step.course;
+    const struct result_series *result = step.result;
     const struct table_figure *ends = step.figures;
     bool rises = step_rises(&step);
-    enum worth seen = course->worse == WORSE_NEITHER             ? WORTH_DIFFERS
-                      : rises == (course->worse == WORSE_HIGHER) ? WORTH_WORSE
+    enum worth seen = result->worse == WORSE_NEITHER             ? WORTH_DIFFERS
+                      : rises == (result->worse == WORSE_HIGHER) ? WORTH_WORSE
                                                                  : WORTH_BETTER;
     if (ends[0].known && ends[1].known && step.worth == seen &&
-        strcmp(figure_text(ends[0], course->is_time).text,
-               figure_text(ends[1], course->is_time).text) != 0)
+        strcmp(figure_text(ends[0], result->is_time).text,
+               figure_text(ends[1], result->is_time).text) != 0)
         *steps = step;
 }
 
-static void keep_figure(struct row_step *steps, struct row_step step, int figure, enum worth worth)
+static void store_figure_step(struct row_step *steps, struct row_step step, int figure,
+                              enum worth worth)
 {
     step.worth = worth;
-    step.statistic = step.course->names[figure];
+    step.statistic = step.result->names[figure];
     for (int end = 0; end < 2; end++)
-        step.figures[end] = step.course->figures[step.rows[end]][figure];
-    keep_step(&steps[figure], step);
+        step.figures[end] = step.result->figures[step.rows[end]][figure];
+    store_step_if_visible(&steps[figure], step);
 }
 
-static void keep_change(struct row_step *kept, struct row_step step, const struct change *change)
+static void store_statistic_step(struct row_step *kept, struct row_step step,
+                                 const struct change *change)
 {
     step.worth = change->judged;
     step.statistic = change->name;
     step.figures[0] = (struct table_figure){change->a.known, .value = change->a.number};
     step.figures[1] = (struct table_figure){change->b.known, .value = change->b.number};
-    keep_step(kept, step);
+    store_step_if_visible(kept, step);
 }
 
-static void keep_criterion(struct row_step *steps, struct row_step step, const struct comparison *c)
+static void store_criterion_steps(struct row_step *steps, struct row_step step,
+                                  const struct comparison *c)
 {
     const struct change *changes = c->changes;
     enum worth typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
-    bool is_open = step.course->figures[step.rows[0]][FIGURE_TYPICAL].at_least !=
-                   step.course->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
+    bool is_open = step.result->figures[step.rows[0]][FIGURE_TYPICAL].at_least !=
+                   step.result->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
     if (c->verdict == WORTH_UNSAFE || (c->by_outages && !is_open))
         return;
-    keep_figure(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
-    keep_figure(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
-    keep_change(&steps[STEP_P90], step, &changes[CHANGE_P90]);
-    keep_change(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
+    store_figure_step(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
+    store_figure_step(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
+    store_statistic_step(&steps[STEP_P90], step, &changes[CHANGE_P90]);
+    store_statistic_step(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
 }
 
-static void keep_steps(struct row_step *steps, struct row_step step,
-                       const struct change_verdict *verdict)
+static void store_steps(struct row_step *steps, struct row_step step,
+                        const struct change_verdict *verdict)
 {
-    uint32_t at = step.course->index;
-    switch (step.course->source) {
-    case COURSE_CRITERION:
-        keep_criterion(steps, step, &verdict->comparisons[at]);
+    uint32_t at = step.result->index;
+    switch (step.result->source) {
+    case JUDGED_BY_CRITERION:
+        store_criterion_steps(steps, step, &verdict->comparisons[at]);
         break;
-    case COURSE_OUTAGES:
-        keep_figure(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].outage.judged);
+    case JUDGED_BY_OUTAGES:
+        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].outage.judged);
         break;
-    case COURSE_CHURN:
+    case JUDGED_BY_CHURN:
         for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
-            keep_figure(steps, step, FIGURE_TYPICAL, verdict->comparisons[at].rates[rate].judged);
+            store_figure_step(steps, step, FIGURE_TYPICAL,
+                              verdict->comparisons[at].rates[rate].judged);
         break;
-    case COURSE_HARM:
-        keep_figure(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].worth);
+    case JUDGED_BY_HARM:
+        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].worth);
         break;
-    case COURSE_UNJUDGED:
+    case JUDGED_BY_NOTHING:
         break;
     }
 }
@@ -85,7 +89,7 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
     if (*kept)
         return *kept;
     struct row_change *change = *kept =
-        allocate(1, sizeof *change + matrix->course_count * sizeof *change->steps);
+        allocate(1, sizeof *change + matrix->result_count * sizeof *change->steps);
     if (from == to)
         return change;
     struct change_verdict verdict = change_between(
@@ -96,9 +100,9 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
     change->worth = verdict.worth;
     change->weaker_acks = verdict.harms.acks.worth == WORTH_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].worth == WORTH_WORSE;
-    for (uint32_t i = 0; i < matrix->course_count; i++)
-        keep_steps(change->steps[i], (struct row_step){&matrix->courses[i], .rows = {from, to}},
-                   &verdict);
+    for (uint32_t i = 0; i < matrix->result_count; i++)
+        store_steps(change->steps[i], (struct row_step){&matrix->results[i], .rows = {from, to}},
+                    &verdict);
     change_close(&verdict);
     return change;
 }
@@ -107,7 +111,7 @@ const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, u
                                    enum worth worth)
 {
     const struct row_change *change = matrix_change(matrix, from, to);
-    for (uint32_t i = 0; i < matrix->course_count; i++)
+    for (uint32_t i = 0; i < matrix->result_count; i++)
         for (const struct row_step *step = change->steps[i]; step < change->steps[i] + STEPS;
              step++)
             if (step->worth == worth)
@@ -117,7 +121,8 @@ const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, u
 
 /* ---- one parameter ---- */
 
-bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second, uint32_t axis)
+bool matrix_same_except_axis(const struct matrix *matrix, uint32_t first, uint32_t second,
+                             uint32_t axis)
 {
     const struct compare_report *report = matrix->report;
     for (uint32_t other = 0; other < report->axis_count; other++)
@@ -130,13 +135,14 @@ bool matrix_in_line(const struct matrix *matrix, uint32_t first, uint32_t second
  * value is compared with its neighbours and with both ends. */
 static bool is_compared(const struct matrix *matrix, uint32_t from, uint32_t to, uint32_t axis)
 {
-    uint32_t low = matrix_place(matrix, from, axis), high = matrix_place(matrix, to, axis);
-    return low < high && matrix_in_line(matrix, from, to, axis) &&
+    uint32_t low = matrix_value_rank(matrix, from, axis),
+             high = matrix_value_rank(matrix, to, axis);
+    return low < high && matrix_same_except_axis(matrix, from, to, axis) &&
            (low == 0 || high == low + 1 || high + 1 == matrix->report->axes[axis].count ||
             !matrix->scales[axis].numeric);
 }
 
-static double size_of(const struct row_step *step)
+static double step_size(const struct row_step *step)
 {
     return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
 }
@@ -145,31 +151,32 @@ const struct row_step *matrix_larger_step(const struct matrix *matrix, const str
 {
     enum { FAR_LARGER = 3 };
     const struct row_change *change = matrix_change(matrix, step->rows[0], step->rows[1]);
-    for (uint32_t i = 0; step->course->is_time && i < matrix->course_count; i++) {
+    for (uint32_t i = 0; step->result->is_time && i < matrix->result_count; i++) {
         const struct row_step *median = change->steps[i];
-        if (median->course && median->course->is_time && median->worth == step->worth &&
-            size_of(median) > FAR_LARGER * size_of(step))
+        if (median->result && median->result->is_time && median->worth == step->worth &&
+            step_size(median) > FAR_LARGER * step_size(step))
             return median;
     }
     return NULL;
 }
 
-static struct trend trend_in(const struct matrix *matrix, uint32_t axis, uint32_t course,
-                             int statistic)
+static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axis, uint32_t result,
+                                       int statistic)
 {
-    const struct row_step *largest[2] = {NULL, NULL}; /* fall, rise */
+    /* [0] is the largest fall, [1] the largest rise. */
+    const struct row_step *largest[2] = {NULL, NULL};
     struct trend trend = {.worth = WORTH_SAME};
     for (uint32_t from = 0; from < matrix->table.count; from++)
         for (uint32_t to = 0; to < matrix->table.count; to++) {
             if (!is_compared(matrix, from, to, axis))
                 continue;
             const struct row_change *change = matrix_change(matrix, from, to);
-            const struct row_step *step = &change->steps[course][statistic];
+            const struct row_step *step = &change->steps[result][statistic];
             trend.worth = worth_worst(trend.worth, change->worth);
-            if (step->course && size_of(step) > size_of(largest[step_rises(step)]))
+            if (step->result && step_size(step) > step_size(largest[step_rises(step)]))
                 largest[step_rises(step)] = step;
         }
-    bool rises = size_of(largest[1]) >= size_of(largest[0]);
+    bool rises = step_size(largest[1]) >= step_size(largest[0]);
     trend.step = largest[rises];
     trend.reverse = largest[!rises];
     return trend;
@@ -178,9 +185,9 @@ static struct trend trend_in(const struct matrix *matrix, uint32_t axis, uint32_
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis)
 {
     struct trend trend = {.worth = WORTH_SAME};
-    for (uint32_t i = 0; i < matrix->course_count && matrix->courses[i].named == matrix->has_named;
+    for (uint32_t i = 0; i < matrix->result_count && matrix->results[i].named == matrix->has_named;
          i++)
         for (int statistic = 0; !trend.step && statistic < STEPS; statistic++)
-            trend = trend_in(matrix, axis, i, statistic);
+            trend = trend_of_statistic(matrix, axis, i, statistic);
     return trend;
 }
