@@ -16,8 +16,8 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* Leaves only what each of the first `count` clients does. How a client waits and retries is a
- * change to judge, and has_less_load compares when it sends. */
+/* Keeps only the first `count` clients, and removes their timing and retry settings. How a client
+ * waits and retries is a change to judge, and has_less_load compares when it sends. */
 static void drop_client_settings(cJSON *root, uint32_t count)
 {
     static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
@@ -54,9 +54,9 @@ static bool has_less_load(const struct scenario *saved, const struct scenario *n
     return false;
 }
 
-/* The first key of what is done to the cluster that differs, or NULL. Runs that differ in it cannot
- * tell whether the cluster became worse. */
-static const char *other_experiment(const struct scenario *saved, const struct scenario *now)
+/* Returns the first key of the workload or the faults that differs, or NULL. Runs that differ in
+ * such a key cannot show whether the cluster became worse. */
+static const char *changed_experiment_key(const struct scenario *saved, const struct scenario *now)
 {
     static const char *const keys[] = {"duration", "clients", "timeline", "chaos", "until"};
     const char *differs = NULL;
@@ -81,7 +81,7 @@ static const char *other_experiment(const struct scenario *saved, const struct s
     return !differs && has_less_load(saved, now) ? "clients" : differs;
 }
 
-/* Reads the scenario again without the keys that only say how harms are judged. */
+/* Reads the scenario again without the keys that only control how harms are judged. */
 static bool drop_judging_keys(struct scenario *scenario, const char *file, struct error *error)
 {
     struct json json;
@@ -98,8 +98,8 @@ static bool drop_judging_keys(struct scenario *scenario, const char *file, struc
     return read;
 }
 
-/* Raftsim 0.2.0 kept only the digest of the scenario: its text is known if the file has not
- * changed since, whatever --set changes now. */
+/* Reads the saved scenario. raftsim 0.2.0 stored only its digest, so the text is known only if the
+ * file has not changed since, whatever --set changes now. */
 static bool read_saved(struct baseline_check *check, struct error *error)
 {
     const struct baseline *baseline = &check->baseline;
@@ -116,7 +116,7 @@ static bool read_saved(struct baseline_check *check, struct error *error)
     if (check->saved.digest != baseline->plan)
         return refuse(error, "%s was saved for another version of %s; save the baseline again",
                       check->path, file);
-    const char *other = other_experiment(&check->saved, now);
+    const char *other = changed_experiment_key(&check->saved, now);
     return !other ||
            refuse(
                error,
@@ -125,7 +125,8 @@ static bool read_saved(struct baseline_check *check, struct error *error)
                check->given->objectives.count ? ", but only if the objectives are met" : "");
 }
 
-/* Drops the keys that cannot change a run. The caller frees the result; NULL: it is not JSON. */
+/* Returns the text without the keys that cannot affect a run, or NULL if it is not JSON. The caller
+ * frees the result. */
 static char *without_inert_keys(const char *text)
 {
     static const char *const keys[] = {"name",  "description", "measured",
@@ -205,7 +206,7 @@ void baseline_check_close(struct baseline_check *check)
     *check = (struct baseline_check){0};
 }
 
-/* ---- what came of it ---- */
+/* ---- the verdict ---- */
 
 static bool same_value(double a, double b)
 {
@@ -242,9 +243,9 @@ static bool same_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Does the saved scenario still behave as it did? Another version of raftsim may measure the same
- * runs otherwise, or hash runs otherwise that measure the same. Its harms must stay in any case:
- * records can be lost under the same hash. */
+/* Returns true if the saved scenario still behaves as it did. Another version of raftsim may
+ * measure or hash the same runs differently, so equal hashes or equal values suffice. The harms
+ * must always match, because records can be lost without changing the hash. */
 static bool same_model(const struct baseline_check *check, uint32_t side)
 {
     return same_harms(check->runs, side) &&
@@ -252,19 +253,19 @@ static bool same_model(const struct baseline_check *check, uint32_t side)
             same_values(check, side));
 }
 
-/* Up to 0.3.0 a baseline kept the name of a file of samples, not the samples. */
-static bool names_samples(const struct baseline *baseline)
+/* Up to version 0.3.0, a baseline stored the name of a sample file instead of its samples. */
+static bool refers_to_sample_file(const struct baseline *baseline)
 {
     return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
 }
 
-/* Why a check that is not worse still does not pass. */
-static const char *doubt_of(const struct baseline_check *check)
+/* Returns the reason why a check is undecided. */
+static const char *why_undecided(const struct baseline_check *check)
 {
     const struct change_verdict *change = &check->change;
     const struct harm_comparison *harms = &change->harms;
     if (check->model_changed)
-        return names_samples(&check->baseline)
+        return refers_to_sample_file(&check->baseline)
                    ? "the model or a sample file changed; save the baseline again"
                    : "the model changed; save the baseline again";
     if (harms->verdict == WORTH_UNSURE)
@@ -299,11 +300,12 @@ static void judge_saved_harms(struct baseline_check *check)
         check->change.worth = WORTH_WORSE;
 }
 
-static enum verdict gate(const struct baseline_check *check, uint32_t before)
+static enum verdict gate_verdict(const struct baseline_check *check, uint32_t before)
 {
     enum verdict verdict = change_gate(&check->change);
     if (check->model_changed) {
-        /* Against saved values, other times say nothing about the scenario. */
+        /* After a model change, times that differ from the saved values do not show that the
+         * scenario got worse. */
         bool worse = before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
                                            : check->change.harms.verdict == WORTH_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
@@ -314,8 +316,8 @@ static enum verdict gate(const struct baseline_check *check, uint32_t before)
 }
 
 /* Judges objectives on the check's seeds, or as `test` does if those are too few. */
-static struct objective_answers answers_of(struct runs *runs, uint32_t side,
-                                           const struct scenario *scenario)
+static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t side,
+                                                    const struct scenario *scenario)
 {
     if (objectives_default_runs(scenario, runs->done) > runs->done)
         return objectives_test(scenario, runs->jobs);
@@ -333,7 +335,7 @@ static struct objective_answers answers_of(struct runs *runs, uint32_t side,
 
 /* A slower change may still pass if it meets an objective that the saved scenario misses. Both
  * sides are judged by the current objectives. */
-static void weigh_objectives(struct baseline_check *check)
+static void adjust_for_objectives(struct baseline_check *check)
 {
     if (!check->given->objectives.count || change_gate(&check->change) == VERDICT_PASS)
         return;
@@ -346,7 +348,7 @@ static void weigh_objectives(struct baseline_check *check)
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &item},
                      &ignored)) {
         struct objective_answers before =
-            answers_of(check->runs, check->change.harms.sides[0], &saved);
+            evaluate_objectives(check->runs, check->change.harms.sides[0], &saved);
         change_weigh_objectives(&check->change, &before, &check->objectives);
     }
     scenario_close(&saved);
@@ -378,7 +380,8 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                            ? runs_are_identical(runs, before, NOW)
                            : same && runs->sides[before].hash == runs->sides[NOW].hash;
     check->tolerance = tolerance;
-    /* Where the scenario and its runs are as they were, only this version's measures can differ. */
+    /* If the scenario and its runs are unchanged, only this version's measurements can differ, so
+     * compare the runs with themselves. */
     judge_change(check, same && before == SAVED_VALUES ? NOW : before);
     if (check->verdict != VERDICT_PASS)
         return;
@@ -388,10 +391,10 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
     if (check->model_changed)
         judge_saved_harms(check);
     else if (before == SAVED_AGAIN)
-        weigh_objectives(check);
-    check->verdict = gate(check, before);
+        adjust_for_objectives(check);
+    check->verdict = gate_verdict(check, before);
     if (check->verdict == VERDICT_UNDECIDED)
-        check->why = doubt_of(check);
+        check->why = why_undecided(check);
 }
 
 /* The saved scenario has reproduced its values, so new runs of it can take their place. */
@@ -424,10 +427,10 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
     judge_change(check, SAVED_VALUES);
     if (check->verdict != VERDICT_PASS)
         return;
-    weigh_objectives(check);
+    adjust_for_objectives(check);
     check->verdict = change_gate(&check->change);
     if (check->verdict == VERDICT_UNDECIDED)
-        check->why = doubt_of(check);
+        check->why = why_undecided(check);
 }
 
 void baseline_check_settle(struct baseline_check *check)
@@ -447,7 +450,7 @@ void baseline_check_settle(struct baseline_check *check)
 void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
-        check->objectives = answers_of(check->runs, NOW, check->given);
+        check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
 void baseline_veto_text(const struct baseline_check *check, struct text *text)

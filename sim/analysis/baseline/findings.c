@@ -1,5 +1,5 @@
-/* What a check prints. One regression moves many metrics, so only the criteria that decided are
- * named. The JSON has all changes. */
+/* Prints the findings of a baseline check. prints. One regression moves many metrics, so only the
+ * criteria that decided are named. The JSON has all changes. */
 #include <inttypes.h>
 #include <math.h>
 
@@ -8,8 +8,8 @@
 
 enum { LABEL = 12 };
 
-/* The phase that moved most in the direction of the total. */
-static void add_phase(const struct comparison *c, struct text *text)
+/* Names the phase that changed most in the same direction as the total. */
+static void add_most_changed_phase(const struct comparison *c, struct text *text)
 {
     enum phase most = 0;
     if (c->all.pairs == 0 || c->verdict == WORTH_UNSURE || c->by_outages)
@@ -24,7 +24,8 @@ static void add_phase(const struct comparison *c, struct text *text)
                  mean_ms < 0 ? "shorter" : "longer");
 }
 
-/* The failover's phases also explain a wait of clients that moved with it. */
+/* Prints a criterion's change. The failover phases are also used to explain a client wait that
+ * changed the same way. */
 static void write_criterion(const struct change_verdict *verdict, const struct comparison *c,
                             const char *label, struct doc *doc)
 {
@@ -33,13 +34,13 @@ static void write_criterion(const struct change_verdict *verdict, const struct c
     text_add(text, ".");
     for (const struct comparison *later = c; later < verdict->comparisons + verdict->count; later++)
         if (later->has_phases && later->verdict == c->verdict) {
-            add_phase(later, text);
+            add_most_changed_phase(later, text);
             return;
         }
 }
 
-/* The changes of one worth: harms first, but none that follows from a graver one.
- * SAME: the harms that remain. */
+/* Prints the changes that have the given verdict, harms first, and omits harms that a more serious
+ * one implies. For SAME, it prints the harms that remain. */
 static void write_changes(const struct baseline_check *check, enum worth worth, struct doc *doc)
 {
     const struct change_verdict *verdict = &check->change;
@@ -58,7 +59,7 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
         if (change->runs[1] || change->against[1])
             text_add(text, "; see seed %" PRIu64, change->seed);
     }
-    /* A check may pass without evidence if the scenario is unchanged, or a harm is cured. */
+    /* A check may pass without evidence if the scenario is unchanged or a harm is fixed. */
     if (worth == WORTH_SAME || (worth == WORTH_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
     /* A producer that drops its records waits less, which is no gain. */
@@ -70,7 +71,7 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
         write_criterion(verdict, verdict->against, label, doc);
 }
 
-static void write_lacks(const struct baseline_check *check, struct doc *doc)
+static void write_missing_data_note(const struct baseline_check *check, struct doc *doc)
 {
     uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks;
     if (!lacks)
@@ -110,7 +111,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
         compare_unjudged_tail(change->decider, doc_paragraph(doc, "    note", LABEL));
     if (change->worth != WORTH_WORSE)
         harms_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
-    write_lacks(check, doc);
+    write_missing_data_note(check, doc);
 }
 
 void baseline_add_worst(const struct baseline_check *check, struct text *text)

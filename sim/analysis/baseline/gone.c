@@ -7,15 +7,15 @@
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/observe/run/verdict.h"
 
-static bool is_too_good(const struct expectation_result *one)
+static bool fails_by_improvement(const struct expectation_result *one)
 {
     return !one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER;
 }
 
-static bool any_is_too_good(const struct expectation_result *findings, uint32_t count)
+static bool any_fails_by_improvement(const struct expectation_result *findings, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++)
-        if (is_too_good(&findings[i]))
+        if (fails_by_improvement(&findings[i]))
             return true;
     return false;
 }
@@ -34,22 +34,23 @@ static bool has_passed(const struct expectation *check, const struct expectation
     return found;
 }
 
-static void excuse(struct expectation_result *findings, uint32_t count,
-                   const struct expectation_result *saved, uint32_t saved_count)
+static void excuse_improved_checks(struct expectation_result *findings, uint32_t count,
+                                   const struct expectation_result *saved, uint32_t saved_count)
 {
     for (uint32_t i = 0; i < count; i++)
-        if (is_too_good(&findings[i]))
+        if (fails_by_improvement(&findings[i]))
             findings[i].held = has_passed(findings[i].expectation, saved, saved_count);
 }
 
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
     if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
-        !any_is_too_good(run->findings, run->finding_count))
+        !any_fails_by_improvement(run->findings, run->finding_count))
         return;
     struct run *saved = run_new();
     run_execute(saved, &check->saved, seed, NULL);
-    excuse(run->findings, run->finding_count, saved->findings, saved->finding_count);
+    excuse_improved_checks(run->findings, run->finding_count, saved->findings,
+                           saved->finding_count);
     run_free(saved);
     verdict_find(run);
 }
@@ -62,7 +63,7 @@ static void add_run(void *totals, const struct bytes *packed)
 void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
                            struct expectation_result *findings, uint32_t count)
 {
-    if (!check || !check->saved.sweep_expect.count || !any_is_too_good(findings, count))
+    if (!check || !check->saved.sweep_expect.count || !any_fails_by_improvement(findings, count))
         return;
     struct runs *runs = allocate(1, sizeof *runs);
     runs_open(runs, range->first, range->last);
@@ -77,7 +78,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     const struct expectations *checks = &check->saved.sweep_expect;
     struct expectation_result *saved =
         allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
-    excuse(findings, count, saved, sweep_findings(&sweep, saved));
+    excuse_improved_checks(findings, count, saved, sweep_findings(&sweep, saved));
     free(saved);
     sweep_close(&sweep);
     runs_close(runs);

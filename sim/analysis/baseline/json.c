@@ -1,4 +1,4 @@
-/* A check in JSON, with every significant change, also of the phases. */
+/* Writes a baseline check as JSON, with every significant change, including those of the phases. */
 #include <math.h>
 
 #include "sim/analysis/baseline/baseline.h"
@@ -19,7 +19,8 @@ void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool
         cJSON_AddItemToArray(list, tree_of_harm_change(harms, ROW_MISSED));
 }
 
-/* Changes are written as shares of the saved value. A change without a name is that of a rate. */
+/* Changes are written as fractions of the saved value. A change without a name belongs to a
+ * rate. */
 static void add_change(cJSON *list, const char *metric, const struct change *change)
 {
     if (change->judged == WORTH_SAME || change->judged == WORTH_UNSURE)
@@ -53,7 +54,7 @@ static void add_statistics(cJSON *list, const struct comparison *c)
         add_change(list, c->runs->metrics[c->metric].name, &c->changes[row]);
 }
 
-/* A metric that explains a criterion, and does not count by itself. */
+/* Adds the changes of a metric that explains a criterion but does not affect the verdict. */
 static void add_detail(cJSON *list, const struct comparison *whole, uint32_t metric)
 {
     struct comparison c;

@@ -7,7 +7,8 @@
 
 #include "sim/base/file.h"
 
-/* Versions up to 0.5.0 kept no manifest, but their page states the hash of its runs. */
+/* Versions up to 0.5.0 wrote no manifest, so recognise their store by the hash of its runs in
+ * index.html. */
 static bool belongs_to_page(const char *folder, const char *path)
 {
     char *page = file_text(path_join(folder, "index.html").text), stated[32];
@@ -17,11 +18,12 @@ static bool belongs_to_page(const char *folder, const char *path)
     return belongs;
 }
 
-/* A sweep may have written to a store that is only probably a report's. */
+/* The writer of a store. PROBABLY_BY_REPORT means that a sweep may also have written to it. */
 enum store_owner { OWNED_BY_USER, PROBABLY_BY_REPORT, OWNED_BY_REPORT };
 
-/* While the store is open, and so after SIGKILL, the manifest has its scenario's digest. Reading
- * the plan waits for a report that is still running, so the manifest is read after it. */
+/* While the store is open, and therefore after a SIGKILL, the manifest holds the scenario's digest
+ * instead of the file's hash. Reading the plan waits for any report that is still running, so the
+ * manifest is read afterwards. */
 static enum store_owner owner_of(const char *folder, const char *path)
 {
     struct store_plan plan;
@@ -48,7 +50,8 @@ static bool is_missing_or_empty(const char *path)
     return stat(path, &file) != 0 || (S_ISREG(file.st_mode) && file.st_size == 0);
 }
 
-/* SQLite deletes any file that has its journal's name. A real one has a mark, or was zeroed. */
+/* SQLite deletes any file with its journal's name, so detect files that are not journals. A real
+ * journal begins with a magic number or has been zeroed. */
 static bool is_foreign_journal(const char *path)
 {
     char *bytes = S_ISREG(file_mode(path)) ? file_text(path) : NULL;

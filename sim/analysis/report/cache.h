@@ -1,6 +1,6 @@
-/* A report's default store, FOLDER/runs.db. It is written in place, so that an interrupted report
- * can resume. When the scenario changes, it is replaced, but only if a report was the last to write
- * it. */
+/* Manages a report's default results store, FOLDER/runs.db. The store is written in place, so that
+ * an interrupted report can resume. It is replaced when the scenario changes, but only if a report
+ * was the last to write it. */
 #ifndef SIM_ANALYSIS_REPORT_CACHE_H
 #define SIM_ANALYSIS_REPORT_CACHE_H
 
@@ -10,11 +10,12 @@
 #define RUN_CACHE_NAME "runs.db"
 
 struct run_cache {
-    struct out_folder *folder; /* after out_folder_check */
+    struct out_folder *folder; /* must have passed out_folder_check */
     bool is_own;               /* only reports have written to the open store */
 };
 
-/* Works like store_open. A store that `sweep` made for the same scenario is added to. */
+/* Works like store_open. If `sweep` created the store for the same scenario, runs are added to
+ * it. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error);

@@ -4,7 +4,7 @@
 
 static const struct part {
     void (*add)(const struct leaf *leaf, struct doc *doc);
-    const char *id, *title; /* of the section that it begins; NULL: it begins none */
+    const char *id, *title; /* the section that this part begins, or NULL */
 } parts[] = {
     {.add = part_cluster},
     {.add = part_verdict},
@@ -39,8 +39,8 @@ static bool write_page(const struct leaf *leaf, struct error *error)
     return ok;
 }
 
-/* Did every store answer all that it was asked? */
-static bool all_read(const struct study *study, struct error *error)
+/* Returns false and sets `error` if a query on any store failed. */
+static bool check_store_errors(const struct study *study, struct error *error)
 {
     const char *why = store_error(study->own.store);
     for (uint32_t i = 0; i < study->other_count && !*why; i++)
@@ -71,7 +71,7 @@ enum drawn report_write(const void *of, const char *folder, const char *name, st
     if (drawn != DRAWN_FAILED && (!run_pages_write(&runs, study, folder, error) ||
                                   !write_page(&(struct leaf){study, &pictures, &runs}, error)))
         drawn = DRAWN_FAILED;
-    if (drawn != DRAWN_FAILED && !all_read(study, error))
+    if (drawn != DRAWN_FAILED && !check_store_errors(study, error))
         drawn = DRAWN_FAILED;
     pictures_close(&pictures);
     run_pages_close(&runs);

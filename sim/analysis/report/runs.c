@@ -1,4 +1,5 @@
-/* Single runs in a report: the pictures of those that are kept, and the scatter of all. */
+/* Writes the report's section on individual runs: the timelines of selected runs, and the scatter
+ * plot of all runs. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -52,8 +53,8 @@ void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc)
 
 /* ---- the scatter ---- */
 
-/* What reports/page.js needs to find a dot, as JSON. */
-static void add_chart(const struct scatter *scatter, struct text *html)
+/* Appends the JSON that reports/page.js needs to locate the dots. */
+static void add_scatter_json(const struct scatter *scatter, struct text *html)
 {
     text_add(html, "{\"panels\":[");
     for (int narrow = 0; narrow < 2; narrow++) {
@@ -69,10 +70,10 @@ static void add_chart(const struct scatter *scatter, struct text *html)
     text_add(html, "]}");
 }
 
-static void add_chooser(const struct leaf *leaf, const struct scatter *scatter, struct doc *doc)
+static void add_run_picker(const struct leaf *leaf, const struct scatter *scatter, struct doc *doc)
 {
     doc_print(doc, "<div class=\"scatter\" data-chart='");
-    add_chart(scatter, doc_text(doc));
+    add_scatter_json(scatter, doc_text(doc));
     doc_print(doc, "'>\n");
     add_figures(leaf, PLACE_SCATTER, doc);
     doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
@@ -81,7 +82,7 @@ static void add_chooser(const struct leaf *leaf, const struct scatter *scatter, 
                        doc_command(doc, "", 0));
 }
 
-static void add_worst(const struct worst *worst, struct doc *doc)
+static void add_outage_length(const struct worst *worst, struct doc *doc)
 {
     doc_print(doc, ": %s without %s",
               result_time_text((struct result_time){true, worst->open, worst->ms}).text,
@@ -94,14 +95,14 @@ void part_runs(const struct leaf *leaf, struct doc *doc)
     struct scatter scatter = scatter_read(study);
     bool drawn = leaf->pictures->drawn && scatter.count;
     if (drawn)
-        add_chooser(leaf, &scatter, doc);
+        add_run_picker(leaf, &scatter, doc);
     doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");
     for (uint32_t i = 0; i < study->kept_count; i++) {
         doc_print(doc, "<li>");
         add_seed(leaf, study->kept[i], doc);
         for (uint32_t k = 0; k < study->sweep.worst_count; k++)
             if (study->sweep.worst[k].seed == study->kept[i])
-                add_worst(&study->sweep.worst[k], doc);
+                add_outage_length(&study->sweep.worst[k], doc);
         doc_print(doc, "</li>\n");
     }
     doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);

@@ -1,14 +1,15 @@
-/* Each run as its seed and its longest outage: for the chart, and for the page's script. */
+/* Reads each run's seed and longest outage, for the scatter plot and for the page's script. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 
 #include "sim/analysis/report/chart.h"
 
-/* A sweep of more runs keeps one dot in each cell of a grid, which bounds the size of the page. */
+/* Above DOTS_MAX runs, only one dot is kept per grid cell, which bounds the size of the page. */
 enum { DOTS_MAX = 10000, COLUMNS = 160, ROWS = 70 };
 
-/* By the same measure as the sweep's worst runs. */
+/* Returns the SQL expression for the y axis and sets its label. It is the measure by which the
+ * sweep ranks its worst runs. */
 static const char *choose_measure(const struct sweep *sweep, const char **label)
 {
     if (!sweep->worst_count) {
@@ -65,7 +66,8 @@ static void fit_axes(struct scatter *scatter, const char *label)
     scatter->y = time_axis(label, least, sum / (double)scatter->count, most);
     double first = (double)scatter->dots[0].seed;
     double last = (double)scatter->dots[scatter->count - 1].seed;
-    /* The last term keeps the ends apart where doubles cannot tell seeds apart. */
+    /* The last summand keeps the axis ends distinct when seeds are too large for a double to
+     * distinguish. */
     double margin = fmax((last - first) / 50, 0.5) + last * 1e-9;
     scatter->x = (struct axis){
         .label = "run (seed)", .whole = true, .from = first - margin, .to = last + margin};

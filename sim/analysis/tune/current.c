@@ -1,4 +1,5 @@
-/* `tune --needless`: the needless elections of the scenario's own timeouts, and one of them. */
+/* Implements `tune --needless`: estimates the needless elections with the scenario's own timeouts,
+ * and shows one example. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -14,7 +15,7 @@ struct example {
     struct evidence *evidence;
     const struct tune_report *report;
     struct text delays;
-    char *page; /* NULL: no run had an election */
+    char *page; /* the rendered example run, or NULL if no run had an election */
 };
 
 static void subscribe(void *context, const struct cluster_state *cluster)
@@ -24,7 +25,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     evidence_open(example->evidence, cluster);
 }
 
-static void keep_page(void *context, const char *delays)
+static void render_example_run(void *context, const char *delays)
 {
     struct example *example = context;
     size_t size = 0;
@@ -96,11 +97,11 @@ struct needless tune_current(const struct tune_report *report, bool json, FILE *
 {
     struct example example = {run_new(), strip_new(), evidence_new(), .report = report};
     const struct needless_replay replay = {
-        example.run, {.subscribe = subscribe, .context = &example}, keep_page};
+        example.run, {.subscribe = subscribe, .context = &example}, render_example_run};
     struct needless_request request = tune_request(report->tune);
     request.replay = &replay;
     struct needless needless = needless_estimate(&request);
-    needless_doubt(&needless, request.scenario);
+    needless_drop_unproven_bound(&needless, request.scenario);
     if (!interrupt_signal())
         (json ? print_json : print_text)(&needless, &example, out);
     free(example.page);

@@ -1,4 +1,4 @@
-/* The recommendation as a page for browsers, with the terminal's table. */
+/* Writes the recommendation as a web page, with the same table as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
 #include "sim/analysis/compare/limit_charts.h"
@@ -17,7 +17,7 @@ static struct short_text failover_figure(const struct candidate *one)
     return one->p99.at.known ? short_span_ms(one->p99.at.number) : (struct short_text){"never"};
 }
 
-static struct short_text unplanned_figure(const struct candidate *one)
+static struct short_text needless_rate_figure(const struct candidate *one)
 {
     struct short_text figure = per_month(one->needless.rate);
     struct text text = {0};
@@ -34,10 +34,11 @@ static const struct {
 } tiles[] = {
     {"Election timeout", "Each node picks a random timeout in this range.", timeout_figure},
     {"Failover p99", "From the leader's crash to the next leader's first commit.", failover_figure},
-    {"Needless elections per month", "Elections that replace a healthy leader.", unplanned_figure},
+    {"Needless elections per month", "Elections that replace a healthy leader.",
+     needless_rate_figure},
 };
 
-/* The chosen setting beside the one in use. */
+/* Adds tiles that show the chosen setting next to the current one. */
 static void add_tiles(const struct tune *tune, struct doc *doc)
 {
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);

@@ -1,4 +1,4 @@
-/* How many partitions each broker led during the worst run: a lane for each. */
+/* Charts how many partitions each broker led during the worst run, with one lane per broker. */
 #include <inttypes.h>
 
 #include "sim/analysis/report/chart.h"
@@ -31,7 +31,7 @@ static void add_lanes(const struct study *study, const struct led *led, struct d
     }
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct led led = led_read(study->worst, study->strip, LANES_MAX);
     if (led.count) {
@@ -55,5 +55,5 @@ const struct chart chart_brokers = {
     .caption = "The height of a bar is the number of partitions that the broker leads. A broker "
                "that restarts leads no partitions until leadership is moved back to it.",
     .place = PLACE_TIMES,
-    .fill = fill,
+    .fill = fill_diagram,
 };

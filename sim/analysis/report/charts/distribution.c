@@ -1,4 +1,4 @@
-/* The latency curve: the share of failovers that had ended after any time. */
+/* Charts the latency curve: the percentage of failovers that had ended by each time. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -11,8 +11,9 @@ struct curve {
 };
 enum { OTHERS = 2 };
 
-/* What stands beside the main curve: the clients' wait, and the next cause or the controller. */
-static uint32_t find_others(const struct study *study, struct curve *others)
+/* Finds the curves to draw next to the main one: the client wait, and either the controller's
+ * failover or the second failover cause. Returns their number. */
+static uint32_t find_extra_curves(const struct study *study, struct curve *others)
 {
     const struct results *results = &study->sweep.results;
     const struct leader_results *raft = &results->raft;
@@ -56,7 +57,7 @@ static void add_curves(const struct study *study, const struct latency *latency,
     static const enum colour colours[OTHERS] = {VERMILION, GREEN};
     const struct drawn_samples *samples = &latency->samples;
     struct curve others[OTHERS] = {{0}};
-    uint32_t count = find_others(study, others);
+    uint32_t count = find_extra_curves(study, others);
     double least = samples->items[0], most = samples->items[samples->count - 1];
     series_percentiles(diagram_add(diagram, SERIES_LINE, BLUE, latency->name.text), samples);
     must(count <= OTHERS);
@@ -74,7 +75,7 @@ static void add_curves(const struct study *study, const struct latency *latency,
                            samples->items[samples->count / 2], most);
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
@@ -97,5 +98,5 @@ const struct chart chart_distribution = {
     .caption = "The steeper the curve, the more predictable the time. The marks refer to the blue "
                "curve. If there is a wait curve, it shows the longest wait in each run.",
     .place = PLACE_LEAD,
-    .fill = fill,
+    .fill = fill_diagram,
 };

@@ -5,7 +5,8 @@ struct reason {
     uint64_t count;
 };
 
-/* All that sweeps count, the most frequent first. */
+/* Fills `reasons` with the reasons why terms failed, most frequent first, and returns their
+ * number. */
 static uint32_t rank_reasons(const struct sweep *sweep, struct reason *reasons)
 {
     uint32_t count = 0;
@@ -20,7 +21,7 @@ static uint32_t rank_reasons(const struct sweep *sweep, struct reason *reasons)
     return count;
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct reason reasons[FAILURE_COUNT] = {{0}};
     uint32_t count = rank_reasons(&study->sweep, reasons);
@@ -51,5 +52,5 @@ const struct chart chart_failed_terms = {
     .name = "failed-terms",
     .caption = "A term fails if a candidate sends RequestVote and no candidate wins.",
     .place = PLACE_TERMS,
-    .fill = fill,
+    .fill = fill_diagram,
 };

@@ -1,4 +1,4 @@
-/* The times of the latency curve, counted in bins. */
+/* Charts the times of the latency curve as a histogram. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -6,8 +6,9 @@
 
 enum { BINS_MAX = 48 };
 
-/* Where a bin begins. Linear bins have a round width, and begin at a multiple of it. */
-static double edge(const struct axis *axis, uint32_t bins, uint32_t bin)
+/* Returns the lower edge of a bin. begins. Linear bins have a round width, and begin at a multiple
+ * of it. */
+static double bin_edge(const struct axis *axis, uint32_t bins, uint32_t bin)
 {
     if (axis->log)
         return axis->from * pow(axis->to / axis->from, (double)bin / bins);
@@ -24,7 +25,8 @@ static void add_bins(struct diagram *diagram, const struct latency *latency)
     size_t next = 0;
     diagram->x = latency->axis;
     for (uint32_t bin = 0; next < samples->count; bin++) {
-        double from = edge(&latency->axis, bins, bin), to = edge(&latency->axis, bins, bin + 1);
+        double from = bin_edge(&latency->axis, bins, bin),
+               to = bin_edge(&latency->axis, bins, bin + 1);
         size_t first = next;
         must(from < to);
         while (next < samples->count && samples->items[next] < to)
@@ -39,7 +41,7 @@ static void add_bins(struct diagram *diagram, const struct latency *latency)
     diagram->y = (struct axis){.label = "cases (count)", .whole = true, .to = most * 1.05};
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
@@ -50,7 +52,7 @@ static void fill(const struct study *study, struct diagram *diagram)
     chart_note(study, diagram);
     text_add(&diagram->note, ", n = %s", short_count(samples->count).text);
     add_bins(diagram, &latency);
-    /* The last bin is often too low to see. */
+    /* Mark the longest time, because the last bar is often too low to see. */
     double longest = samples->items[samples->count - 1];
     text_add(&words, "longest%s %s", samples->count < samples->all ? " that ended" : "",
              short_span_ms(longest).text);
@@ -65,5 +67,5 @@ const struct chart chart_histogram = {
                "that some runs recovered "
                "differently, for example after an extra election.",
     .place = PLACE_LEAD,
-    .fill = fill,
+    .fill = fill_diagram,
 };

@@ -1,4 +1,4 @@
-/* The times that objectives limit, each as a curve beside its limit. */
+/* Charts each time that has an objective as a percentile curve next to its limit. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +12,7 @@ static const char *curve_name(const struct expectation *objective)
     return objective->window ? objective->text : objective->metric;
 }
 
-/* Adds the curve, and returns its longest time; -1 if the store has no samples for one. */
+/* Adds the curve and returns its longest time, or -1 if the store has no samples for it. */
 static double add_curve(const struct study *study, const struct objective_answer *answer,
                         enum colour colour, struct diagram *diagram)
 {
@@ -47,7 +47,7 @@ static void add_limit(const struct objective_answer *answer, enum colour colour,
     text_close(&words);
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct objective_answers answers = study->sweep.objectives;
     const char *drawn[COLOURS];
@@ -80,5 +80,5 @@ const struct chart chart_objectives = {
     .caption = "Each vertical line is a limit. A curve meets an upper limit on its maximum or a "
                "percentile if it passes to the left of the dot in its colour.",
     .place = PLACE_LEAD,
-    .fill = fill,
+    .fill = fill_diagram,
 };

@@ -1,4 +1,4 @@
-/* A dot for each run. reports/page.js lets the reader choose one. */
+/* Charts one dot per run. reports/page.js lets the reader select a dot. */
 #include <stdlib.h>
 
 #include "sim/analysis/report/chart.h"
@@ -25,7 +25,7 @@ static void add_layer(struct diagram *diagram, const struct scatter *scatter,
     }
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     struct scatter scatter = scatter_read(study);
     text_add(&diagram->title, "Every run");
@@ -45,5 +45,5 @@ const struct chart chart_runs = {
         "Click a ring to open the picture of that run, or a dot to copy the command that plots it. "
         "Use the arrow keys to step from the slowest run to the fastest, and Enter to select.",
     .place = PLACE_SCATTER,
-    .fill = fill,
+    .fill = fill_diagram,
 };

@@ -1,15 +1,15 @@
-/* The highest term over time, in many runs at once. A store has no such history, so the first seeds
- * run again. */
+/* Charts the highest term over time for many runs at once. The store has no such history, so the
+ * first seeds are run again. */
 #include <inttypes.h>
 #include <math.h>
 
 #include "sim/analysis/report/chart.h"
 
-/* A count of events bounds the work: a limit of time would make the page differ between machines.
- */
+/* The work is bounded by a count of events, because a time limit would make the page differ between
+ * machines. */
 enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
 
-/* Of terms that begin closer together than one can see, only the last has a row. */
+/* Plots one run's terms. If several begin too close together to see, only the last is plotted. */
 static void add_run(struct diagram *diagram, struct series *series, const struct run *run,
                     const struct strip *strip)
 {
@@ -52,7 +52,7 @@ static uint32_t add_first_runs(const struct study *study, struct diagram *diagra
     return count;
 }
 
-static void fill(const struct study *study, struct diagram *diagram)
+static void fill_diagram(const struct study *study, struct diagram *diagram)
 {
     bool epochs = study->sweep.results.epochs;
     struct text name = {0};
@@ -78,5 +78,5 @@ const struct chart chart_terms = {
         "Each step is an election. A flat line is a stable cluster and a staircase is churn. Lines "
         "are darker where runs overlap. The faults of the highlighted run are shaded.",
     .place = PLACE_TERMS,
-    .fill = fill,
+    .fill = fill_diagram,
 };
