@@ -39,15 +39,15 @@ static bool is_ip(const char *host)
     return *host == '[' || !host[strspn(host, "0123456789.")];
 }
 
-/* Is `host` that name, alone or with a domain? */
+/* Returns true if `host` is `name`, alone or followed by a domain. */
 static bool has_name(const char *host, const char *name)
 {
     size_t size = strlen(name);
     return strncmp(host, name, size) == 0 && (!host[size] || host[size] == '.');
 }
 
-/* "ip-10-0-0-7.internal" spells 10.0.0.7. */
-static bool spells_ip(const char *host, const char *ip)
+/* Returns true if the host name encodes the IP address, as "ip-10-0-0-7.internal" does 10.0.0.7. */
+static bool encodes_ip(const char *host, const char *ip)
 {
     host += strcspn(host, "0123456789");
     for (; *ip; ip++, host++)
@@ -56,16 +56,18 @@ static bool spells_ip(const char *host, const char *ip)
     return !*host || *host == '.';
 }
 
-static bool spells_any_ip(const char *host)
+static bool encodes_any_ip(const char *host)
 {
     int end = 0;
     sscanf(host + strcspn(host, "0123456789"), "%*[0-9]-%*[0-9]-%*[0-9]-%*[0-9]%n", &end);
     return end > 0;
 }
 
-/* The only listed voter that fits the member's address, or 0. A name fits an IP address if it
- * spells it, or if the voters have different ports. A spelled address need not be listed. */
-static uint64_t voter_for(const struct logs *logs, struct map *listed, const struct member *member)
+/* Returns the only listed voter that matches the member's address, or 0. A host name matches an IP
+ * address if it encodes it, or if only that voter has the same port. An encoded address need not be
+ * in the list. */
+static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
+                                    const struct member *member)
 {
     const struct address own = parse_address(member->endpoint);
     uint64_t by_host = 0, by_port = 0, unlisted = 0;
@@ -73,7 +75,7 @@ static uint64_t voter_for(const struct logs *logs, struct map *listed, const str
     for (size_t i = 0; i < logs->member_count; i++) {
         const struct member *voter = &logs->members[i];
         const struct address other = parse_address(voter->endpoint);
-        if (is_ip(other.host) && !is_ip(own.host) && spells_ip(own.host, other.host) &&
+        if (is_ip(other.host) && !is_ip(own.host) && encodes_ip(own.host, other.host) &&
             strcmp(own.port, other.port) == 0)
             unlisted = voter->id;
         if (!map_find(listed, voter->id, 0))
@@ -82,10 +84,10 @@ static uint64_t voter_for(const struct logs *logs, struct map *listed, const str
         if (!*own.port || strcmp(own.port, other.port) != 0)
             continue;
         ports++;
-        bool spelled = spells_any_ip(own.host) || spells_any_ip(other.host);
+        bool spelled = encodes_any_ip(own.host) || encodes_any_ip(other.host);
         by_port = is_ip(own.host) != is_ip(other.host) && !spelled ? voter->id : 0;
         if (has_name(own.host, other.host) || has_name(other.host, own.host) ||
-            spells_ip(own.host, other.host) || spells_ip(other.host, own.host)) {
+            encodes_ip(own.host, other.host) || encodes_ip(other.host, own.host)) {
             by_host = voter->id;
             hosts++;
         }
@@ -104,7 +106,8 @@ void aliases_merge(struct logs *logs)
             map_put(&listed, logs->facts[i].peer, 0, 0);
     for (size_t i = 0; i < logs->member_count; i++) {
         uint64_t alias = logs->members[i].id;
-        uint64_t id = map_find(&listed, alias, 0) ? 0 : voter_for(logs, &listed, &logs->members[i]);
+        uint64_t id =
+            map_find(&listed, alias, 0) ? 0 : find_matching_voter(logs, &listed, &logs->members[i]);
         for (size_t j = 0; id && j < logs->count; j++) {
             struct fact *fact = &logs->facts[j];
             fact->node = fact->node == alias ? id : fact->node;
@@ -115,5 +118,5 @@ void aliases_merge(struct logs *logs)
     }
     map_close(&listed);
     if (merged)
-        members_forget_strangers(logs);
+        members_remove_unused(logs);
 }

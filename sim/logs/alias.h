@@ -1,12 +1,15 @@
-/* Where logs identify members by their addresses, one member may appear under several. */
+/* Merges the aliases of members. Logs that identify members by address may name one member in
+ * several ways. */
 #ifndef SIM_LOGS_ALIAS_H
 #define SIM_LOGS_ALIAS_H
 
 #include "sim/logs/logs.h"
 
-/* The same for spellings that differ in case, a final dot or the name of the loopback host. */
+/* Hashes an address. Spellings that differ only in case, a final dot or the name of the loopback
+ * host get the same hash. */
 uint64_t address_hash(const char *address);
-/* Merges each member that no list of voters has into the voter that it must be. */
+/* Merges each member that is in no list of voters into the voter that its address matches, if
+ * any. */
 void aliases_merge(struct logs *logs);
 
 #endif

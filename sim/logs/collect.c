@@ -9,8 +9,8 @@
 #include "sim/logs/members.h"
 
 enum {
-    TEXT_SIZE = 320,    /* what is kept of a line */
-    FACTS_MAX = 200000, /* kept in memory */
+    TEXT_SIZE = 320,    /* bytes kept of each line */
+    FACTS_MAX = 200000, /* facts kept in memory */
     LISTS_MAX = 1000,   /* different lists of voters */
 };
 
@@ -24,8 +24,8 @@ void fact_drop(struct fact *fact)
     fact->text = NULL;
 }
 
-/* The facts of one entry follow each other, and have one `low_ns` until they are ordered. */
-void fact_leave_out(struct logs *logs, struct fact *fact, enum line_fate fate)
+/* Counts each line once: its facts are adjacent, and share `low_ns` until they are ordered. */
+void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
     logs->fates[fate] += logs->left_out != fact->low_ns;
     logs->left_out = fact->low_ns;
@@ -64,8 +64,8 @@ static bool is_campaign(const struct fact *fact)
     return is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_QUORUM_LOST;
 }
 
-/* Of what happens all the time, only what is near an election or near the end can matter. */
-static void forget_repeated(struct logs *logs)
+/* Drops frequently repeated facts, except those near an election or near the end of their log. */
+static void drop_repeated_facts(struct logs *logs)
 {
     enum { NEAR_S = 60 };
     const uint64_t near_ns = NEAR_S * NS_PER_S;
@@ -81,7 +81,7 @@ static void forget_repeated(struct logs *logs)
         if (fact_repeats(fact) && fact->at_ns + near_ns < latest_ns[fact->source] &&
             !map_find(&minutes, minute - 1, 0) && !map_find(&minutes, minute, 0) &&
             !map_find(&minutes, minute + 1, 0))
-            fact_leave_out(logs, fact, FATE_TOO_MANY);
+            fact_drop_as(logs, fact, FATE_TOO_MANY);
     }
     map_close(&minutes);
     free(latest_ns);
@@ -94,8 +94,8 @@ static bool names_members(const struct fact *fact)
            fact->kind == FACT_VOTER;
 }
 
-/* The earlier half in time, whatever the order of files and lines. */
-static void forget_earlier(struct logs *logs)
+/* Drops the earlier half of the facts by time, whatever the order of files and lines. */
+static void drop_earlier_half(struct logs *logs)
 {
     size_t spared = FACTS_MAX / 100, quota = logs->count / 2;
     uint64_t *times = allocate(logs->count, sizeof *times);
@@ -106,7 +106,7 @@ static void forget_earlier(struct logs *logs)
     for (size_t i = 0; times[i] < logs->forgotten_ns && quota; i++)
         quota--;
     free(times);
-    /* Many facts may have the very time of the limit; `quota` of them go too. */
+    /* Many facts may have exactly the cutoff time; `quota` of them are dropped too. */
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->at_ns > logs->forgotten_ns || (fact->at_ns == logs->forgotten_ns && !quota))
             continue;
@@ -114,24 +114,25 @@ static void forget_earlier(struct logs *logs)
         if (names_members(fact) && spared)
             spared--;
         else
-            fact_leave_out(logs, fact, FATE_TOO_MANY);
+            fact_drop_as(logs, fact, FATE_TOO_MANY);
     }
     collect_sweep(logs);
 }
 
-static void make_place(struct logs *logs)
+static void make_room_for_fact(struct logs *logs)
 {
     if (logs->count == FACTS_MAX) {
-        forget_repeated(logs);
+        drop_repeated_facts(logs);
         if (logs->count >= (size_t)FACTS_MAX / 4 * 3)
-            forget_earlier(logs);
+            drop_earlier_half(logs);
     }
     logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
 }
 
-/* Connections to a dead peer fail many times a second: the first of each second tells as much, of
- * stalls the longest. Removes the fact that this one replaces. */
-static bool is_news(struct logs *logs, const struct fact *fact, bool newest_first)
+/* Returns false if the fact repeats one from the same second, as connection errors to a dead peer
+ * do. Only the first per second is kept, or the longest for stalls. If this fact replaces a stored
+ * one, removes that. */
+static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool newest_first)
 {
     enum { NEAR = 64 };
     for (size_t i = logs->count, least = i > NEAR ? i - NEAR : 0; i-- > least;) {
@@ -186,9 +187,9 @@ static void learn_timeout(struct logs *logs, uint64_t election_ns)
         logs->election_ns = election_ns;
 }
 
-/* 1 + the position of the match's voters among the lists; 0: there are too many lists. A fact has
- * it in `point_ns`, which gets its meaning only when the facts are ordered. */
-static size_t list_of(struct logs *logs, const struct match *match)
+/* Returns 1 + the index of the match's voter list, adding it if new, or 0 if there are too many
+ * lists. A fact stores this in `point_ns`, which is unused until the facts are ordered. */
+static size_t intern_voter_list(struct logs *logs, const struct match *match)
 {
     struct voter_list list = {.count = min_u64(match->fact.count, VOTERS_MAX)};
     memcpy(list.ids, match->voters, list.count * sizeof *list.ids);
@@ -216,16 +217,16 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
     if (fact->kind == FACT_ADDED || fact->kind == FACT_ADDRESS)
         members_add_address(logs, fact->peer, match->word);
     if (fact->kind == FACT_VOTERS)
-        fact->point_ns = list_of(logs, match);
+        fact->point_ns = intern_voter_list(logs, match);
     if (fact->kind == FACT_UNANSWERED && format->election_by_silence)
         learn_timeout(logs, format->election_by_silence(fact->took_ns));
     logs->prevote |= fact->kind == FACT_PRECANDIDATE;
     if (fact->at_ns < logs->forgotten_ns && !names_members(fact)) {
-        fact_leave_out(logs, fact, FATE_TOO_MANY);
+        fact_drop_as(logs, fact, FATE_TOO_MANY);
         return;
     }
     if ((fact->kind == FACT_LEADER_LOST && !fact->old) ||
-        (fact_repeats(fact) && !is_news(logs, fact, newest_first))) {
+        (fact_repeats(fact) && !keep_unless_repeat(logs, fact, newest_first))) {
         free(fact->text);
         return;
     }
@@ -237,14 +238,14 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         fact->text = copy_text(fact->kind == FACT_NAME ? match->word : whole);
         free(whole);
     }
-    make_place(logs);
+    make_room_for_fact(logs);
     logs->facts[logs->count++] = *fact;
 }
 
 /* ---- the end ---- */
 
-/* Servers such as TiKV's are in thousands of Raft groups, whose lines are mixed. That with
- * the most elections is kept, and of several such the one with the most facts. */
+/* Keeps only the Raft group with the most elections, breaking ties by the number of facts. Servers
+ * such as TiKV mix the lines of thousands of groups. */
 static void choose_group(struct logs *logs)
 {
     struct map weights = {0};
@@ -264,7 +265,7 @@ static void choose_group(struct logs *logs)
     map_close(&weights);
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].group && logs->facts[i].group != logs->group)
-            fact_leave_out(logs, &logs->facts[i], FATE_OTHER_GROUP);
+            fact_drop_as(logs, &logs->facts[i], FATE_OTHER_GROUP);
     collect_sweep(logs);
 }
 
@@ -280,7 +281,7 @@ static void find_first_starts(struct logs *logs)
         struct fact *fact = &logs->facts[i];
         struct later *later = &all[fact->source];
         if (later->initialized) {
-            fact_leave_out(logs, fact, FATE_OTHER_GROUP);
+            fact_drop_as(logs, fact, FATE_OTHER_GROUP);
             continue;
         }
         later->initialized = fact->kind == FACT_INITIALIZED;
@@ -292,9 +293,9 @@ static void find_first_starts(struct logs *logs)
     collect_sweep(logs);
 }
 
-/* A process that has started applies its log again, so it names the members one after the other:
- * until it knows as many as before, that is no news. */
-static void take_voters(struct logs *logs, const struct voter_list *list, bool *replays)
+/* Makes `list` the current voters. A restarted process replays its log and adds the members one by
+ * one, so its lists are ignored until they are as long as the known one. */
+static void apply_voter_list(struct logs *logs, const struct voter_list *list, bool *replays)
 {
     uint64_t known = 0;
     for (size_t i = 0; i < logs->member_count; i++)
@@ -324,7 +325,7 @@ static int by_time(const void *a, const void *b)
     return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
 }
 
-/* The voters are those of the latest list in any log. */
+/* Takes the voters from the latest list in any log. */
 static void find_voters(struct logs *logs)
 {
     struct timed *timed = allocate(logs->count + 1, sizeof *timed);
@@ -341,7 +342,7 @@ static void find_voters(struct logs *logs)
             voter->is_voter = true;
         replays[fact->source] |= fact->kind == FACT_START;
         if (fact->point_ns)
-            take_voters(logs, &logs->lists[fact->point_ns - 1], &replays[fact->source]);
+            apply_voter_list(logs, &logs->lists[fact->point_ns - 1], &replays[fact->source]);
     }
     free(timed);
     free(replays);
@@ -356,5 +357,5 @@ void collect_end(struct logs *logs)
         aliases_merge(logs);
     find_voters(logs);
     if (logs->count < count)
-        members_forget_strangers(logs);
+        members_remove_unused(logs);
 }

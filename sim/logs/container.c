@@ -13,7 +13,7 @@
 
 struct walk;
 
-/* The bytes that came out of one layer of the current file; layer 0 is the file itself. */
+/* Counts the bytes unpacked at one layer of the current file; layer 0 is the file itself. */
 struct layer {
     struct walk *walk;
     uint64_t bytes;
@@ -50,13 +50,13 @@ static bool allow_file(struct walk *walk)
     return !walk->refused;
 }
 
-static void skip(const struct walk *walk, const char *name, const char *why)
+static void report_skipped(const struct walk *walk, const char *name, const char *why)
 {
     if (!walk->refused)
         walk->visitor->skip(walk->visitor->context, name, why);
 }
 
-/* Reads what the visitor left: libarchive would unpack it too, but past the meter. */
+/* Reads the rest of the stream. Otherwise libarchive would unpack it without the size limit. */
 static void drain(struct log_stream *stream)
 {
     char rest[1 << 14];
@@ -84,7 +84,7 @@ static bool open_stream(void *context, struct log_stream *stream)
     stream_peek(stream);
     if (is_apple_double(stream)) {
         if (stream->name == walk->path)
-            skip(walk, stream->name, "a macOS metadata file");
+            report_skipped(walk, stream->name, "a macOS metadata file");
     } else if (!archive_recognised(stream)) {
         walk->visitor->file(walk->visitor->context, stream);
     } else if (walk->depth == CONTAINER_DEPTH) {
@@ -94,7 +94,7 @@ static bool open_stream(void *context, struct log_stream *stream)
     } else {
         walk->depth++;
         if (!archive_unpack(stream, open_stream, walk, &why))
-            skip(walk, stream->name, why.text);
+            report_skipped(walk, stream->name, why.text);
         walk->depth--;
     }
     if (stream->outer && !walk->refused)
@@ -130,9 +130,10 @@ static void open_entry(struct walk *walk, const char *path)
     struct stat own, target;
     bool exists = lstat(path, &own) == 0 && stat(path, &target) == 0;
     if (exists && !S_ISDIR(own.st_mode) && !S_ISREG(target.st_mode))
-        skip(walk, path, S_ISDIR(target.st_mode) ? "a link to a folder" : "not a regular file");
+        report_skipped(walk, path,
+                       S_ISDIR(target.st_mode) ? "a link to a folder" : "not a regular file");
     else if (!exists || !open_path(walk, path))
-        skip(walk, path, strerror(errno));
+        report_skipped(walk, path, strerror(errno));
 }
 
 static bool open_folder(struct walk *walk, const char *path)
@@ -155,7 +156,7 @@ static bool open_folder(struct walk *walk, const char *path)
     return true;
 }
 
-/* False: errno says why it cannot be opened. */
+/* Visits a file or a folder. Returns false, with errno set, if it cannot be opened. */
 static bool open_path(struct walk *walk, const char *path)
 {
     struct stat status;

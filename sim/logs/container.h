@@ -1,12 +1,12 @@
-/* The first stage of reading logs: from a path to the plain files that it holds, through folders,
- * archives and compression. Nothing is written to disk. */
+/* The first stage of reading logs: finds the plain files under a path, looking inside folders,
+ * archives and compressed files. Nothing is written to disk. */
 #ifndef SIM_LOGS_CONTAINER_H
 #define SIM_LOGS_CONTAINER_H
 
 #include "sim/logs/stream.h"
 
-/* For one path. An archive may unpack to CONTAINER_FREE bytes and CONTAINER_RATIO times its size.
- */
+/* Limits for one path. An archive may unpack to CONTAINER_FREE bytes plus CONTAINER_RATIO times its
+ * size. */
 enum {
     CONTAINER_DEPTH = 6, /* layers of packing: a .tar.gz has two */
     CONTAINER_FILES = 10000,
@@ -20,10 +20,10 @@ struct container_visitor {
     void *context;
 };
 
-/* Visits the files in the order of their archive, or of their names in a folder. "-" is standard
- * input. False: the path cannot be opened or is past a limit. */
+/* Visits the files in archive order, or by name in a folder. "-" is standard input. Returns false
+ * if the path cannot be opened or exceeds a limit. */
 bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error);
-/* The same for bytes that are already open. */
+/* Like container_walk, but for a stream that is already open. */
 bool container_open(struct log_stream *stream, const struct container_visitor *visitor,
                     struct error *error);
 

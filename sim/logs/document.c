@@ -9,7 +9,7 @@ enum { TEXT_SIZE = 1 << 18, DEPTH_MAX = 32, COLUMNS_MAX = 256, HEADER_MAX = 8192
 
 /* An object or array that has not ended yet. */
 struct opened {
-    size_t begin; /* in the text */
+    size_t begin; /* its offset in document.text */
     uint64_t number;
     bool had_records;
 };
@@ -18,10 +18,10 @@ struct document {
     enum document_kind kind;
     void (*take)(void *, struct log_entry *);
     void *context;
-    uint64_t number; /* of the current line */
+    uint64_t number; /* the current line number */
     struct log_entry entry;
     bool quoted, escaped;
-    /* JSON: the open values without blanks and without the records that were taken. CSV: a cell. */
+    /* For JSON, the open values without white space and delivered records. For CSV, one cell. */
     char text[TEXT_SIZE];
     size_t size, string_size;
 
@@ -32,7 +32,7 @@ struct document {
     bool has_header;
     size_t column;
     struct field_use uses[COLUMNS_MAX];
-    bool has_labels[COLUMNS_MAX]; /* the column holds them as JSON */
+    bool has_labels[COLUMNS_MAX]; /* the column holds labels as JSON */
     struct record_fields row;
 };
 
@@ -51,9 +51,9 @@ static void add_byte(struct document *document, char c)
 
 /* ---- JSON ---- */
 
-/* A record is a value at the top or in an array. Loki has the labels of its records before their
- * array: {"stream": {"pod": "etcd-0"}, "values": [RECORD, ..]}. */
-static bool take_record(struct document *document, const struct opened *value)
+/* Delivers a top-level value or an array item if it is a record, and returns whether it was. Loki
+ * puts the labels before the array: {"stream": {"pod": "etcd-0"}, "values": [RECORD, ..]}. */
+static bool deliver_if_record(struct document *document, const struct opened *value)
 {
     struct log_entry *entry = &document->entry;
     char *json = document->text + value->begin;
@@ -64,7 +64,7 @@ static bool take_record(struct document *document, const struct opened *value)
         struct record_fields labels = {.entry = entry,
                                        .ranks = {[FIELD_LINE] = 1, [FIELD_TIME] = 1}};
         *json = '\0';
-        record_take_json(&labels, document->text + value[-2].begin);
+        record_add_json(&labels, document->text + value[-2].begin);
     }
     document->take(document->context, entry);
     return true;
@@ -78,7 +78,7 @@ static void close_value(struct document *document)
     bool is_top = document->depth == 0;
     document->text[document->size] = '\0';
     if (!value->had_records && (is_top || document->text[value[-1].begin] == '['))
-        value->had_records = take_record(document, value);
+        value->had_records = deliver_if_record(document, value);
     if (value->had_records && !is_top)
         value[-1].had_records = true;
     if (value->had_records || is_top || document->size + 1 == TEXT_SIZE)
@@ -88,7 +88,7 @@ static void close_value(struct document *document)
 static void add_to_string(struct document *document, char c)
 {
     bool ends = c == '"' && !document->escaped;
-    /* Of a long string the beginning is kept, up to a whole escape. */
+    /* Keep only the beginning of a long string, without splitting an escape. */
     if (ends || document->string_size < LINE_SIZE) {
         add_byte(document, c);
         document->string_size += c != '\\' || document->escaped;
@@ -100,7 +100,7 @@ static void add_to_string(struct document *document, char c)
 static void add_to_json(struct document *document, char c)
 {
     bool opens = c == '{' || c == '[';
-    if (document->quoted && c == '\n') { /* no JSON: look for the next value */
+    if (document->quoted && c == '\n') { /* not JSON: look for the next value */
         document_restart(document, document->number);
     } else if (document->quoted) {
         add_to_string(document, c);
@@ -130,9 +130,9 @@ static void end_cell(struct document *document)
         document->uses[column] = field_use(cell);
         document->has_labels[column] = strcmp(cell, "labels") == 0;
     } else if (document->has_labels[column]) {
-        record_take_json(&document->row, cell);
+        record_add_json(&document->row, cell);
     } else {
-        record_take(&document->row, document->uses[column], cell);
+        record_add_field(&document->row, document->uses[column], cell);
     }
 }
 
@@ -141,7 +141,7 @@ static void end_row(struct document *document)
     end_cell(document);
     if (document->row.ranks[FIELD_LINE])
         document->take(document->context, &document->entry);
-    /* The header is the first row with a line's column: "sep=," may stand before it. */
+    /* The header is the first row that names a column for the log line; "sep=," may precede it. */
     for (size_t i = 0; i < document->column && i < COLUMNS_MAX; i++)
         document->has_header |= document->uses[i].role == FIELD_LINE;
     document->column = 0;
@@ -170,7 +170,8 @@ static void add_to_csv(struct document *document, char c)
 
 /* ---- both ---- */
 
-/* A header has names only, and one of them is that of a line. "etcd.log" alone is a title. */
+/* Returns true if the row has only column names, one of them for the log line. A lone "etcd.log" is
+ * a title, not a header. */
 static bool is_header(const char *at, const char *end)
 {
     bool has_line = false;

@@ -1,13 +1,14 @@
-/* One line of a program, and what the tools that carried it say about it. */
+/* An entry is one line that a program logged, with the origin and time that tools such as journald
+ * or Docker added to it. */
 #ifndef SIM_LOGS_ENTRY_H
 #define SIM_LOGS_ENTRY_H
 
 #include "sim/logs/fate.h"
 #include "sim/logs/stamp.h"
 
-enum { LINE_SIZE = 16384 /* what is looked at of a line */, ORIGIN_SIZE = 128 };
+enum { LINE_SIZE = 16384 /* the rest of a line is ignored */, ORIGIN_SIZE = 128 };
 
-/* Who wrote a line; "" where the envelope does not say. */
+/* The writer of a line. A field is "" if the envelope does not give it. */
 struct log_origin {
     char label[ORIGIN_SIZE]; /* the pod, host or service */
     char unit[ORIGIN_SIZE];  /* the container or program there */
@@ -15,10 +16,10 @@ struct log_origin {
 
 struct log_entry {
     struct log_origin origin;
-    struct stamp received;    /* the envelope's time; grain_ns 0: none */
-    int64_t east_ns;          /* the local_zone at the start of its file */
-    uint64_t number;          /* of the file's line in which it begins */
-    bool is_long, is_damaged; /* its end is left out; it was cut off or has zeros */
+    struct stamp received;    /* the envelope's time; grain_ns is 0 if it has none */
+    int64_t east_ns;          /* the UTC offset found at the start of its file */
+    uint64_t number;          /* the line number at which it begins in the file */
+    bool is_long, is_damaged; /* is_long: too long for `line`; is_damaged: cut off or has zeros */
     char line[LINE_SIZE];
 };
 

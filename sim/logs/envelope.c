@@ -1,4 +1,4 @@
-/* Envelopes may be nested.
+/* Strips the envelopes below, which may be nested.
  *
  * The tests build each form around real logs, and do not run the tools. The forms were checked
  * against this code:
@@ -66,16 +66,17 @@ static bool is_level(const char *word, size_t size)
     return size == 1 && *word >= 'A' && *word <= 'Z';
 }
 
-/* Does a line begin here: with JSON, or with a time as in "[2026-..." and "raft2026/..."? */
+/* Returns true if a program's line begins here, with JSON or with a time as in "[2026-..." and
+ * "raft2026/...". */
 static bool begins_line(const char *at, const struct date *today)
 {
     struct stamp stamp;
     at += *at == '[' ? 1 : strncmp(at, "raft", 4) == 0 ? 4 : 0;
-    return (at[0] == '{' && at[1] == '"') || stamp_take(&at, today, &stamp);
+    return (at[0] == '{' && at[1] == '"') || stamp_read(&at, today, &stamp);
 }
 
-/* Moves on if the text begins with the shape, in which 0 stands for any digit. */
-static bool take_shape(const char **at, const char *shape)
+/* If the text begins with `shape`, in which 0 matches any digit, skips it and returns true. */
+static bool skip_pattern(const char **at, const char *shape)
 {
     size_t size = 0;
     for (; shape[size]; size++)
@@ -85,10 +86,11 @@ static bool take_shape(const char **at, const char *shape)
     return true;
 }
 
-/* Each of the following returns what is inside its envelope, or NULL if the line has another. */
+/* Each strip_* function returns the text inside its envelope, or NULL if the line is not in one. */
 
-/* "etcd1  | " */
-static const char *open_compose(const char *at, struct log_entry *entry, const struct date *today)
+/* Strips Docker Compose's prefix, such as "etcd1 | ". */
+static const char *strip_compose_prefix(const char *at, struct log_entry *entry,
+                                        const struct date *today)
 {
     size_t size = name_size(at);
     const char *bar = skip_blanks(at + size);
@@ -101,8 +103,8 @@ static const char *open_compose(const char *at, struct log_entry *entry, const s
     return bar + 1;
 }
 
-/* "[pod/etcd-0/etcd] " */
-static const char *open_kubectl(const char *at, struct log_entry *entry)
+/* Strips kubectl's prefix, such as "[pod/etcd-0/etcd] ". */
+static const char *strip_kubectl_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "[pod/", 5) != 0)
         return NULL;
@@ -114,8 +116,10 @@ static const char *open_kubectl(const char *at, struct log_entry *entry)
     return end + 1;
 }
 
-/* stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, and grep's "FILE:". */
-static const char *open_words(const char *at, struct log_entry *entry, const struct date *today)
+/* Strips stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, or grep's
+ * "FILE:". */
+static const char *strip_name_prefix(const char *at, struct log_entry *entry,
+                                     const struct date *today)
 {
     const char *words[3];
     for (size_t count = 0; count < countof(words); count++) {
@@ -126,8 +130,8 @@ static const char *open_words(const char *at, struct log_entry *entry, const str
             return NULL;
         words[count] = at;
         at = skip_blanks(at + size + 1);
-        /* stern --timestamps=short has neither year nor zone, so its time is of no use. */
-        if (!take_shape(&at, "00-00 00:00:00 ") && !begins_line(at, today))
+        /* stern --timestamps=short has neither year nor zone, so its time is skipped. */
+        if (!skip_pattern(&at, "00-00 00:00:00 ") && !begins_line(at, today))
             continue;
         const char *label = words[count ? count - 1 : 0];
         set_name(entry->origin.label, label, name_size(label));
@@ -137,13 +141,13 @@ static const char *open_words(const char *at, struct log_entry *entry, const str
     return NULL;
 }
 
-/* After the time: "HOST PROGRAM[PID]: ". Either the host or the PID may be missing, and
- * BusyBox has "FACILITY.LEVEL " before the program. */
-static const char *open_syslog(const char *at, struct log_entry *entry)
+/* Strips syslog's "HOST PROGRAM[PID]: " after the time. Either the host or the PID may be missing,
+ * and BusyBox has "FACILITY.LEVEL " before the program. */
+static const char *strip_syslog_header(const char *at, struct log_entry *entry)
 {
     size_t host = name_size(at), address = strspn(at, "0123456789abcdefABCDEF:.");
     if (address > host + 1 && at[address] == ' ' && memchr(at + host + 1, ':', address - host - 1))
-        host = address; /* of IPv6 */
+        host = address; /* an IPv6 address */
     bool has_host = at[host] == ' ';
     if (!host || (!has_host && at[host] != '[') || is_level(at, host))
         return NULL;
@@ -164,8 +168,8 @@ static const char *open_syslog(const char *at, struct log_entry *entry)
     return colon + 1;
 }
 
-/* After the time, by RFC 5424: "HOST PROGRAM PID ID DATA ", where DATA is "-" or in brackets. */
-static const char *open_rfc5424(const char *at, struct log_entry *entry)
+/* Strips RFC 5424's "HOST PROGRAM PID ID DATA " after the time. DATA is "-" or in brackets. */
+static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
 {
     for (int i = 0; i < 4; i++) {
         size_t size = strcspn(at, " ");
@@ -183,16 +187,16 @@ static const char *open_rfc5424(const char *at, struct log_entry *entry)
     return at;
 }
 
-/* After the time: "stdout F ", or P for a part of a long line. */
-static const char *open_cri(const char *at)
+/* Strips a container runtime's "stdout F " after the time. P instead of F marks a partial line. */
+static const char *strip_cri_tags(const char *at)
 {
     bool is_one = (strncmp(at, "stdout ", 7) == 0 || strncmp(at, "stderr ", 7) == 0) &&
                   (at[7] == 'F' || at[7] == 'P') && (at[8] == ' ' || !at[8]);
     return is_one ? at + 8 : NULL;
 }
 
-/* After the time, from logcli: {pod="etcd-0", container="etcd"}. */
-static const char *open_labels(const char *at, struct log_entry *entry)
+/* Strips logcli's labels after the time, such as {pod="etcd-0", container="etcd"}. */
+static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
     if (*at++ != '{')
@@ -211,65 +215,69 @@ static const char *open_labels(const char *at, struct log_entry *entry)
         set_name(value, at + size + 2, (size_t)(end - at) - size - 2);
         struct field_use use = field_use(name);
         if (use.role != FIELD_LINE)
-            record_take(&record, use, value);
+            record_add_field(&record, use, value);
         at = skip_blanks(end + 1 + (end[1] == ','));
     }
     return skip_blanks(at + 1);
 }
 
-/* The innermost time is the nearest to the program's, but syslog's has no zone. */
+/* Prefers the innermost envelope's time, which is nearest to the program's, unless that would lose
+ * the zone (syslog has none). */
 static void set_received(struct log_entry *entry, const struct stamp *stamp)
 {
     if (stamp->has_zone || !entry->received.has_zone)
         entry->received = *stamp;
 }
 
-/* The envelopes that begin with a time. */
-static const char *open_timed(const char *at, struct log_entry *entry, const struct date *today)
+/* Strips an envelope that begins with a time. */
+static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
+                                        const struct date *today)
 {
     struct stamp stamp;
     size_t priority = *at == '<' ? strspn(at + 1, "0123456789") : 0;
     at += priority && at[priority + 1] == '>' ? priority + 2 : 0;
     bool is_rfc5424 = priority && strncmp(at, "1 ", 2) == 0;
     at += is_rfc5424 ? 2 : 0;
-    if (is_rfc5424 && take_shape(&at, "- ")) /* the sender has no clock */
-        return open_rfc5424(at, entry);
-    if (!stamp_take(&at, today, &stamp) || (*at != ' ' && *at != '\t'))
+    if (is_rfc5424 && skip_pattern(&at, "- ")) /* the sender has no clock */
+        return strip_rfc5424_header(at, entry);
+    if (!stamp_read(&at, today, &stamp) || (*at != ' ' && *at != '\t'))
         return NULL;
     at = skip_blanks(at);
-    const char *inner = is_rfc5424 ? open_rfc5424(at, entry) : open_cri(at);
-    inner = inner ? inner : begins_line(at, today) ? at : open_syslog(at, entry);
-    inner = inner ? inner : open_labels(at, entry);
-    inner = inner ? inner : open_words(at, entry, today);
+    const char *inner = is_rfc5424 ? strip_rfc5424_header(at, entry) : strip_cri_tags(at);
+    inner = inner ? inner : begins_line(at, today) ? at : strip_syslog_header(at, entry);
+    inner = inner ? inner : strip_logcli_labels(at, entry);
+    inner = inner ? inner : strip_name_prefix(at, entry, today);
     if (inner)
         set_received(entry, &stamp);
     return inner;
 }
 
-/* journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST PROGRAM[PID]: ". */
-static const char *open_weekday(const char *at, struct log_entry *entry, const struct date *today)
+/* Strips the prefix of journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST
+ * PROGRAM[PID]: ". */
+static const char *strip_journal_full_prefix(const char *at, struct log_entry *entry,
+                                             const struct date *today)
 {
     struct stamp stamp;
     if (name_size(at) != 3 || at[3] != ' ' || *at < 'F' || *at > 'W')
         return NULL;
     at += 4;
-    if (!stamp_take(&at, today, &stamp) || *at != ' ')
+    if (!stamp_read(&at, today, &stamp) || *at != ' ')
         return NULL;
     if (!stamp.has_zone) {
         stamp.has_zone = strncmp(at, " UTC ", 5) == 0;
         at += 1 + strcspn(at + 1, " ");
     }
-    /* -o verbose has a cursor here. Its local time must not pass for the program's. */
+    /* -o verbose has a cursor here. Drop the line, or its time would be read as the program's. */
     if (strncmp(at, " [s=", 4) == 0)
         return at + strlen(at);
-    const char *inner = open_syslog(skip_blanks(at), entry);
+    const char *inner = strip_syslog_header(skip_blanks(at), entry);
     if (inner)
         set_received(entry, &stamp);
     return inner;
 }
 
-/* The forms of journalctl that give no date. */
-static const char *open_undated(const char *at, struct log_entry *entry)
+/* Strips the journalctl formats that have no usable date. */
+static const char *strip_undated_journal_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
         return at + 8;
@@ -279,16 +287,16 @@ static const char *open_undated(const char *at, struct log_entry *entry)
         return at + 1;
     if (*at == '[') { /* -o short-monotonic, -o short-delta */
         at += 1 + strspn(at + 1, "0123456789. <>*");
-        return take_shape(&at, "] ") ? open_syslog(at, entry) : NULL;
+        return skip_pattern(&at, "] ") ? strip_syslog_header(at, entry) : NULL;
     }
     at += strcspn(at, " "); /* a month in the user's language */
-    if (!take_shape(&at, " 00 00:00:00"))
+    if (!skip_pattern(&at, " 00 00:00:00"))
         return NULL;
-    take_shape(&at, ".000000");
-    return open_syslog(skip_blanks(at), entry);
+    skip_pattern(&at, ".000000");
+    return strip_syslog_header(skip_blanks(at), entry);
 }
 
-/* rsyslog writes an escape as #033 and a tab as #011. */
+/* Removes ANSI colour codes. rsyslog writes the escape character as #033 and a tab as #011. */
 static void remove_colours(char *line)
 {
     char *to = strpbrk(line, "\033#");
@@ -330,7 +338,7 @@ bool envelope_part(const char *line, const char *end, struct line_part *part)
     if (*line == '{')
         return is_docker_part(line, end, part);
     const char *tags = memchr(line, ' ', min_u64((size_t)(end - line), TIME_SIZE));
-    if (!tags || end - tags < TAGS || !open_cri(tags + 1))
+    if (!tags || end - tags < TAGS || !strip_cri_tags(tags + 1))
         return false;
     *part = (struct line_part){.text = tags + TAGS,
                                .end = end - (end[-1] == '\n'),
@@ -355,12 +363,12 @@ bool envelope_open(struct log_entry *entry, const struct date *today)
                 return kind == LOG_RECORD_PROGRAM;
             continue;
         }
-        const char *inner = open_timed(at, entry, today);
-        inner = inner ? inner : open_compose(at, entry, today);
-        inner = inner ? inner : open_kubectl(at, entry);
-        inner = inner ? inner : open_weekday(at, entry, today);
-        inner = inner ? inner : open_undated(at, entry);
-        inner = inner ? inner : open_words(at, entry, today);
+        const char *inner = strip_timed_envelope(at, entry, today);
+        inner = inner ? inner : strip_compose_prefix(at, entry, today);
+        inner = inner ? inner : strip_kubectl_prefix(at, entry);
+        inner = inner ? inner : strip_journal_full_prefix(at, entry, today);
+        inner = inner ? inner : strip_undated_journal_prefix(at, entry);
+        inner = inner ? inner : strip_name_prefix(at, entry, today);
         if (!inner)
             break;
         inner += *inner == ' ';

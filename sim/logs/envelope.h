@@ -1,22 +1,24 @@
-/* The second stage of reading logs: what journals, container runtimes and collectors put around a
- * program's line. docs/logs.md lists the forms. */
+/* The second stage of reading logs: removes envelopes, the text that journals, container runtimes
+ * and collectors put around a program's line. docs/logs.md lists the forms. */
 #ifndef SIM_LOGS_ENVELOPE_H
 #define SIM_LOGS_ENVELOPE_H
 
 #include "sim/logs/entry.h"
 
-/* Takes colours and all envelopes off the entry's line, and keeps their origin and time. `today`
- * dates the times that have no year. False: the line is JSON, but no record; it may hold some. */
+/* Strips colours and all envelopes from the entry's line, and stores their origin and time. `today`
+ * supplies missing years. Returns false if the line is JSON but is not itself a record; it may
+ * still contain records. */
 bool envelope_open(struct log_entry *entry, const struct date *today);
 
 /* A container runtime may write a line in parts, and lines of its other stream between them. */
 struct line_part {
     const char *text, *end;
-    bool is_error; /* of standard error */
+    bool is_error; /* written to standard error */
     bool is_last;
-    bool is_tagged; /* as a part; else it only lacks a newline, which other tools strip too */
+    bool is_tagged; /* explicitly marked as a part, rather than just lacking a newline */
 };
-/* False: the line up to `end` is not in the envelope of a runtime. */
+/* Fills `part` from the line up to `end`. Returns false if the line is not in a container runtime's
+ * envelope. */
 bool envelope_part(const char *line, const char *end, struct line_part *part);
 
 #endif

@@ -1,4 +1,4 @@
-/* What became of each line that was given. Every line has exactly one fate. */
+/* The categories in which input lines are counted. Every line has exactly one such fate. */
 #ifndef SIM_LOGS_FATE_H
 #define SIM_LOGS_FATE_H
 

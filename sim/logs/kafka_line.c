@@ -38,7 +38,8 @@ static int32_t value_after(const char *text, const char *label)
     return value_at(kafka_after(text, label));
 }
 
-/* "[1, 3]", "[1,3]" or "1,3 ". A list that the end of the text cuts off is unsaid. */
+/* Parses a list of brokers such as "[1, 3]", "[1,3]" or "1,3 ". A truncated list counts as
+ * missing. */
 static struct kafka_brokers brokers_at(const char *at)
 {
     struct kafka_brokers brokers = {0};
@@ -52,8 +53,8 @@ static struct kafka_brokers brokers_at(const char *at)
     return *at == ']' || *at == ' ' ? brokers : (struct kafka_brokers){.count = KAFKA_UNSAID};
 }
 
-/* A whole partition has "name=VALUE" for each field; a change has "name: OLD -> VALUE" for those
- * that change. */
+/* Returns a field's new value, or NULL. A whole partition is logged as "name=VALUE" for each field,
+ * and a change as "name: OLD -> VALUE". */
 static const char *new_value(const char *text, const char *name)
 {
     for (const char *at = kafka_after(text, name); at; at = kafka_after(at, name))
@@ -86,7 +87,8 @@ static uint64_t topic_id_in(const char *text)
 
 enum subject { OF_NOTHING, OF_BROKER, OF_TOPIC, OF_PARTITION };
 
-/* The subject follows `begins`. The first row that fits counts. */
+/* The known kinds of line. The broker, topic or partition follows `begins`. The first match
+ * wins. */
 static const struct form {
     const char *begins, *holds;
     enum kafka_event event;
@@ -128,7 +130,7 @@ static const struct form {
 #undef CONFIG
 };
 
-/* False: the text does not begin with such a subject. */
+/* Reads the broker, topic or partition at `at`. Returns false if there is none. */
 static bool read_subject(enum subject subject, const char *at, struct kafka_line *line)
 {
     if (subject == OF_NOTHING)
@@ -202,34 +204,34 @@ static void read_values(const char *text, struct kafka_line *line)
     line->under_min_isr = strstr(text, "(under-min-isr)") != NULL;
 }
 
-static const struct kafka_line nothing = {.broker = KAFKA_UNSAID,
-                                          .leader = KAFKA_UNSAID,
-                                          .old_leader = KAFKA_UNSAID,
-                                          .leader_epoch = KAFKA_UNSAID,
-                                          .partition_epoch = KAFKA_UNSAID,
-                                          .number = KAFKA_UNSAID,
-                                          .isr.count = KAFKA_UNSAID,
-                                          .replicas.count = KAFKA_UNSAID};
+static const struct kafka_line empty_line = {.broker = KAFKA_UNSAID,
+                                             .leader = KAFKA_UNSAID,
+                                             .old_leader = KAFKA_UNSAID,
+                                             .leader_epoch = KAFKA_UNSAID,
+                                             .partition_epoch = KAFKA_UNSAID,
+                                             .number = KAFKA_UNSAID,
+                                             .isr.count = KAFKA_UNSAID,
+                                             .replicas.count = KAFKA_UNSAID};
 
 struct kafka_line kafka_line_read(const char *message)
 {
     for (const struct form *form = forms; message && form < forms + countof(forms); form++) {
         if (!starts_with(message, form->begins) || !strstr(message, form->holds))
             continue;
-        struct kafka_line line = nothing;
+        struct kafka_line line = empty_line;
         line.event = form->event;
         if (!read_subject(form->subject, message + strlen(form->begins), &line))
             break;
         read_values(message, &line);
         return line;
     }
-    return nothing;
+    return empty_line;
 }
 
 /* ---- facts ---- */
 
-/* A packed text is what a page may quote, such as "leads orders-0"; the values follow its
- * terminator. The hash of the topic's id is the fact's `count`. */
+/* A packed text is a quotable phrase such as "leads orders-0", with the values after its zero byte.
+ * The fact's `count` holds the hash of the topic's id. */
 static const char *const verbs[] = {
     [KAFKA_PARTITION_CREATED] = "creates",
     [KAFKA_PARTITION_CHANGED] = "changes",
@@ -242,8 +244,8 @@ static const char *const verbs[] = {
     [KAFKA_MIN_ISR] = "applies min.insync.replicas of",
 };
 
-/* Numbers count from KAFKA_UNSAID, in digits of base 128, the lowest first. All digits but the last
- * have the high bit set, so most numbers take one byte. */
+/* Numbers are packed as varints, offset from KAFKA_UNSAID: base 128, lowest digit first, with the
+ * high bit set in all but the last. Most take one byte. */
 enum { BASE = 128 };
 
 static void pack_number(struct text *text, int32_t number)
@@ -285,7 +287,7 @@ static struct kafka_brokers unpack_brokers(const char **at)
 
 bool kafka_fact_pack(struct fact *fact)
 {
-    enum { NAME_MOST = 260 }; /* of a topic, a dash and a number */
+    enum { NAME_MOST = 260 }; /* room for a topic, a dash and a number */
     const struct kafka_line line = kafka_fact_read(fact);
     struct text text = {0};
     if (!line.name || line.name_size > NAME_MOST)
@@ -311,9 +313,9 @@ bool kafka_fact_pack(struct fact *fact)
     return true;
 }
 
-static struct kafka_line unpack(const struct fact *fact)
+static struct kafka_line unpack_line(const struct fact *fact)
 {
-    struct kafka_line line = nothing;
+    struct kafka_line line = empty_line;
     line.name = strrchr(fact->text, ' ') + 1;
     line.name_size = strlen(line.name);
     line.topic_id = fact->count;
@@ -336,9 +338,9 @@ static struct kafka_line unpack(const struct fact *fact)
 struct kafka_line kafka_fact_read(const struct fact *fact)
 {
     if (fact->kind != FACT_KAFKA)
-        return nothing;
+        return empty_line;
     if (fact->packed)
-        return unpack(fact);
+        return unpack_line(fact);
     bool has_prefix = (*fact->text >= '0' && *fact->text <= '9') || *fact->text == '=' ||
                       starts_with(fact->text, "Broker");
     struct kafka_line line =

@@ -1,15 +1,16 @@
-/* What a line of Kafka 3.9 or 4 says of brokers and partitions, for live runs and for diagnoses. */
+/* Parses the lines that Kafka 3.9 and 4 log about brokers and partitions. Both live runs and
+ * `diagnose` use it. */
 #ifndef SIM_LOGS_KAFKA_LINE_H
 #define SIM_LOGS_KAFKA_LINE_H
 
 #include "sim/logs/log.h"
 
-/* What follows the first `label`, or NULL. Here and below, `text` may be NULL. */
+/* Returns the text after the first `label`, or NULL. Here and below, `text` may be NULL. */
 const char *kafka_after(const char *text, const char *label);
-/* The number that follows the first `label`. False: there is none, or it is negative. */
+/* Reads the number after the first `label`. Returns false if it is missing or negative. */
 bool kafka_number(const char *text, const char *label, uint64_t *number);
 
-/* Readers test for a group by its first and its last event. */
+/* The order matters: callers test for a group of events by its first and last value. */
 enum kafka_event {
     KAFKA_NOTHING,
     /* Logged by the active controller when it decides. */
@@ -32,17 +33,18 @@ enum kafka_event {
     KAFKA_STOPS,
     KAFKA_HEARTBEAT_FAILED,
     KAFKA_DISK_FAILED,
-    KAFKA_OPENS, /* a partition, once in each process */
+    KAFKA_OPENS, /* opens a partition; logged once per process */
     KAFKA_LEADS,
     KAFKA_FOLLOWS,
     KAFKA_KEEPS_ROLE, /* the partition changed within a leader epoch */
     KAFKA_ISR_UPDATED,
-    /* Logged by both. Without a name it is the default; `number` 0: the setting was removed. */
+    /* Logged by controllers and brokers. A line without a name sets the default. `number` is 0 if
+     * the setting was removed. */
     KAFKA_MIN_ISR,
     KAFKA_STATIC_MIN_ISR,
 };
 
-/* A line need not have every value, and -1 is Kafka's word for no broker. */
+/* KAFKA_UNSAID marks a value that the line omits. Kafka itself writes -1 for "no broker". */
 enum { KAFKA_UNSAID = -2, KAFKA_NOBODY = -1, KAFKA_REPLICAS_MAX = 12 };
 
 struct kafka_brokers {
@@ -54,21 +56,21 @@ struct kafka_line {
     enum kafka_event event;
     const char *name; /* in the line: the partition, such as "orders-0", or the topic */
     size_t name_size, topic_size;
-    uint64_t topic_id; /* a hash of it; 0: unsaid */
+    uint64_t topic_id; /* a hash of the topic's id, or 0 if the line has none */
     int32_t broker, leader, old_leader, leader_epoch, partition_epoch;
-    int32_t number; /* of partitions that change, or of replicas that must be in sync */
+    int32_t number; /* the number of changed partitions, or min.insync.replicas */
     struct kafka_brokers isr, replicas;
     bool unclean, under_min_isr;
 };
 
-/* `message` is what follows the logger's prefix, such as "[Broker id=1] ". */
+/* Parses a line. `message` is the text after the logger's prefix, such as "[Broker id=1] ". */
 struct kafka_line kafka_line_read(const char *message);
 
-/* Replaces the text of a fact about a partition or a topic by a short one with its values. Such
- * lines come by the hundred thousand, and their values stand behind a name that may be long. False:
- * the fact is about something else. */
+/* Compacts the text of a fact about a partition or a topic, keeping its values. There may be
+ * hundreds of thousands of such lines, and truncating them would lose the values after a long name.
+ * Returns false if the fact is about something else. */
 bool kafka_fact_pack(struct fact *fact);
-/* What a fact of any kind says of brokers and partitions, packed or not. */
+/* Parses a fact, packed or not. The event is KAFKA_NOTHING if the fact is not a FACT_KAFKA. */
 struct kafka_line kafka_fact_read(const struct fact *fact);
 
 #endif

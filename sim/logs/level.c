@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* How far into a line of text its level may stand. JSON has its fields in any order. */
+/* A text line's level must be in its first HEAD bytes. In JSON it may be anywhere. */
 enum { HEAD = 256 };
 
 struct level_word {
@@ -20,8 +20,8 @@ static bool is_letter(char c)
     return is_capital((char)(c & ~' '));
 }
 
-/* The level that the word at `at` names, in either case. */
-static struct level_mark named_at(const char *line, size_t at)
+/* Returns the level that the word at `at` names, ignoring case. */
+static struct level_mark level_name_at(const char *line, size_t at)
 {
     static const struct level_word names[] = {
         {"INFO", LEVEL_INFO},    {"WARN", LEVEL_WARNING},    {"ERROR", LEVEL_ERROR},
@@ -42,8 +42,9 @@ static struct level_mark named_at(const char *line, size_t at)
     return (struct level_mark){LEVEL_NONE, 0, 0};
 }
 
-/* What runtimes, command lines, systemd and the kernel print without a level. */
-static struct level_mark phrase_at(const char *line, size_t at)
+/* Recognises errors that runtimes, command-line tools, systemd and the kernel print without a
+ * level. */
+static struct level_mark error_phrase_at(const char *line, size_t at)
 {
     static const struct level_word phrases[] = {
         {"panic: ", LEVEL_FATAL},
@@ -62,8 +63,8 @@ static struct level_mark phrase_at(const char *line, size_t at)
     return (struct level_mark){LEVEL_NONE, 0, 0};
 }
 
-/* "W | " of capnslog, "W0304 " of klog. */
-static struct level_mark letter_at(const char *line, size_t at)
+/* Recognises one-letter levels, such as capnslog's "W | " and klog's "W0304 ". */
+static struct level_mark level_letter_at(const char *line, size_t at)
 {
     const char *rest = line + at + 1;
     size_t size = at && strncmp(rest, " | ", 3) == 0                  ? 3
@@ -78,18 +79,18 @@ static struct level_mark letter_at(const char *line, size_t at)
     return (struct level_mark){level, at, at + size};
 }
 
-static struct level_mark mark_at(const char *line, size_t at)
+static struct level_mark level_mark_at(const char *line, size_t at)
 {
     const char *word = line + at;
     struct level_mark mark = {LEVEL_NONE, 0, 0};
     if (*word == 'l' && strncmp(word, "level", 5) == 0 && !is_letter(word[5]))
-        return named_at(line, at + 5 + strspn(word + 5, "\\\":= "));
+        return level_name_at(line, at + 5 + strspn(word + 5, "\\\":= "));
     if (is_capital(*word) && !is_letter(word[1]))
-        return letter_at(line, at);
-    /* zap's console has its level in small letters between tabs. */
+        return level_letter_at(line, at);
+    /* zap's console format has a lower-case level between tabs. */
     if (is_capital(word[1]) || (at && (word[-1] == '\t' || word[-1] == '[')))
-        mark = named_at(line, at);
-    return mark.level ? mark : phrase_at(line, at);
+        mark = level_name_at(line, at);
+    return mark.level ? mark : error_phrase_at(line, at);
 }
 
 static bytes16 are_letters(bytes16 bytes)
@@ -97,8 +98,8 @@ static bytes16 are_letters(bytes16 bytes)
     return ((bytes | ' ') >= 'a') & ((bytes | ' ') <= 'z');
 }
 
-/* Which of the 16 bytes after the first may begin a mark. Reads one more on either side. */
-static bytes16 find_beginnings(const char *from)
+/* Returns a mask of the bytes from[1..16] that may begin a level mark. Reads from[0..17]. */
+static bytes16 find_mark_candidates(const char *from)
 {
     bytes16 before, here, next;
     memcpy(&before, from, sizeof before);
@@ -108,7 +109,7 @@ static bytes16 find_beginnings(const char *from)
     bytes16 small = (before == '\t') | (before == '[') | ((here == 'l') & (next == 'e')) |
                     (((here == 'p') | (here == 'f')) & (next == 'a')) |
                     ((here == 'o') & (next == 'u'));
-    /* An "m" ends a colour. */
+    /* An "m" may end an ANSI colour code. */
     return are_letters(here) & (((here < 'a') & (begins | (before == 'm'))) | (begins & small));
 }
 
@@ -121,11 +122,12 @@ struct level_mark level_find(const char *line, size_t size)
         bool is_inside = at && at + STEP < size;
         if (!is_inside)
             memcpy(edge + !at, line + at - !!at, min_u64(size - at, STEP + 1) + !!at);
-        const bytes16 found = find_beginnings(is_inside ? line + at - 1 : edge);
+        const bytes16 found = find_mark_candidates(is_inside ? line + at - 1 : edge);
         uint64_t halves[2];
         memcpy(halves, &found, sizeof halves);
         for (size_t i = 0; (halves[0] | halves[1]) && i < STEP; i++) {
-            struct level_mark mark = found[i] ? mark_at(line, at + i) : (struct level_mark){0};
+            struct level_mark mark =
+                found[i] ? level_mark_at(line, at + i) : (struct level_mark){0};
             if (mark.level)
                 return mark;
         }

@@ -13,7 +13,7 @@ static const char *const subjects[] = {"peer",      "target",  "from",   "server
                                        "candidate", "node",    "leader", "follower",
                                        "index",     "command", "address"};
 
-static size_t rank_of(const char *key)
+static size_t subject_rank(const char *key)
 {
     size_t rank = 0;
     while (rank < countof(subjects) && strcmp(subjects[rank], key) != 0)
@@ -25,7 +25,7 @@ struct word {
     char text[WORD_ROOM];
 };
 
-static struct word word_of(const char *object, const char *key)
+static struct word json_field_text(const char *object, const char *key)
 {
     struct word word = {""};
     struct json_item item;
@@ -34,15 +34,16 @@ static struct word word_of(const char *object, const char *key)
     return word;
 }
 
-/* A raft.Server as Go prints it, by %+v in a list and by %v alone. False: it is something else. */
+/* Appends a raft.Server as Go prints it: like %+v if `with_keys`, else like %v. Returns false if
+ * the object is not a server. */
 static bool add_server(struct text *text, const char *object, bool with_keys)
 {
-    struct word suffrage = word_of(object, "Suffrage");
+    struct word suffrage = json_field_text(object, "Suffrage");
     if (*object != '{' || !*suffrage.text)
         return false;
     text_add(text, with_keys ? "{Suffrage:%s ID:%s Address:%s}" : "{%s %s %s}",
-             strchr("0V", *suffrage.text) ? "Voter" : "Nonvoter", word_of(object, "ID").text,
-             word_of(object, "Address").text);
+             strchr("0V", *suffrage.text) ? "Voter" : "Nonvoter",
+             json_field_text(object, "ID").text, json_field_text(object, "Address").text);
     return true;
 }
 
@@ -75,19 +76,19 @@ static void hclog_as_text(char *line, size_t room, const struct json_item *messa
 {
     struct text text = {0};
     char words[VALUE_SIZE];
-    struct word module = word_of(line, "@module"), level = word_of(line, "@level");
+    struct word module = json_field_text(line, "@module"), level = json_field_text(line, "@level");
     for (char *c = level.text; *c; c++)
         *c = (char)(*c >= 'a' && *c <= 'z' ? *c - 'a' + 'A' : *c);
     json_copy(message, words, sizeof words);
-    text_add(&text, "%s [%s] %s%s%s", word_of(line, "@timestamp").text, level.text, module.text,
-             *module.text ? ": " : "", words);
+    text_add(&text, "%s [%s] %s%s%s", json_field_text(line, "@timestamp").text, level.text,
+             module.text, *module.text ? ": " : "", words);
     size_t bare = text.count, first = countof(subjects);
     struct json_item item;
     for (const char *at = line; json_next(&at, &item);)
-        first = min_u64(first, rank_of(item.key));
+        first = min_u64(first, subject_rank(item.key));
     for (int pass = 0; pass < 2; pass++)
         for (const char *at = line; json_next(&at, &item);) {
-            bool is_first = first < countof(subjects) && rank_of(item.key) == first;
+            bool is_first = first < countof(subjects) && subject_rank(item.key) == first;
             /* A raft.Raft has no public fields, so it is {}. */
             if (is_first == (pass == 1) || *item.key == '@' || strncmp(item.value, "{}", 2) == 0)
                 continue;
@@ -99,7 +100,7 @@ static void hclog_as_text(char *line, size_t room, const struct json_item *messa
 }
 
 /* Returns the size in bytes of the Unicode space at `at`, or 0. */
-static size_t odd_space_size(const char *at, const char *end)
+static size_t unicode_space_size(const char *at, const char *end)
 {
     const unsigned char *bytes = (const unsigned char *)at;
     if (end - at >= 2 && bytes[0] == 0xc2 && bytes[1] == 0xa0)
@@ -112,7 +113,7 @@ static size_t odd_space_size(const char *at, const char *end)
                : 0;
 }
 
-const char *line_find_odd_space(const char *at, const char *end)
+const char *line_find_unicode_space(const char *at, const char *end)
 {
     uint64_t words[4];
     while (at < end) {
@@ -123,7 +124,7 @@ const char *line_find_odd_space(const char *at, const char *end)
                 at = stop;
         }
         for (; at < stop; at++)
-            if (odd_space_size(at, end))
+            if (unicode_space_size(at, end))
                 return at;
     }
     return NULL;
@@ -131,12 +132,12 @@ const char *line_find_odd_space(const char *at, const char *end)
 
 void line_fold_spaces(char *line)
 {
-    const char *end = line + strlen(line), *at = line_find_odd_space(line, end);
+    const char *end = line + strlen(line), *at = line_find_unicode_space(line, end);
     if (!at)
         return;
     char *to = line + (at - line);
     while (at < end) {
-        size_t size = odd_space_size(at, end);
+        size_t size = unicode_space_size(at, end);
         if (!size)
             *to++ = *at++;
         else if (strncmp(at, "\u200b", size) != 0) /* a zero-width space is dropped */

@@ -1,5 +1,5 @@
-/* Logs of a cluster's members, read once from beginning to end: what is known to tell of elections
- * is kept as facts, the rest is forgotten, so memory does not grow with the files. */
+/* Reads the logs of a cluster's members in one pass. Lines about elections are kept as facts and
+ * the rest are only counted, so memory does not grow with the files. */
 #ifndef SIM_LOGS_LOGS_H
 #define SIM_LOGS_LOGS_H
 
@@ -17,24 +17,24 @@ struct name_text {
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
 struct log_source {
     char *path;
-    char *label, *unit; /* by the envelope, such as the pod "etcd-0" and its container; or "" */
+    char *label, *unit; /* from the envelope: for example a pod and its container; or "" */
     uint32_t file;
     uint64_t node;
-    uint64_t first_ns, last_ns; /* of its first and last line, on its own clock */
-    int64_t ahead_ns;           /* of the clock that all logs share */
-    uint64_t reboot_line;       /* marks the latest reboot of its host; 0: none */
+    uint64_t first_ns, last_ns; /* the times of its first and last line, on its own clock */
+    int64_t ahead_ns;           /* how far its clock is ahead of the common clock */
+    uint64_t reboot_line;       /* the line that marks its host's latest reboot, or 0 */
     bool is_newest_first;
     bool has_year;
     bool is_nameless; /* no line gives the member's id, so `node` is made up */
     bool is_mixed;    /* while reading: its lines may be those of several members */
 };
 
-/* A file that is of no use. */
+/* A file that was skipped, and why. */
 struct skipped {
     char *path, *why;
 };
 
-/* What is known of a member, from its own log or another's. */
+/* A member of the cluster, as its own log or another member's describes it. */
 struct member {
     uint64_t id;
     char name[NAME_SIZE];     /* "" if only the id is known */
@@ -45,27 +45,28 @@ struct member {
     bool is_voter; /* at the end of the logs */
 };
 
-/* The first line whose prefix differs from that of the same member's line before: see prefix.h. */
+/* Evidence that one member's lines may come from several: the first line whose prefix differs from
+ * the previous line's. See prefix.h. */
 struct merged {
-    uint64_t node; /* 0: there is none */
+    uint64_t node; /* 0 if there is no such line */
     uint64_t line;
     uint32_t source;
     char prefixes[2][NAME_SIZE];
 };
 
-/* See search.h. */
+/* The index of facts that search.h uses. */
 struct log_index {
     struct index_entry *entries;
-    uint64_t *earliest_ns; /* [position]: the least low_ns of the facts from there on */
-    uint64_t kinds;        /* a bit for each that occurs */
+    uint64_t *earliest_ns; /* for each position, the least low_ns from there on */
+    uint64_t kinds;        /* one bit for each kind of fact that occurs */
     uint64_t longest_stall_ns;
 };
 
 struct logs {
-    /* The stretch that is told; grain_ns 0: no limit. The reader adds a missing date: it is the
-     * first such time after the logs begin. */
+    /* The period to report; a grain_ns of 0 means no limit. If a limit has no date, the reader uses
+     * the first such time of day after the logs begin. */
     struct stamp since, until;
-    const struct log_format *format; /* of all files */
+    const struct log_format *format; /* the same for all files */
     const struct log_program *program;
     struct fact *facts; /* in the order of files and lines, until they are ordered */
     size_t count, room;
@@ -81,29 +82,29 @@ struct logs {
     size_t skipped_count, skipped_room;
     struct unread *unread; /* the most important first */
     size_t unread_count;
-    struct unread *warnings; /* those that rules did read */
+    struct unread *warnings; /* warnings that a pattern did match */
     size_t warning_count;
-    uint64_t fates[FATE_COUNT]; /* of all lines that were given */
+    uint64_t fates[FATE_COUNT]; /* the number of input lines with each fate */
     uint64_t left_out;          /* while reading: the entry that was last left out */
     struct merged merged;
     size_t unowned_count; /* facts that were left out because their member is unknown */
     size_t group_count;   /* Raft groups in the logs; only the busiest is kept */
     uint64_t group;
     uint64_t forgotten_ns; /* facts before this time were too many to keep; 0: none */
-    /* Settings, 0 if no log says them. */
+    /* The cluster's settings, or 0 if no log gives them. */
     uint64_t heartbeat_ns, election_ns;
     bool prevote, prevote_known;
     char version[NAME_SIZE];
-    bool has_zone; /* times are UTC; else in the zone of the logs, whatever that is */
+    bool has_zone; /* times are UTC; if false, they are in the logs' unknown zone */
 };
 
-/* Reads a file, a folder or an archive; "-" is standard input. False: it cannot be opened, or is
- * past a limit. */
+/* log_reader_read reads a file, a folder or an archive; "-" is standard input. It returns false if
+ * the path cannot be opened or exceeds a limit. */
 struct log_reader;
 struct log_reader *log_reader_new(struct logs *logs);
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
-/* After the last file: says whose lines are whose, and frees the reader. False: no file was of use;
- * `unread` and `fates` are filled all the same. */
+/* Assigns the lines to members and frees the reader. Call it after the last file. Returns false if
+ * no file was usable, but fills `unread` and `fates` even then. */
 bool log_reader_end(struct log_reader *reader, struct error *error);
 
 /* Puts the facts of all logs in one order, on one clock; then the format refines them. */
@@ -127,13 +128,13 @@ static inline uint64_t logs_line_count(const struct logs *logs)
 
 void logs_close(struct logs *logs);
 
-/* The member of that id, or NULL. */
+/* Returns the member with this id, or NULL. */
 struct member *logs_member(const struct logs *logs, uint64_t id);
-/* For sentences and JSON: the member's name, else its address, else its id. */
+/* Returns a member's name for sentences and JSON. Falls back to its address, then its id. */
 struct name_text name_text(const struct logs *logs, uint64_t id);
-/* The same, shortened for tables. Different names stay different. */
+/* Like name_text, but shortened for tables. Different names stay different. */
 struct short_text member_name(const struct logs *logs, uint64_t id);
-/* Does any source have lines of this member at that time? */
+/* Returns true if one of the member's logs spans the whole interval. */
 bool logs_cover(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
 
 #endif

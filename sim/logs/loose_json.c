@@ -57,8 +57,9 @@ bool json_find(const char *object, const char *key, struct json_item *item)
     return false;
 }
 
-/* The four digits after \u, as up to three bytes of UTF-8. Zero and surrogates become a blank. */
-static size_t put_code(const char *digits, char *text)
+/* Writes the four digits after \u as up to three bytes of UTF-8, and returns the size. Zero and
+ * surrogates become a space. */
+static size_t decode_unicode_escape(const char *digits, char *text)
 {
     char four[5] = {0};
     memcpy(four, digits, 4);
@@ -83,7 +84,7 @@ void json_copy(const struct json_item *item, char *text, size_t room)
         if (!quoted || *at != '\\' || at + 1 == item->end) {
             text[count++] = *at;
         } else if (*++at == 'u' && item->end - at > 4) {
-            count += put_code(at + 1, text + count);
+            count += decode_unicode_escape(at + 1, text + count);
             at += 4;
         } else {
             const char *escape = strchr(escapes, *at);

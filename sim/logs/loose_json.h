@@ -1,4 +1,5 @@
-/* JSON as logs have it, read in place. It may be cut off or malformed: then less is found. */
+/* Reads JSON from logs in place. Truncated or malformed input is not an error: it just yields fewer
+ * items. */
 #ifndef SIM_LOGS_LOOSE_JSON_H
 #define SIM_LOGS_LOOSE_JSON_H
 
@@ -7,11 +8,11 @@
 /* A member of an object, or an item of an array, whose key is "". */
 struct json_item {
     char key[64];
-    const char *value, *end; /* its text */
+    const char *value, *end; /* the value's raw text */
 };
 
-/* Reads the next item of the object or array in which `*at` stands; begin at its opening bracket.
- * False: there is none. */
+/* Reads the next item of an object or array, and advances `*at`. Start with `*at` at the opening
+ * bracket. Returns false at the end. */
 bool json_next(const char **at, struct json_item *item);
 /* Finds the member `key` of an object. */
 bool json_find(const char *object, const char *key, struct json_item *item);

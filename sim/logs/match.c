@@ -15,15 +15,15 @@ enum { HEAD = 8, NEEDLES_MAX = 512, BUCKETS = 256 };
 enum { REACH = 400 };
 
 struct needle {
-    const char *begin; /* in its text, which is a literal of the program */
+    const char *begin; /* points into the pattern, which is a string literal */
     size_t size;
     const struct log_format *format;
     const struct log_text *text;
-    uint16_t next; /* of the same bucket; 0: none. Needles count from 1 */
+    uint16_t next; /* the next needle in the bucket, or 0; needles count from 1 */
 };
 
 struct matcher {
-    uint8_t shift[1 << 16]; /* by the last two bytes of a window of HEAD bytes */
+    uint8_t shift[1 << 16]; /* indexed by the last two bytes of a window of HEAD bytes */
     uint16_t buckets[BUCKETS];
     uint16_t count;
     struct needle needles[NEEDLES_MAX + 1];
@@ -41,12 +41,12 @@ static size_t bucket_of(const char *head)
     return (size_t)(word * UINT64_C(0x9e3779b97f4a7c15) >> 56);
 }
 
-static bool is_word(char c)
+static bool is_alphanumeric(char c)
 {
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/* Does a field begin here? "{Name:" is text. */
+/* Returns true if a pattern's field, such as {term}, begins here. "{Name:" is literal text. */
 static bool is_field(const char *at)
 {
     return at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
@@ -75,7 +75,7 @@ static void longest_literal(const char *text, struct needle *needle)
     }
 }
 
-/* As words to search for: from a letter on, and without the mark at its end. */
+/* Trims spaces and punctuation from both ends, so that users can search for the phrase. */
 static void trim_literal(struct needle *needle)
 {
     while (needle->size && strchr(" ]", *needle->begin)) {
@@ -99,10 +99,10 @@ struct short_text log_phrase(const struct log_format *format, enum fact_kind kin
         if (*at)
             at = strchr(at, '}') + 1;
         trim_literal(&here);
-        if (here.size > longest.size && is_word(*here.begin))
+        if (here.size > longest.size && is_alphanumeric(*here.begin))
             longest = here;
     }
-    /* Whole words, as many as there is room for. */
+    /* Copy as many whole words as fit. */
     size_t size = longest.size;
     if (size >= sizeof phrase.text)
         for (size = sizeof phrase.text - 1; size && longest.begin[size] != ' '; size--)
@@ -123,7 +123,7 @@ static void add_text(struct matcher *matcher, const struct log_format *format,
         uint8_t least = (uint8_t)(HEAD - 2 - i);
         *shift = *shift < least ? *shift : least;
     }
-    /* At the end of its bucket, so that texts are tried in the order of their table. */
+    /* Append to the bucket, so that patterns are tried in table order. */
     uint16_t *last = &matcher->buckets[bucket_of(needle.begin)];
     while (*last)
         last = &matcher->needles[*last].next;
@@ -195,7 +195,7 @@ static int digit_of(char c, unsigned base)
     return digit < (int)base ? digit : -1;
 }
 
-static bool take_number(const char **at, unsigned base, uint64_t *number)
+static bool read_number(const char **at, unsigned base, uint64_t *number)
 {
     const char *begin = *at;
     *number = 0;
@@ -204,17 +204,17 @@ static bool take_number(const char **at, unsigned base, uint64_t *number)
             return false;
         *number = *number * base + (uint64_t)digit;
     }
-    return *at > begin && !is_word(**at);
+    return *at > begin && !is_alphanumeric(**at);
 }
 
-/* Up to a blank, a quote or a closing bracket. */
+/* Returns the length up to the next blank, quote, comma or closing bracket. */
 static size_t word_size(const char *at)
 {
     return strcspn(at, " \t\",}])");
 }
 
-/* A member's name or address, after `prefix` if that is there. `prefix` may be NULL. */
-static bool take_name(const char **at, const char *prefix, uint64_t *id, char label[LABEL_SIZE])
+/* Reads a member's name or address, skipping `prefix` if present. `prefix` may be NULL. */
+static bool read_name(const char **at, const char *prefix, uint64_t *id, char label[LABEL_SIZE])
 {
     if (prefix && strncmp(*at, prefix, strlen(prefix)) == 0)
         *at += strlen(prefix);
@@ -222,7 +222,7 @@ static bool take_name(const char **at, const char *prefix, uint64_t *id, char la
     size_t size = **at == '[' ? 1 + strspn(*at + 1, "0123456789abcdefABCDEF:") : 0;
     bool is_ipv6 = size > 3 && strncmp(*at + size, "]:", 2) == 0;
     size = is_ipv6 ? size + 1 + word_size(*at + size + 1) : word_size(*at);
-    if (size >= LABEL_SIZE || !(is_ipv6 || is_word(**at)))
+    if (size >= LABEL_SIZE || !(is_ipv6 || is_alphanumeric(**at)))
         return false;
     memcpy(label, *at, size);
     label[size] = '\0';
@@ -231,26 +231,26 @@ static bool take_name(const char **at, const char *prefix, uint64_t *id, char la
     return true;
 }
 
-static bool take_member(const char **at, const struct log_format *format, uint64_t *id,
+static bool read_member(const char **at, const struct log_format *format, uint64_t *id,
                         char label[LABEL_SIZE])
 {
     const enum log_ids ids = format->ids;
     if (ids == IDS_NAMES)
-        return take_name(at, format->name_prefix, id, label);
-    if (!take_number(at, ids == IDS_HEXADECIMAL ? 16 : 10, id))
+        return read_name(at, format->name_prefix, id, label);
+    if (!read_number(at, ids == IDS_HEXADECIMAL ? 16 : 10, id))
         return false;
     if (ids != IDS_HEXADECIMAL)
         snprintf(label, LABEL_SIZE, "%s%" PRIu64, *id < 10000 ? "node " : "", *id);
-    *id += ids == IDS_FROM_ZERO; /* 0 is no member elsewhere */
+    *id += ids == IDS_FROM_ZERO; /* elsewhere, id 0 means "no member" */
     return true;
 }
 
-/* Go's durations: "1m2.5s", "1.501768079s", "487.594µs". */
-static bool take_duration_of(const char **at, uint64_t *ns)
+/* Reads a Go duration, such as "1m2.5s", "1.501768079s" or "487.594µs". */
+static bool read_duration(const char **at, uint64_t *ns)
 {
     char text[64];
     size_t size = 0;
-    for (; is_word(**at) || **at == '.' || (unsigned char)**at >= 0x80; (*at)++) {
+    for (; is_alphanumeric(**at) || **at == '.' || (unsigned char)**at >= 0x80; (*at)++) {
         if (size + 1 >= sizeof text)
             return false;
         if ((unsigned char)**at >= 0x80 && (unsigned char)(*at)[1] >= 0x80)
@@ -262,21 +262,22 @@ static bool take_duration_of(const char **at, uint64_t *ns)
     return duration_parse(text, ns);
 }
 
-/* The last port in an error is the peer's: "read tcp 10.0.0.1:41822->10.0.0.2:2380: ". */
-static uint16_t port_in(const char *error)
+/* Returns the last port in an error, which is the peer's, as in "read tcp
+ * 10.0.0.1:41822->10.0.0.2:2380: ". */
+static uint16_t peer_port_in(const char *error)
 {
     uint16_t port = 0;
     for (const char *at = error; (at = strchr(at, ':')) != NULL;) {
         uint64_t number;
         at++;
-        if (take_number(&at, 10, &number) && number <= UINT16_MAX)
+        if (read_number(&at, 10, &number) && number <= UINT16_MAX)
             port = (uint16_t)number;
     }
     return port;
 }
 
-/* An error ends with its line, or with the quotes that it stands in. It may have quotes of its own:
- * Get "http://10.0.0.2:2380/version": dial tcp. */
+/* Returns the length of an error, which ends with its line or its enclosing quotes. It may contain
+ * quotes itself, as in: Get "http://10.0.0.2:2380/version": dial tcp. */
 static size_t error_size(const char *at)
 {
     size_t size = 0;
@@ -290,28 +291,30 @@ static size_t error_size(const char *at)
     return size;
 }
 
-static void take_reason(const char **at, struct match *match)
+static void read_reason(const char **at, struct match *match)
 {
     char error[1024];
     size_t size = error_size(*at);
     snprintf(error, sizeof error, "%.*s", (int)size, *at);
     match->fact.reason = (uint8_t)reason_of_error(error);
     match->fact.port =
-        match->fact.reason == REASON_NAME ? 0 : port_in(error); /* 53 is the resolver's */
+        /* A DNS error has the resolver's port. */
+        match->fact.reason == REASON_NAME ? 0 : peer_port_in(error);
     *at += size;
 }
 
-/* A failed attempt does not say when the peer ended or fell silent. */
-static void take_refusal(const char **at, struct match *match)
+/* Reads the error of a failed attempt to connect. It does not show when the peer exited or stopped
+ * responding, so those reasons are replaced by weaker ones. */
+static void read_connect_error(const char **at, struct match *match)
 {
-    take_reason(at, match);
+    read_reason(at, match);
     if (match->fact.reason == REASON_GONE)
         match->fact.reason = REASON_FAILED;
     if (match->fact.reason == REASON_SILENT)
         match->fact.reason = REASON_TIMEOUT;
 }
 
-static void take_word(const char **at, char *word)
+static void read_word(const char **at, char *word)
 {
     size_t size = word_size(*at);
     size_t kept = size < WORD_SIZE ? size : WORD_SIZE - 1;
@@ -320,8 +323,8 @@ static void take_word(const char **at, char *word)
     *at += size;
 }
 
-/* False: it is a plain word, as in the "failed to resolve URL" of other programs. */
-static bool take_host(const char **at, struct match *match)
+/* Reads a host. Returns false for a plain word, as in another program's "failed to resolve URL". */
+static bool read_host(const char **at, struct match *match)
 {
     size_t size = word_size(*at);
     match->host = *at;
@@ -329,12 +332,12 @@ static bool take_host(const char **at, struct match *match)
     return strcspn(match->host, ":0123456789") < size;
 }
 
-/* Decimal ids, apart by blanks or commas; perhaps none. */
-static bool take_voters(const char **at, enum log_ids ids, struct match *match)
+/* Reads a list of decimal ids, separated by blanks or commas. It may be empty. */
+static bool read_voters(const char **at, enum log_ids ids, struct match *match)
 {
     uint64_t id;
     while (!strchr(")]", **at)) {
-        if (!take_number(at, 10, &id))
+        if (!read_number(at, 10, &id))
             return false;
         if (match->fact.count < VOTERS_MAX)
             match->voters[match->fact.count++] = id + (ids == IDS_FROM_ZERO);
@@ -343,14 +346,14 @@ static bool take_voters(const char **at, enum log_ids ids, struct match *match)
     return true;
 }
 
-/* The ids in "{1=GRANTED, 2=VoterState(id=2, ..)}". */
-static bool take_ballots(const char **at, enum log_ids ids, struct match *match)
+/* Reads the voters' ids from a map such as "{1=GRANTED, 2=VoterState(id=2, ..)}". */
+static bool read_ballots(const char **at, enum log_ids ids, struct match *match)
 {
     uint64_t id;
     *at += **at == '{';
     for (const char *begin = *at; **at && **at != '}'; (*at)++) {
         const char *end = *at;
-        if ((end == begin || end[-1] == ' ') && take_number(&end, 10, &id) && *end == '=' &&
+        if ((end == begin || end[-1] == ' ') && read_number(&end, 10, &id) && *end == '=' &&
             match->fact.count < VOTERS_MAX)
             match->voters[match->fact.count++] = id + (ids == IDS_FROM_ZERO);
     }
@@ -376,54 +379,54 @@ static uint64_t *number_field(struct fact *fact, const char *name, size_t size)
     return NULL;
 }
 
-static bool is_called(const char *name, size_t size, const char *known)
+static bool name_equals(const char *name, size_t size, const char *known)
 {
     return strlen(known) == size && memcmp(name, known, size) == 0;
 }
 
 /* Reads the field of that name from *at on. */
-static bool take_field(const struct log_format *format, const char *name, size_t size,
+static bool read_field(const struct log_format *format, const char *name, size_t size,
                        const char **at, struct match *match)
 {
     struct fact *fact = &match->fact;
     uint64_t *number = number_field(fact, name, size);
     if (number)
-        return take_number(at, 10, number);
-    if (is_called(name, size, "node"))
-        return take_member(at, format, &fact->node, match->node);
-    if (is_called(name, size, "peer"))
-        return take_member(at, format, &fact->peer, match->peer);
-    if (is_called(name, size, "old"))
-        return take_member(at, format, &fact->old, match->old);
-    if (is_called(name, size, "took"))
-        return take_duration_of(at, &fact->took_ns);
-    if (is_called(name, size, "voters"))
-        return take_voters(at, format->ids, match);
-    if (is_called(name, size, "ballots"))
-        return take_ballots(at, format->ids, match);
-    if (is_called(name, size, "host"))
-        return take_host(at, match);
-    if (is_called(name, size, "reason")) {
-        take_reason(at, match);
-    } else if (is_called(name, size, "refusal")) {
-        take_refusal(at, match);
-    } else if (is_called(name, size, "message")) {
-        take_word(at, match->word);
+        return read_number(at, 10, number);
+    if (name_equals(name, size, "node"))
+        return read_member(at, format, &fact->node, match->node);
+    if (name_equals(name, size, "peer"))
+        return read_member(at, format, &fact->peer, match->peer);
+    if (name_equals(name, size, "old"))
+        return read_member(at, format, &fact->old, match->old);
+    if (name_equals(name, size, "took"))
+        return read_duration(at, &fact->took_ns);
+    if (name_equals(name, size, "voters"))
+        return read_voters(at, format->ids, match);
+    if (name_equals(name, size, "ballots"))
+        return read_ballots(at, format->ids, match);
+    if (name_equals(name, size, "host"))
+        return read_host(at, match);
+    if (name_equals(name, size, "reason")) {
+        read_reason(at, match);
+    } else if (name_equals(name, size, "refusal")) {
+        read_connect_error(at, match);
+    } else if (name_equals(name, size, "message")) {
+        read_word(at, match->word);
         fact->by_reply = strstr(match->word, "Resp") != NULL;
         fact->by_leader = !fact->by_reply && !strstr(match->word, "Vote");
         fact->prevote |= strstr(match->word, "PreVote") != NULL;
-    } else if (is_called(name, size, "granted")) {
-        take_word(at, match->word);
+    } else if (name_equals(name, size, "granted")) {
+        read_word(at, match->word);
         if (strcmp(match->word, "false") == 0)
             fact->kind = FACT_REFUSAL;
     } else {
-        must(is_called(name, size, "word"));
-        take_word(at, match->word);
+        must(name_equals(name, size, "word"));
+        read_word(at, match->word);
     }
     return true;
 }
 
-/* Where the literal text after an open field begins, within the line. */
+/* Returns where the pattern's next literal part occurs in the line, or NULL. Used to match {}. */
 static const char *find_literal(const char *at, const char *text)
 {
     size_t size = literal_size(text);
@@ -433,7 +436,7 @@ static const char *find_literal(const char *at, const char *text)
     return NULL;
 }
 
-/* Does the line have the text exactly here? */
+/* Returns true if the pattern `text` matches exactly at `at`, and fills the match's fields. */
 static bool match_here(const struct log_format *format, const char *text, const char *at,
                        struct match *match)
 {
@@ -450,7 +453,7 @@ static bool match_here(const struct log_format *format, const char *text, const 
         if (text - name == 1) {
             if (!(at = find_literal(at, text)))
                 return false;
-        } else if (!take_field(format, name, (size_t)(text - name) - 1, &at, match)) {
+        } else if (!read_field(format, name, (size_t)(text - name) - 1, &at, match)) {
             return false;
         }
     }
@@ -466,13 +469,14 @@ static bool is_key(const char *at, const char *key, size_t size)
     return true;
 }
 
-/* The value under a key of a structured line: "key":"value", "key":value, key=value, key: value. */
+/* Returns the value of a key in a structured line, or NULL. Accepts "key":"value", "key":value,
+ * key=value and key: value. */
 static const char *find_value(const char *line, const char *key, size_t size)
 {
     for (const char *at = line; *at; at++) {
         const char *end = at + size;
         if (!is_key(at, key, size) ||
-            (at > line && (is_word(at[-1]) || at[-1] == '-' || at[-1] == '_')))
+            (at > line && (is_alphanumeric(at[-1]) || at[-1] == '-' || at[-1] == '_')))
             continue;
         end += *end == '"';
         if (*end != ':' && *end != '=')
@@ -495,48 +499,50 @@ uint32_t log_voters(const struct log_format *format, const struct fact *fact,
     if (!at)
         return 0;
     at += *at == '(';
-    if (!take_voters(&at, format->ids, &match) || !*at || match.fact.count != fact->count)
+    if (!read_voters(&at, format->ids, &match) || !*at || match.fact.count != fact->count)
         return 0;
     memcpy(voters, match.voters, sizeof match.voters);
     return (uint32_t)fact->count;
 }
 
-static uint8_t reason_called(const char *name, size_t size)
+static uint8_t reason_by_name(const char *name, size_t size)
 {
     enum reason reason = 0;
-    while (!is_called(name, size, reason_name(reason)))
+    while (!name_equals(name, size, reason_name(reason)))
         reason++;
     return (uint8_t)reason;
 }
 
-/* "peer=remote-peer-id took=took": a key that is not there leaves its field as it is. */
-static void take_fields(const struct log_format *format, const char *fields, const char *line,
-                        struct match *match)
+/* Reads the fields that a mapping such as "peer=remote-peer-id took=took" lists. A missing key
+ * leaves its field unchanged. */
+static void read_keyed_fields(const struct log_format *format, const char *fields, const char *line,
+                              struct match *match)
 {
     while (fields && *fields) {
         const char *name = fields, *equals = strchr(fields, '=');
         size_t size = strcspn(equals + 1, " ");
         const char *value = find_value(line, equals + 1, size);
-        if (is_called(name, (size_t)(equals - name), "because"))
-            match->fact.reason = reason_called(equals + 1, size);
+        if (name_equals(name, (size_t)(equals - name), "because"))
+            match->fact.reason = reason_by_name(equals + 1, size);
         else if (value)
-            take_field(format, name, (size_t)(equals - name), &value, match);
+            read_field(format, name, (size_t)(equals - name), &value, match);
         fields = equals + 1 + size;
         fields += *fields == ' ';
     }
 }
 
-/* The text may begin before its needle: tries the nearest beginning first. */
+/* Matches the pattern around its needle. It may begin before the needle, so this tries each start,
+ * the nearest first. */
 static bool match_around(const struct needle *needle, const char *line, const char *at,
                          struct match *match)
 {
     const char *least = at - line > REACH ? at - REACH : line;
     for (const char *begin = at;; begin--) {
-        if (begin == line || !is_word(begin[-1]) || !is_word(*begin)) {
+        if (begin == line || !is_alphanumeric(begin[-1]) || !is_alphanumeric(*begin)) {
             *match = (struct match){
                 .fact = {.kind = (uint8_t)needle->text->kind, .prevote = needle->text->prevote}};
             if (match_here(needle->format, needle->text->text, begin, match) && match->end > at) {
-                take_fields(needle->format, needle->text->fields, begin, match);
+                read_keyed_fields(needle->format, needle->text->fields, begin, match);
                 match->fact.text = copy_text(begin);
                 if (match->host && match->host - begin <= UINT16_MAX)
                     match->fact.host_at = (uint16_t)(match->host - begin);
@@ -558,7 +564,8 @@ size_t matcher_read(const struct matcher *matcher, const char *line, const char 
         for (uint16_t i = matcher->buckets[bucket_of(*at)]; i; i = matcher->needles[i].next) {
             const struct needle *needle = &matcher->needles[i];
             struct match match;
-            /* Of several texts here the first counts; one text may stand for several facts. */
+            /* The first matching pattern wins, but several rows may share it and each yield a
+             * fact. */
             if ((matched->only && matched->only != needle->format) ||
                 (first && strcmp(first, needle->text->text) != 0) ||
                 !is_needle_at(needle, *at, end) || !match_around(needle, line, *at, &match))

@@ -29,8 +29,8 @@ struct member *members_add(struct logs *logs, uint64_t id)
     return &logs->members[logs->member_count++];
 }
 
-/* "10.0.0.2:2380" -> "10.0.0.2", "vault-1.vault-internal:8201" -> "vault-1". Members of one
- * machine differ by their ports. */
+/* Shortens an address: "10.0.0.2:2380" to "10.0.0.2", "vault-1.vault-internal:8201" to "vault-1".
+ * Loopback addresses keep their ports, since nothing else distinguishes them. */
 static void copy_address(char address[NAME_SIZE], const char *host)
 {
     const char *port = strrchr(host, ':');
@@ -54,7 +54,7 @@ void members_add_address(struct logs *logs, uint64_t id, const char *url)
     escape_into(member->endpoint, NAME_SIZE, host);
 }
 
-void members_forget_strangers(struct logs *logs)
+void members_remove_unused(struct logs *logs)
 {
     size_t kept = 0;
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -71,7 +71,7 @@ void members_forget_strangers(struct logs *logs)
 
 /* ---- names ---- */
 
-static bool is_suffix(const char *word, size_t size)
+static bool is_log_extension(const char *word, size_t size)
 {
     static const char *const known[] = {"log", "txt",  "out",    "err",     "json",    "jsonl",
                                         "csv", "tsv",  "gz",     "zst",     "xz",      "bz2",
@@ -86,13 +86,14 @@ size_t log_stem_size(const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
     const char *dot = *name ? strchr(name + 1, '.') : NULL;
-    while (dot && !is_suffix(dot + 1, strcspn(dot + 1, ".-_")))
+    while (dot && !is_log_extension(dot + 1, strcspn(dot + 1, ".-_")))
         dot = strchr(dot + 1, '.');
     return dot ? (size_t)(dot - path) : strlen(path);
 }
 
-/* Kubernetes has NAMESPACE_POD_UID/ and POD_NAMESPACE_CONTAINER-ID.log. */
-static void copy_part(char name[NAME_SIZE], const char *part, size_t size, bool is_folder)
+/* Copies one component of a path as a name. From Kubernetes's NAMESPACE_POD_UID/ and
+ * POD_NAMESPACE_CONTAINER-ID.log, it copies only the pod. */
+static void copy_path_component(char name[NAME_SIZE], const char *part, size_t size, bool is_folder)
 {
     enum { ID_MIN = 32 };
     const char *end = part + size, *first = memchr(part, '_', size);
@@ -106,13 +107,13 @@ static void copy_part(char name[NAME_SIZE], const char *part, size_t size, bool 
     escape_into(name, NAME_SIZE, word);
 }
 
-/* What a source may be called, the best choice first: its label, its unit, its file, and the
- * folders above that. False: there are no more choices. */
-static bool choice_of(const struct log_source *source, size_t choice, char name[NAME_SIZE])
+/* Writes a source's candidate name number `choice`. The order is its label, its unit, its file,
+ * then the folders above that. Returns false if there are no more candidates. */
+static bool candidate_name(const struct log_source *source, size_t choice, char name[NAME_SIZE])
 {
     if (choice < 2) {
         const char *word = choice ? source->unit : source->label;
-        copy_part(name, word, log_stem_size(word), false);
+        copy_path_component(name, word, log_stem_size(word), false);
         return true;
     }
     const char *end = source->path + log_stem_size(source->path), *begin = end;
@@ -125,7 +126,7 @@ static bool choice_of(const struct log_source *source, size_t choice, char name[
             return false;
         end = --begin;
     }
-    copy_part(name, begin, (size_t)(end - begin), choice > 2);
+    copy_path_component(name, begin, (size_t)(end - begin), choice > 2);
     /* The kubelet numbers a container's files by its restarts. */
     if (choice == 2 && strcmp(end, ".log") == 0 && begin > source->path &&
         !name[strspn(name, "0123456789")] && strlen(name) < 3)
@@ -133,30 +134,32 @@ static bool choice_of(const struct log_source *source, size_t choice, char name[
     return true;
 }
 
-/* A member may be replaced by one with another id, under the same label. */
-static bool is_shared(const struct logs *logs, const struct log_source *source, size_t choice,
-                      const char *name)
+/* Returns true if another member has the same candidate name. A replacement member may reuse a
+ * label, so labels count only if the logs overlap in time. */
+static bool is_name_shared(const struct logs *logs, const struct log_source *source, size_t choice,
+                           const char *name)
 {
     for (const struct log_source *other = logs->sources; other < logs->sources + logs->source_count;
          other++) {
         char others[NAME_SIZE];
         bool follows = other->first_ns > source->last_ns || source->first_ns > other->last_ns;
         if (other->node != source->node && !(choice == 0 && follows) &&
-            choice_of(other, choice, others) && strcmp(name, others) == 0)
+            candidate_name(other, choice, others) && strcmp(name, others) == 0)
             return true;
     }
     return false;
 }
 
-/* By the first choice that no other member has. The only file says less than an address or id. */
+/* Gives the member the first candidate name that no other member has. If there is only one file,
+ * the member's address or id is better than the file's name. */
 static void name_by_source(const struct logs *logs, const struct log_source *source,
                            struct member *member)
 {
     char name[NAME_SIZE];
-    for (size_t choice = 0; !*member->name && choice_of(source, choice, name); choice++) {
+    for (size_t choice = 0; !*member->name && candidate_name(source, choice, name); choice++) {
         if (choice == 2 && logs->file_count == 1 && !source->is_nameless)
             return;
-        if (*name && *name != '.' && !is_shared(logs, source, choice, name))
+        if (*name && *name != '.' && !is_name_shared(logs, source, choice, name))
             memcpy(member->name, name, NAME_SIZE);
     }
 }
@@ -192,7 +195,7 @@ static struct short_text distinct_name(const struct logs *logs, const char *name
 }
 
 /* Members keep their domains and ports if nothing else tells them apart. */
-static void separate_addresses(struct logs *logs)
+static void disambiguate_addresses(struct logs *logs)
 {
     struct member *end = logs->members + logs->member_count;
     for (struct member *one = logs->members; one < end; one++) {
@@ -230,7 +233,7 @@ static void shorten_names(struct logs *logs)
     }
 }
 
-/* As people list them; those without a name last, by their addresses. */
+/* Orders members by name. Those without one come last, ordered by address. */
 static int by_name(const void *a, const void *b)
 {
     const struct member *one = a, *other = b;
@@ -258,7 +261,7 @@ void members_name(struct logs *logs)
     }
     if (!logs->member_count)
         return;
-    separate_addresses(logs);
+    disambiguate_addresses(logs);
     stable_sort(logs->members, logs->member_count, sizeof *logs->members, by_name);
     shorten_names(logs);
 }

@@ -1,19 +1,21 @@
-/* The members that logs name, while they are read: their addresses, votes and names. */
+/* Maintains the list of members that the logs mention, with their addresses and names. */
 #ifndef SIM_LOGS_MEMBERS_H
 #define SIM_LOGS_MEMBERS_H
 
 #include "sim/logs/logs.h"
 
-/* NULL: the id is 0, or there are so many that most cannot be members of one cluster. */
+/* Returns the member with this id, adding it if necessary. Returns NULL if the id is 0 or there are
+ * already too many members for one cluster. */
 struct member *members_add(struct logs *logs, uint64_t id);
-/* Adds the member, with the host of a URL or of HOST:PORT, unless that is "". */
+/* Adds the member, and sets its address from `url` (a URL or HOST:PORT) unless that is "". */
 void members_add_address(struct logs *logs, uint64_t id, const char *url);
-/* Removes those that are no voters and that no fact names. */
-void members_forget_strangers(struct logs *logs);
+/* Removes the members that are not voters and that no fact mentions. */
+void members_remove_unused(struct logs *logs);
 /* Names each member that has a log, and sorts all by name. */
 void members_name(struct logs *logs);
 
-/* The path without what tells the files of one log apart: "a/m1.previous.log.2.gz" -> "a/m1". */
+/* Returns the length of the path without its extensions and rotation suffixes. For
+ * "a/m1.previous.log.2.gz", that is the length of "a/m1". */
 size_t log_stem_size(const char *path);
 
 #endif

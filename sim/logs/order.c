@@ -1,7 +1,7 @@
-/* One order for the facts of all logs, and one clock.
+/* Puts the facts of all logs in one order, on one clock.
  *
- * Clocks of members differ, and raft's own lines may carry whole seconds only. But a cause comes
- * before its effect: a vote is cast after it was asked for. Each such pair of lines bounds how far
+ * Members' clocks differ, and raft's own lines may carry whole seconds only. But a cause comes
+ * before its effect: a vote is cast after it was requested. Each such pair of lines bounds how far
  * one clock is ahead of the other, and when a line was written within its second. */
 #include <stdlib.h>
 
@@ -12,47 +12,49 @@
 #define FAR INT64_MAX
 
 enum { SOURCES_MAX = 100, PASSES = 8 };
-enum { SLACK = 5000000 }; /* ns: lines are written a little after what they tell */
+enum { SLACK = 5000000 }; /* ns by which a line may lag its event */
 
-/* What a fact can be the cause of; with members and a term it is the key of a map. */
-enum tie { TIE_ASKED, TIE_ANSWERED, TIE_ELECTED, TIE_IN_TERM };
+/* The kinds of cause. A kind, the members and a term form a key in the map of causes. */
+enum cause_kind { CAUSE_ASKED, CAUSE_ANSWERED, CAUSE_ELECTED, CAUSE_IN_TERM };
 
-static uint64_t *tie(struct map *map, enum tie kind, const uint64_t key[3], bool prevote)
+static uint64_t *cause_slot(struct map *map, enum cause_kind kind, const uint64_t key[3],
+                            bool prevote)
 {
     return map_put(map, key[0] ^ (key[1] << 17 | key[1] >> 47),
                    key[2] << 3 | (uint64_t)kind << 1 | prevote, NONE);
 }
 
-/* The earliest counts: a member that restarts logs its term again, perhaps in another file. */
-static void note(uint64_t *first, const struct fact *facts, size_t position)
+/* Stores `position` in *first unless an earlier fact is there. A member that restarts logs its term
+ * again, perhaps in another file. */
+static void keep_earliest(uint64_t *first, const struct fact *facts, size_t position)
 {
     if (*first == NONE || (facts[position].source != facts[*first].source &&
                            facts[position].at_ns < facts[*first].at_ns))
         *first = position;
 }
 
-/* Remembers what this fact may cause. */
-static void note_cause(struct map *map, const struct logs *logs, size_t position)
+/* Records the fact in the map as a possible cause of later facts. */
+static void record_cause(struct map *map, const struct logs *logs, size_t position)
 {
     const struct fact *facts = logs->facts, *fact = &facts[position];
     uint64_t key[] = {fact->node, fact->peer, fact->term};
     if (fact->kind == FACT_ASKED)
-        note(tie(map, TIE_ASKED, key, fact->prevote), facts, position);
+        keep_earliest(cause_slot(map, CAUSE_ASKED, key, fact->prevote), facts, position);
     if (fact->kind == FACT_VOTED || fact->kind == FACT_REJECTED)
-        note(tie(map, TIE_ANSWERED, key, fact->prevote), facts, position);
+        keep_earliest(cause_slot(map, CAUSE_ANSWERED, key, fact->prevote), facts, position);
     key[1] = 0;
     if (fact->kind == FACT_LEADER)
-        note(tie(map, TIE_ELECTED, key, false), facts, position);
+        keep_earliest(cause_slot(map, CAUSE_ELECTED, key, false), facts, position);
     /* A member also becomes a follower in a term that it has long been in, such as when it starts.
      */
     bool enters = position > 0 && fact[-1].source == fact->source &&
                   fact[-1].kind == FACT_HIGHER_TERM && fact[-1].term == fact->term;
     if (fact->kind == FACT_LEADER || fact->kind == FACT_CANDIDATE ||
         (fact->kind == FACT_FOLLOWER && enters))
-        note(tie(map, TIE_IN_TERM, key, false), facts, position);
+        keep_earliest(cause_slot(map, CAUSE_IN_TERM, key, false), facts, position);
 }
 
-/* The fact without which this one could not have been logged, or NONE. */
+/* Returns the position of the fact that caused this one, or NONE. */
 static size_t cause_of(struct map *map, const struct fact *fact)
 {
     uint64_t key[] = {fact->peer, fact->node, fact->term};
@@ -61,19 +63,19 @@ static size_t cause_of(struct map *map, const struct fact *fact)
     switch ((int)fact->kind) {
     case FACT_VOTED:
     case FACT_REJECTED:
-        return *tie(map, TIE_ASKED, key, fact->prevote);
+        return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_IGNORED: /* the request was for a term that its receiver did not enter */
         key[2] += !fact->prevote;
-        return *tie(map, TIE_ASKED, key, fact->prevote);
+        return *cause_slot(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_GRANT:
     case FACT_REFUSAL:
-        return *tie(map, TIE_ANSWERED, key, fact->prevote);
+        return *cause_slot(map, CAUSE_ANSWERED, key, fact->prevote);
     case FACT_FOLLOWS:
         key[1] = 0;
-        return *tie(map, TIE_ELECTED, key, false);
+        return *cause_slot(map, CAUSE_ELECTED, key, false);
     case FACT_HIGHER_TERM:
         key[1] = 0;
-        return *tie(map, TIE_IN_TERM, key, false);
+        return *cause_slot(map, CAUSE_IN_TERM, key, false);
     default:
         return NONE;
     }
@@ -84,11 +86,11 @@ static size_t *find_causes(const struct logs *logs)
     struct map map = {0};
     size_t *causes = allocate(logs->count + 1, sizeof *causes);
     for (size_t i = 0; i < logs->count; i++)
-        note_cause(&map, logs, i);
+        record_cause(&map, logs, i);
     for (size_t i = 0; i < logs->count; i++) {
         causes[i] = cause_of(&map, &logs->facts[i]);
         if (causes[i] != NONE && logs->facts[causes[i]].source == logs->facts[i].source)
-            causes[i] = NONE; /* the order of lines says as much */
+            causes[i] = NONE; /* the file already orders them */
     }
     map_close(&map);
     return causes;
@@ -136,8 +138,8 @@ static void find_bounds(const struct clocks *clocks, const struct logs *logs, co
                     tighten_bound(clocks, a, b, *bound(clocks, a, k) + *bound(clocks, k, b));
 }
 
-/* How far b's clock is ahead of a's: 0 where that is possible, else the middle of what is. */
-static int64_t difference(const struct clocks *clocks, size_t a, size_t b)
+/* Returns how far b's clock is ahead of a's: 0 if the bounds allow it, else their midpoint. */
+static int64_t clock_offset(const struct clocks *clocks, size_t a, size_t b)
 {
     int64_t most = *bound(clocks, a, b), least = *bound(clocks, b, a);
     if (most >= -SLACK && (least == FAR || least >= -SLACK))
@@ -147,19 +149,19 @@ static int64_t difference(const struct clocks *clocks, size_t a, size_t b)
     return least == FAR ? most : most - (most + least) / 2;
 }
 
-static bool are_tied(const struct clocks *clocks, size_t a, size_t b)
+static bool have_bound(const struct clocks *clocks, size_t a, size_t b)
 {
     return *bound(clocks, a, b) != FAR || *bound(clocks, b, a) != FAR;
 }
 
-/* The clock with which most others agree is taken as right. */
-static size_t choose_clock(const struct clocks *clocks)
+/* Returns the reference clock: the source that agrees with the most others. */
+static size_t choose_reference_clock(const struct clocks *clocks)
 {
     size_t best = 0, most = 0;
     for (size_t a = 0; a < clocks->count; a++) {
         size_t agree = 0;
         for (size_t b = 0; b < clocks->count; b++)
-            agree += a != b && are_tied(clocks, a, b) && difference(clocks, a, b) == 0;
+            agree += a != b && have_bound(clocks, a, b) && clock_offset(clocks, a, b) == 0;
         if (agree > most) {
             most = agree;
             best = a;
@@ -168,17 +170,17 @@ static size_t choose_clock(const struct clocks *clocks)
     return best;
 }
 
-static void set_clocks(struct logs *logs, const size_t *causes)
+static void correct_clock_offsets(struct logs *logs, const size_t *causes)
 {
     struct clocks clocks = {.count = logs->source_count};
     if (clocks.count > SOURCES_MAX)
         return;
     clocks.bound = allocate(clocks.count * clocks.count + 1, sizeof *clocks.bound);
     find_bounds(&clocks, logs, causes);
-    size_t right = choose_clock(&clocks);
+    size_t right = choose_reference_clock(&clocks);
     for (size_t i = 0; i < logs->source_count; i++)
-        if (i != right && are_tied(&clocks, right, i))
-            logs->sources[i].ahead_ns = difference(&clocks, right, i);
+        if (i != right && have_bound(&clocks, right, i))
+            logs->sources[i].ahead_ns = clock_offset(&clocks, right, i);
     free(clocks.bound);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
@@ -190,20 +192,21 @@ static void set_clocks(struct logs *logs, const size_t *causes)
 
 /* ---- within a second ---- */
 
-static void raise(struct fact *fact, uint64_t low_ns)
+static void raise_lower_bound(struct fact *fact, uint64_t low_ns)
 {
     if (fact->coarse && fact->low_ns < low_ns)
         fact->low_ns = low_ns < fact->high_ns ? low_ns : fact->high_ns;
 }
 
-static void lower(struct fact *fact, uint64_t high_ns)
+static void reduce_upper_bound(struct fact *fact, uint64_t high_ns)
 {
     if (fact->coarse && fact->high_ns > high_ns)
         fact->high_ns = high_ns > fact->low_ns ? high_ns : fact->low_ns;
 }
 
-/* Lines of a file are in the order of time, and causes come before their effects. */
-static void narrow(struct logs *logs, const size_t *causes)
+/* Narrows the time ranges of facts with whole-second timestamps. It uses two rules: a file's lines
+ * are in time order, and causes come before their effects. */
+static void narrow_time_ranges(struct logs *logs, const size_t *causes)
 {
     uint64_t *bounds = allocate(logs->source_count + 1, sizeof *bounds);
     for (int pass = 0; pass < PASSES; pass++) {
@@ -211,19 +214,19 @@ static void narrow(struct logs *logs, const size_t *causes)
             bounds[i] = 0;
         for (size_t i = 0; i < logs->count; i++) {
             struct fact *fact = &logs->facts[i];
-            raise(fact, bounds[fact->source]);
+            raise_lower_bound(fact, bounds[fact->source]);
             if (causes[i] != NONE)
-                raise(fact, logs->facts[causes[i]].low_ns);
+                raise_lower_bound(fact, logs->facts[causes[i]].low_ns);
             bounds[fact->source] = fact->low_ns;
         }
         for (size_t i = 0; i < logs->source_count; i++)
             bounds[i] = UINT64_MAX;
         for (size_t i = logs->count; i-- > 0;) {
             struct fact *fact = &logs->facts[i];
-            lower(fact, bounds[fact->source]);
+            reduce_upper_bound(fact, bounds[fact->source]);
             bounds[fact->source] = fact->high_ns;
             if (causes[i] != NONE)
-                lower(&logs->facts[causes[i]], fact->high_ns);
+                reduce_upper_bound(&logs->facts[causes[i]], fact->high_ns);
         }
     }
     free(bounds);
@@ -231,8 +234,8 @@ static void narrow(struct logs *logs, const size_t *causes)
 
 /* ---- one order ---- */
 
-/* Merges the sources: of their next facts the earliest that does not wait for its cause. */
-static void merge(struct logs *logs, const size_t *causes)
+/* Merges the sources by repeatedly taking the earliest next fact whose cause is already placed. */
+static void merge_sources(struct logs *logs, const size_t *causes)
 {
     size_t count = logs->count, sources = logs->source_count;
     size_t *next = allocate(count + 1, sizeof *next), *heads = allocate(sources + 1, sizeof *heads);
@@ -255,7 +258,7 @@ static void merge(struct logs *logs, const size_t *causes)
             if (*choice == NONE || logs->facts[at].low_ns < logs->facts[*choice].low_ns)
                 *choice = at;
         }
-        if (best == NONE) /* a ring: a clock that jumped, or two clusters */
+        if (best == NONE) /* a cycle: a clock jumped, or there are two clusters */
             best = waiting;
         done[best] = true;
         heads[logs->facts[best].source] = next[best];
@@ -273,13 +276,13 @@ void logs_order(struct logs *logs)
     for (size_t i = 0; i < logs->count; i++)
         logs->facts[i].low_ns = logs->facts[i].at_ns;
     size_t *causes = find_causes(logs);
-    set_clocks(logs, causes);
+    correct_clock_offsets(logs, causes);
     for (size_t i = 0; i < logs->count; i++)
         if (causes[i] != NONE && logs->facts[i].prevote &&
             logs->facts[causes[i]].low_ns > logs->facts[i].high_ns + SLACK)
             causes[i] = NONE;
-    narrow(logs, causes);
-    merge(logs, causes);
+    narrow_time_ranges(logs, causes);
+    merge_sources(logs, causes);
     free(causes);
     if (logs->format->refine && logs->count)
         logs->format->refine(logs);

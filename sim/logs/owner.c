@@ -30,26 +30,26 @@ void sources_free(struct log_source *sources, size_t count)
     free(sources);
 }
 
-/* What the facts of a stretch say of its writers. */
+/* The evidence in one stretch's facts about which members wrote it. */
 struct writers {
-    uint64_t first, last; /* nodes; 0: no fact names one */
+    uint64_t first, last; /* the first and last node that its facts name, or 0 */
     bool several;
     bool has_election;
     uint64_t place;                     /* a hash of its label, or else of its file's stem */
-    const struct fact *role, *own_join; /* its latest so far, or NULL */
-    bool has_started;                   /* and not joined since */
+    const struct fact *role, *own_join; /* the latest role change and own join, or NULL */
+    bool has_started;                   /* the process started and has not joined the gossip yet */
 };
 
-/* Of two lines that end in "NAME.REGION ADDRESS" after the same text. */
+/* Compares the NAME in two lines that end in "NAME.REGION ADDRESS" after the same text. */
 static bool names_differ(const struct fact *one, const struct fact *other)
 {
     size_t size = strcspn(one->text, ".");
     return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
 }
 
-/* Can the member that wrote the lines so far not have written this one? A leader waits for no
- * heartbeats, and the first member to join a process's gossip is its own. */
-static bool is_of_another(struct writers *writers, const struct fact *fact)
+/* Returns true if the writer of the previous lines cannot have written this one: a leader does not
+ * lose its leader, and a process always joins its own gossip first. */
+static bool is_from_another_writer(struct writers *writers, const struct fact *fact)
 {
     const struct fact *role = writers->role, *joined = writers->own_join;
     if (is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_FOLLOWER ||
@@ -76,7 +76,8 @@ static uint64_t place_of(const struct log_source *source)
     return hash;
 }
 
-/* A stretch in which a member comes back after another is mixed. */
+/* Returns the writers of each stretch. Marks a stretch as mixed if a member's lines resume after
+ * another member's. */
 static struct writers *find_writers(struct logs *logs)
 {
     struct writers *all = allocate(logs->source_count + 1, sizeof *all);
@@ -87,7 +88,7 @@ static struct writers *find_writers(struct logs *logs)
         struct writers *writers = &all[fact->source];
         writers->has_election |= is_election(fact) || fact->kind == FACT_FOLLOWS ||
                                  fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
-        if (!fact->node && logs->format->omits_writer && is_of_another(writers, fact))
+        if (!fact->node && logs->format->omits_writer && is_from_another_writer(writers, fact))
             logs->sources[fact->source].is_mixed = true;
         if (!fact->node || fact->node == writers->last)
             continue;
@@ -113,7 +114,8 @@ static bool overlap(const struct log_source *one, const struct log_source *other
     return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
 }
 
-/* Rotated files, and the units of one host, are of one member. 0: it is not known which. */
+/* Returns the member that other stretches with the same label or file stem belong to, or 0 if that
+ * is unclear. Rotated files, and the units of one host, belong to one member. */
 static uint64_t node_of_place(const struct logs *logs, const struct writers *all, size_t stretch)
 {
     const struct log_source *source = &logs->sources[stretch];
@@ -132,7 +134,7 @@ static uint64_t node_of_place(const struct logs *logs, const struct writers *all
     return node;
 }
 
-static bool is_alone(const struct logs *logs, const struct writers *all, size_t stretch)
+static bool is_alone_in_place(const struct logs *logs, const struct writers *all, size_t stretch)
 {
     for (size_t i = 0; i < logs->source_count; i++)
         if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
@@ -148,9 +150,9 @@ static bool is_any_named(const struct logs *logs, const struct writers *all)
     return false;
 }
 
-/* A log of elections that never gives its own id is a member with an id that is made up. A few
- * stray lines beside other logs are not: they may be of a member that is known already. */
-static void adopt_stretches(struct logs *logs, const struct writers *all)
+/* Assigns a member to each stretch that names none. A log with elections may get a made-up id. A
+ * few stray lines beside other logs do not, since they may be from a known member. */
+static void assign_unnamed_stretches(struct logs *logs, const struct writers *all)
 {
     bool any_named = is_any_named(logs, all);
     for (int pass = 0; pass < 2; pass++)
@@ -160,10 +162,10 @@ static void adopt_stretches(struct logs *logs, const struct writers *all)
                 continue;
             source->node = node_of_place(logs, all, i);
             bool is_own =
-                all[i].has_election ||
-                (is_alone(logs, all, i) && (!any_named || *source->label || logs->file_count > 1));
+                all[i].has_election || (is_alone_in_place(logs, all, i) &&
+                                        (!any_named || *source->label || logs->file_count > 1));
             if (!source->node && is_own)
-                source->node = all[i].place + (is_alone(logs, all, i) ? 0 : i);
+                source->node = all[i].place + (is_alone_in_place(logs, all, i) ? 0 : i);
             source->is_nameless = source->node && !logs_member(logs, source->node);
         }
 }
@@ -176,8 +178,8 @@ static bool has_log(const struct logs *logs, uint64_t node)
     return false;
 }
 
-/* Only the facts that a member never logs about itself. */
-static bool is_about_another(const struct fact *fact)
+/* Returns true for the kinds of fact whose peer is never the writer itself. */
+static bool is_about_another_member(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
            fact->kind == FACT_FOLLOWS || fact->kind == FACT_HIGHER_TERM ||
@@ -185,21 +187,24 @@ static bool is_about_another(const struct fact *fact)
            fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_LEADER_LOST;
 }
 
-/* `peers`: (writer, member) where the writer has that member as a peer. */
-static bool may_be(const struct logs *logs, const struct map *peers, uint64_t writer, uint64_t id)
+/* Returns true if the writer could be member `id`: that member has no log and is not one of its
+ * peers. `peers` holds (writer, peer) pairs. */
+static bool could_be_member(const struct logs *logs, const struct map *peers, uint64_t writer,
+                            uint64_t id)
 {
     return id && !map_find(peers, writer, id) && !has_log(logs, id);
 }
 
-/* The one voter that is neither a peer of the writer nor has another log. */
-static uint64_t voter_left(const struct logs *logs, const struct map *peers, uint64_t writer)
+/* Returns the only voter that has no log and is not a peer of the writer, or 0. */
+static uint64_t only_remaining_voter(const struct logs *logs, const struct map *peers,
+                                     uint64_t writer)
 {
     uint64_t left = 0;
     bool has_peers = false;
     for (size_t i = 0; i < logs->member_count; i++) {
         const struct member *one = &logs->members[i];
         has_peers |= one->is_voter && map_find(peers, writer, one->id);
-        if (!one->is_voter || !may_be(logs, peers, writer, one->id))
+        if (!one->is_voter || !could_be_member(logs, peers, writer, one->id))
             continue;
         if (left)
             return 0;
@@ -208,9 +213,9 @@ static uint64_t voter_left(const struct logs *logs, const struct map *peers, uin
     return has_peers ? left : 0;
 }
 
-/* Whom the others first name as their leader after the writer's first win, if no log shows that the
- * writer had stepped down or that another had won by then. */
-static uint64_t leader_named(const struct logs *logs, uint64_t writer)
+/* Returns the member that the others first name as leader after the writer's first win. Returns 0
+ * if the writer had stepped down or another member had won by then. */
+static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
 {
     const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
     for (const struct fact *fact = logs->facts; fact < end; fact++)
@@ -225,7 +230,7 @@ static uint64_t leader_named(const struct logs *logs, uint64_t writer)
         if (fact->kind == FACT_LEADER ||
             (is_own && (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST)))
             until_ns = min_u64(until_ns, fact->at_ns);
-        /* A timeout just after the win is still about the leader before. */
+        /* A timeout just after the win is still about the previous leader. */
         bool names = fact->kind == FACT_FOLLOWS ||
                      (fact->kind == FACT_LEADER_LOST && fact->at_ns > won->at_ns + NS_PER_S);
         if (names && !is_own && (!named || fact->at_ns < named->at_ns))
@@ -236,8 +241,8 @@ static uint64_t leader_named(const struct logs *logs, uint64_t writer)
                                               : named->old;
 }
 
-/* The member at the address with which the writer first joined its own gossip. */
-static uint64_t first_to_join(const struct logs *logs, uint64_t writer)
+/* Returns the member at the address with which the writer first joined its own gossip, or 0. */
+static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
 {
     const struct fact *joined = NULL;
     bool has_started = false;
@@ -257,7 +262,8 @@ static uint64_t first_to_join(const struct logs *logs, uint64_t writer)
     return 0;
 }
 
-/* Raft's lines in hclog's JSON never give a server's own address, but the other lines may. */
+/* Replaces made-up ids by real ones where other lines reveal them. Raft's lines in hclog's JSON
+ * never give a server's own address. */
 static void identify_writers(struct logs *logs)
 {
     enum { SOURCES_MAX = 100 };
@@ -265,7 +271,7 @@ static void identify_writers(struct logs *logs)
     if (logs->source_count > SOURCES_MAX)
         return;
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
-        if (logs->sources[fact->source].is_nameless && is_about_another(fact))
+        if (logs->sources[fact->source].is_nameless && is_about_another_member(fact))
             map_put(&peers, logs->sources[fact->source].node, fact->peer ? fact->peer : fact->old,
                     0);
     for (bool found = true; found;) {
@@ -273,11 +279,12 @@ static void identify_writers(struct logs *logs)
         for (size_t i = 0; i < logs->source_count; i++) {
             if (!logs->sources[i].is_nameless)
                 continue;
-            uint64_t writer = logs->sources[i].node, id = voter_left(logs, &peers, writer);
-            id = id ? id : first_to_join(logs, writer);
-            if (!may_be(logs, &peers, writer, id))
-                id = leader_named(logs, writer);
-            if (!may_be(logs, &peers, writer, id))
+            uint64_t writer = logs->sources[i].node,
+                     id = only_remaining_voter(logs, &peers, writer);
+            id = id ? id : member_of_first_join(logs, writer);
+            if (!could_be_member(logs, &peers, writer, id))
+                id = leader_named_by_others(logs, writer);
+            if (!could_be_member(logs, &peers, writer, id))
                 continue;
             found = true;
             for (struct log_source *same = logs->sources; same < logs->sources + logs->source_count;
@@ -293,9 +300,10 @@ static void identify_writers(struct logs *logs)
 
 /* ---- lines that name no member ---- */
 
-/* In a stretch of several members, one after the other, a line is of the member before and after
- * it. Between two members it is known only from the line on with which a process starts. */
-static void give_lines(struct logs *logs, const struct writers *all)
+/* Assigns a writer to each fact without one, or drops it. In concatenated logs, a line belongs to
+ * the member that wrote the lines before and after it. Between two members, only the lines from a
+ * process's start on can be assigned. */
+static void assign_writers(struct logs *logs, const struct writers *all)
 {
     uint64_t *latest = allocate(logs->source_count + 1, sizeof *latest);
     uint64_t *next = allocate(logs->count + 1, sizeof *next);
@@ -315,7 +323,7 @@ static void give_lines(struct logs *logs, const struct writers *all)
                                                           : 0;
         if (!fact->node) {
             logs->unowned_count++;
-            fact_leave_out(logs, fact, FATE_NO_MEMBER);
+            fact_drop_as(logs, fact, FATE_NO_MEMBER);
         }
     }
     free(latest);
@@ -323,8 +331,9 @@ static void give_lines(struct logs *logs, const struct writers *all)
     collect_sweep(logs);
 }
 
-/* One log may be given twice, as a file and in an archive, or as two excerpts that overlap. */
-static void drop_copies(struct logs *logs)
+/* Drops duplicate facts. A log may be given twice: as a file and in an archive, or as two excerpts
+ * that overlap. */
+static void drop_duplicate_facts(struct logs *logs)
 {
     struct map seen = {0};
     bool *overlaps = allocate(logs->source_count + 1, sizeof *overlaps);
@@ -343,7 +352,7 @@ static void drop_copies(struct logs *logs)
             continue;
         kept->first_ns = min_u64(kept->first_ns, copy->first_ns);
         kept->last_ns = max_u64(kept->last_ns, copy->last_ns);
-        fact_leave_out(logs, fact, FATE_COPY);
+        fact_drop_as(logs, fact, FATE_COPY);
     }
     map_close(&seen);
     free(overlaps);
@@ -357,7 +366,7 @@ struct placed {
     const struct fact *fact;
 };
 
-static int by_place(const void *a, const void *b)
+static int by_source_and_time(const void *a, const void *b)
 {
     const struct placed *one = a, *other = b;
     if (one->fact->source != other->fact->source)
@@ -375,7 +384,8 @@ static int by_member(const void *a, const void *b)
     return order ? order : (one > other) - (one < other);
 }
 
-/* A stretch's first and last line count for a member only if they are known to be its own. */
+/* Replaces the stretches by one source per member and file. A stretch's first and last line extend
+ * a member's time range only if they are known to be its own. */
 static void join_stretches(struct logs *logs, const struct writers *all, struct placed *placed)
 {
     struct log_source *stretches = logs->sources;
@@ -408,7 +418,7 @@ static void join_stretches(struct logs *logs, const struct writers *all, struct 
     sources_free(stretches, stretch_count);
 }
 
-/* By member and time, so that ties never depend on the order of files. */
+/* Sorts the sources by member and time, so that ties never depend on the order of files. */
 static void sort_sources(struct logs *logs)
 {
     size_t count = logs->source_count;
@@ -433,7 +443,7 @@ static void sort_sources(struct logs *logs)
 
 static void sort_facts(struct logs *logs, struct placed *placed)
 {
-    stable_sort(placed, logs->count, sizeof *placed, by_place);
+    stable_sort(placed, logs->count, sizeof *placed, by_source_and_time);
     size_t *from = allocate(logs->count, sizeof *from);
     for (size_t i = 0; i < logs->count; i++)
         from[i] = (size_t)(placed[i].fact - logs->facts);
@@ -485,10 +495,10 @@ void owners_find(struct logs *logs)
     if (logs->format->omits_writer)
         drop_repeated_wins(logs);
     struct writers *all = find_writers(logs);
-    adopt_stretches(logs, all);
+    assign_unnamed_stretches(logs, all);
     identify_writers(logs);
-    give_lines(logs, all);
-    drop_copies(logs);
+    assign_writers(logs, all);
+    drop_duplicate_facts(logs);
     struct placed *placed = allocate(logs->count + 1, sizeof *placed);
     join_stretches(logs, all, placed);
     sort_sources(logs);

@@ -1,15 +1,16 @@
-/* The fourth stage of reading logs: which member wrote each line. */
+/* The fourth stage of reading logs: determines which member wrote each line. */
 #ifndef SIM_LOGS_OWNER_H
 #define SIM_LOGS_OWNER_H
 
 #include "sim/logs/logs.h"
 
-/* Before: a source is a stretch of a file (track.h), and only some facts name their node. After:
- * every fact has a node, and a source has one member's facts of one file, in the order of time. A
- * fact whose member stays unknown is left out. The order of the files does not matter. */
+/* Assigns every fact to the member that wrote it, and drops those whose writer stays unknown.
+ * Before the call, a source is a stretch of a file (track.h). After it, a source holds one member's
+ * facts from one file, in time order. The order of the files does not matter. */
 void owners_find(struct logs *logs);
 
-/* After that: the member that wrote a line of that file which is no fact; 0: it is not known. */
+/* Returns the member that wrote a line that is not a fact, or 0 if it is unknown. Call it after
+ * owners_find. */
 uint64_t owner_of(const struct logs *logs, const char *path, const struct unread_writer *writer);
 
 /* Adds a copy of the source. */

@@ -8,20 +8,20 @@
 
 enum { PREFIXES_MAX = 1000, REACH = 400 };
 
-/* Plain numbers may count lines or processes, so they are hashed apart. */
+/* Plain numbers may be line numbers or process ids, so they are hashed separately from words. */
 struct log_prefix {
     uint64_t words, numbers;
     char text[NAME_SIZE];
 };
 
-static bool take_stamp(const char **at)
+static bool skip_timestamp(const char **at)
 {
     struct stamp stamp;
-    return stamp_take(at, &(struct date){1971, 1, 1}, &stamp);
+    return stamp_read(at, &(struct date){1971, 1, 1}, &stamp);
 }
 
-/* The program's line begins with JSON, or with the last time before its level. */
-static const char *own_beginning(const char *line)
+/* Returns where the program's own line begins: at JSON, or at the last time before its level. */
+static const char *program_line_start(const char *line)
 {
     if (*line == '{' && line[1] == '"')
         return line;
@@ -31,7 +31,7 @@ static const char *own_beginning(const char *line)
         const char *here = at;
         if (at[0] == '{' && at[1] == '"')
             return at;
-        if (!take_stamp(&at))
+        if (!skip_timestamp(&at))
             at++;
         else if (mark.level || own == line)
             own = here - (here - line >= 4 && strncmp(here - 4, "raft", 4) == 0 ? 4 : 0);
@@ -39,8 +39,8 @@ static const char *own_beginning(const char *line)
     return own;
 }
 
-/* Is the word in any label, whoever wrote the line? */
-static bool is_common(const char *word, size_t size)
+/* Returns true for words that do not identify a writer: weekdays, stream names and times. */
+static bool is_generic_word(const char *word, size_t size)
 {
     static const char *const words[] = {"Mon", "Tue", "Wed",    "Thu",   "Fri",
                                         "Sat", "Sun", "stdout", "stderr"};
@@ -56,7 +56,7 @@ static void hash_words(const char *at, const char *end, struct log_prefix *prefi
         const char *word = at;
         uint64_t hash = 0;
         size_t dots = 0;
-        if (take_stamp(&at))
+        if (skip_timestamp(&at))
             continue;
         for (; at < end && (isalnum((unsigned char)*at) || (*at & 0x80) || strchr(".-_:", *at));
              at++) {
@@ -66,7 +66,7 @@ static void hash_words(const char *at, const char *end, struct log_prefix *prefi
         size_t size = (size_t)(at - word);
         bool is_number = strspn(word, "0123456789.-") >= size && dots != 3;
         uint64_t *sum = is_number ? &prefix->numbers : &prefix->words;
-        if (size && !is_common(word, size) && !(is_number && dots))
+        if (size && !is_generic_word(word, size) && !(is_number && dots))
             *sum = chance_mix(*sum ^ hash);
         at += !size;
     }
@@ -74,7 +74,7 @@ static void hash_words(const char *at, const char *end, struct log_prefix *prefi
 
 uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line)
 {
-    const char *end = own_beginning(line);
+    const char *end = program_line_start(line);
     struct log_prefix prefix = {0};
     hash_words(line, end, &prefix);
     if (!prefix.words && !prefix.numbers)
@@ -106,8 +106,8 @@ static void add_merged(struct logs *logs, const struct fact *fact, const struct 
     memcpy(merged->prefixes[1], other->text, NAME_SIZE);
 }
 
-/* Other words are suspect at once. Other numbers are if they come back: then two writers take
- * turns. */
+/* A change of words suggests a second writer at once. A change of numbers does so only if earlier
+ * numbers return, which means that two writers alternate. */
 void log_prefixes_compare(const struct log_prefixes *prefixes, struct logs *logs)
 {
     struct map latest = {0}, seen = {0};

@@ -1,21 +1,22 @@
-/* Text that stands before a program's own line and is no known envelope. It may be a label that
- * tells members apart, so lines whose prefixes differ must not pass for one member's unremarked. */
+/* Tracks prefixes: text before a program's own line that is not a known envelope. A prefix may be a
+ * label that identifies the member, so the user is warned if one member's lines have different
+ * ones. */
 #ifndef SIM_LOGS_PREFIX_H
 #define SIM_LOGS_PREFIX_H
 
 #include "sim/base/map.h"
 #include "sim/logs/logs.h"
 
-/* {0} has none. */
+/* The set of prefixes seen so far; {0} is an empty one. */
 struct log_prefixes {
     struct log_prefix *items;
     size_t count, room;
     struct map by_hash;
 };
 
-/* 1 + the position of the line's prefix; 0: it has none. */
+/* Adds the line's prefix to the set. Returns its index plus 1, or 0 if the line has none. */
 uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line);
-/* After owners_find: fills logs->merged. */
+/* Fills logs->merged if one member's lines have different prefixes. Call it after owners_find. */
 void log_prefixes_compare(const struct log_prefixes *prefixes, struct logs *logs);
 void log_prefixes_close(struct log_prefixes *prefixes);
 

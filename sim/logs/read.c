@@ -1,4 +1,4 @@
-/* From paths to facts. Each stage has its own file:
+/* Reads log files into facts. Each stage has its own file:
  *
  *   container.c  a path            -> plain files
  *   split.c      a file            -> entries, out of their envelopes (envelope.c, document.c)
@@ -38,22 +38,22 @@ struct log_reader {
     struct logs *logs;
     struct matcher *matcher;
     struct sieve *sieve;
-    bool format_is_sure;
+    bool format_is_settled;
     struct file *files; /* the last is being read */
     size_t file_count, file_room;
     struct tracks tracks;
     struct reboots reboots;
     struct unread_table *unread, *warnings;
     struct log_prefixes prefixes;
-    struct map origins; /* (file, unit) of the lines that matched */
-    uint64_t first_ns;  /* of all lines so far */
+    struct map origins; /* the (file, unit) pairs of the lines that matched */
+    uint64_t first_ns;  /* the earliest time so far */
 
-    /* Of the entry that is being read. */
+    /* The entry that is being read: */
     uint64_t entry_count;
     const struct log_entry *entry;
     const struct track *track;
     enum line_fate fate;
-    struct fact fact; /* the last that was read from it; its text is not valid */
+    struct fact fact; /* the entry's last fact; its text is not valid */
 };
 
 struct log_reader *log_reader_new(struct logs *logs)
@@ -97,33 +97,35 @@ static bool has_mark(const struct log_entry *entry, const char *mark)
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
-/* The first mark that names a program decides. A layout gives way to any earlier row, and to the
- * lines that settle the format: a client with that layout may log "discovery failed" too. */
+/* Identifies the program by the first mark that names one. A mere layout is overridden by any
+ * earlier row, and by the line that settles the format: a client with that layout may log
+ * "discovery failed" too. */
 static void choose_program(struct log_reader *reader, bool settles)
 {
     const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;
     if (known && known->mark && !known->is_layout)
         return;
-    if (settles && !reader->format_is_sure)
+    if (settles && !reader->format_is_settled)
         known = NULL;
-    bool layout_counts = settles || !reader->format_is_sure;
+    bool layout_counts = settles || !reader->format_is_settled;
     while (row != known && row->mark &&
            !((layout_counts || !row->is_layout) && has_mark(reader->entry, row->mark)))
         row++;
     reader->logs->program = row;
 }
 
-/* Any program may log "removed member" or a Java exception, so such lines do not settle which
- * system the logs are of. False: the match is of another system. */
+/* Chooses the format of the logs, and returns false if the match is from another system. Any
+ * program may log "removed member" or a Java exception, so such lines do not settle it. */
 static bool choose_format(struct log_reader *reader, const struct log_format *format,
                           const struct fact *fact)
 {
     struct logs *logs = reader->logs;
-    bool is_sure = fact->node || fact->peer || fact->term || fact->kind == FACT_NAME ||
-                   fact->kind == FACT_VERSION || fact->kind == FACT_START || is_election(fact);
+    bool is_distinctive = fact->node || fact->peer || fact->term || fact->kind == FACT_NAME ||
+                          fact->kind == FACT_VERSION || fact->kind == FACT_START ||
+                          is_election(fact);
     if (logs->format && logs->format != format) {
         const struct logs empty = {.since = logs->since, .until = logs->until};
-        if (!is_sure || reader->format_is_sure)
+        if (!is_distinctive || reader->format_is_settled)
             return false;
         logs_close(logs);
         *logs = empty;
@@ -135,14 +137,14 @@ static bool choose_format(struct log_reader *reader, const struct log_format *fo
         for (size_t i = 0; i < reader->tracks.stretch_count; i++)
             reader->tracks.stretches[i].source = 0;
     }
-    bool settles = is_sure && fact->kind != FACT_VERSION; /* clients log one too */
+    bool settles = is_distinctive && fact->kind != FACT_VERSION; /* clients log one too */
     logs->format = format;
     choose_program(reader, settles);
-    reader->format_is_sure |= settles;
+    reader->format_is_settled |= settles;
     return true;
 }
 
-/* 1 + the position of the source for the entry's stretch; 0: there are too many. */
+/* Returns 1 + the index of the source for the entry's stretch, or 0 if there are too many. */
 static uint32_t source_of_entry(struct log_reader *reader)
 {
     struct log_stretch *stretch = &reader->tracks.stretches[reader->track->stretch];
@@ -155,7 +157,7 @@ static uint32_t source_of_entry(struct log_reader *reader)
     return stretch->source;
 }
 
-static void take_match(void *context, const struct log_format *format, struct match *match)
+static void handle_match(void *context, const struct log_format *format, struct match *match)
 {
     struct log_reader *reader = context;
     struct logs *logs = reader->logs;
@@ -182,14 +184,15 @@ static void take_match(void *context, const struct log_format *format, struct ma
     fact->line = reader->entry->number;
     fact->source = source_of_entry(reader) - 1;
     fact->at_ns = stamp->at_ns;
-    fact->low_ns = reader->entry_count; /* until the file's end: see turn_round */
+    fact->low_ns = reader->entry_count; /* temporary: see reverse_entries */
     fact->high_ns = stamp->at_ns + stamp->grain_ns - 1;
     fact->coarse = stamp->grain_ns >= NS_PER_S;
     logs->has_zone |= stamp->has_zone;
     collect_fact(logs, match, is_newest_first(&reader->tracks));
 }
 
-/* The first such time after the logs begin, or what is left of the hour in which they do. */
+/* Adds a date to a limit that has none: the first such time of day from one hour before the logs
+ * begin. */
 static void add_date(struct stamp *limit, uint64_t first_ns)
 {
     const uint64_t hour_ns = 3600 * NS_PER_S, day_ns = 24 * hour_ns;
@@ -200,7 +203,7 @@ static void add_date(struct stamp *limit, uint64_t first_ns)
     limit->has_year = true;
 }
 
-/* Is the time outside --since and --until, as far as their dates are known by now? */
+/* Returns true if the time is outside --since and --until, using their dates as known so far. */
 static bool is_outside(const struct log_reader *reader, const struct stamp *stamp)
 {
     struct stamp since = reader->logs->since, until = reader->logs->until;
@@ -210,7 +213,8 @@ static bool is_outside(const struct log_reader *reader, const struct stamp *stam
            (stamp->at_ns < since.at_ns || (until.grain_ns && stamp->at_ns > until.at_ns));
 }
 
-/* Gives the entry its fate. An error without a time is quoted, since no rule can use it. */
+/* Counts the entry under its fate. An error without a time is treated as unrecognised, so that it
+ * is quoted. */
 static void count_entry(struct log_reader *reader, struct level_mark mark)
 {
     struct file *file = &reader->files[reader->file_count - 1];
@@ -243,11 +247,11 @@ static void count_entry(struct log_reader *reader, struct level_mark mark)
                                               : FATE_UNKNOWN]++;
 }
 
-static bool take_entry(void *context, struct log_entry *entry)
+static bool handle_entry(void *context, struct log_entry *entry)
 {
     struct log_reader *reader = context;
     struct file *file = &reader->files[reader->file_count - 1];
-    struct matched matched = {reader->format_is_sure ? reader->logs->format : NULL, take_match,
+    struct matched matched = {reader->format_is_settled ? reader->logs->format : NULL, handle_match,
                               reader};
     uint64_t known = file->known;
     if (!*file->first_line)
@@ -281,8 +285,8 @@ static void reverse(struct fact *first, struct fact *end)
     }
 }
 
-/* Reverses the order of the entries. The facts of one entry have one `low_ns`, and keep theirs. */
-static void turn_round(struct fact *first, struct fact *end)
+/* Reverses the order of the entries. The facts of one entry share `low_ns`, and stay in order. */
+static void reverse_entries(struct fact *first, struct fact *end)
 {
     reverse(first, end);
     for (struct fact *next = first; first < end; first = next) {
@@ -314,7 +318,7 @@ static void read_file(void *context, struct log_stream *stream)
     uint64_t changed_s = stream->changed_s ? stream->changed_s : (uint64_t)date_s();
     struct error why;
     tracks->today = date_of(max_u64(min_u64(changed_s * NS_PER_S, NS_MAX), NS_MAX / 100));
-    const struct splitting splitting = {reader->sieve, tracks->today,  take_entry,
+    const struct splitting splitting = {reader->sieve, tracks->today,  handle_entry,
                                         reader,        reader->unread, file->fates};
     if (!split_stream(stream, &splitting, &why))
         file->problem = copy_text(why.text);
@@ -334,11 +338,11 @@ static void read_file(void *context, struct log_stream *stream)
     size_t first = logs->count;
     while (first > 0 && logs->sources[logs->facts[first - 1].source].file == reader->file_count - 1)
         first--;
-    /* A log that is cut off would seem to be that of a member that ended there. */
+    /* Drop a damaged file's facts: the member would seem to have stopped where it is cut off. */
     while (file->problem && logs->count > first)
         free(logs->facts[--logs->count].text);
     if (is_newest_first(tracks) && first < logs->count)
-        turn_round(logs->facts + first, logs->facts + logs->count);
+        reverse_entries(logs->facts + first, logs->facts + logs->count);
     tracks_close(tracks);
     reboots_close(&reader->reboots);
 }
@@ -350,8 +354,8 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
 
 /* ---- the end ---- */
 
-/* NULL: the file is of use. */
-static const char *why_useless(const struct file *file)
+/* Returns why the file is unusable, or NULL if it is usable. */
+static const char *why_unusable(const struct file *file)
 {
     return file->problem     ? file->problem
            : !file->known    ? "no line was recognised"
@@ -359,31 +363,32 @@ static const char *why_useless(const struct file *file)
                              : NULL;
 }
 
-/* Tells of the file that came nearest to being of use. */
+/* Reports that no file is usable, describing the one with the most recognised lines. */
 static bool refuse_files(const struct log_reader *reader, struct error *error)
 {
     const struct file *file = reader->files;
-    struct text said = {0};
+    struct text message = {0};
     if (reader->file_count == 0)
         return refuse(error, "found no file to read");
     for (const struct file *other = file; other < reader->files + reader->file_count; other++)
         file = other->known > file->known ? other : file;
     if (reader->file_count > 1)
-        text_add(&said, "none of the %zu files is usable; ", reader->file_count);
-    text_add(&said, "%.150s: %s", file->path, why_useless(file));
+        text_add(&message, "none of the %zu files is usable; ", reader->file_count);
+    text_add(&message, "%.150s: %s", file->path, why_unusable(file));
     if (!file->problem && file->known)
-        text_add(&said, ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, export the "
-                        "log with journalctl -o short-iso-precise");
+        text_add(&message,
+                 ", such as 2026-03-04T02:10:00 or Mar 04 02:10:00; for systemd, export the "
+                 "log with journalctl -o short-iso-precise");
     if (!file->problem && !file->known) {
-        text_add(&said, ", so raftsim cannot tell whether there is a leader");
-        if (*file->first_line) /* JSON that is no log has no messages */
-            text_add(&said, ". The first line is '%s'", file->first_line);
-        text_add(&said, ". raftsim can read logs from ");
+        text_add(&message, ", so raftsim cannot tell whether there is a leader");
+        if (*file->first_line) /* JSON that is not a log has no first line */
+            text_add(&message, ". The first line is '%s'", file->first_line);
+        text_add(&message, ". raftsim can read logs from ");
         for (size_t i = 0; i < log_format_count(); i++)
-            text_add(&said, "%s%s", i ? ", " : "", log_format_at(i)->help);
+            text_add(&message, "%s%s", i ? ", " : "", log_format_at(i)->help);
     }
-    refuse(error, "%s", text_of(&said));
-    text_close(&said);
+    refuse(error, "%s", text_of(&message));
+    text_close(&message);
     return false;
 }
 
@@ -392,7 +397,7 @@ static void count_files(const struct log_reader *reader)
     struct logs *logs = reader->logs;
     for (size_t i = 0; i < reader->file_count; i++) {
         const struct file *file = &reader->files[i];
-        const char *why = why_useless(file);
+        const char *why = why_unusable(file);
         logs->file_count += !why;
         if (!why)
             continue;
@@ -403,7 +408,8 @@ static void count_files(const struct log_reader *reader)
     }
 }
 
-/* Facts that were left out later have their fates in the logs already. */
+/* Sums the files' line counts. logs->fates already counts the lines whose facts were dropped
+ * later. */
 static void count_lines(const struct log_reader *reader)
 {
     uint64_t *fates = reader->logs->fates, read = 0;
@@ -442,7 +448,7 @@ static struct unread *finish_groups(const struct log_reader *reader, struct unre
     return groups;
 }
 
-static void join_facts(struct logs *logs)
+static void finish_facts(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
     collect_end(logs);
@@ -462,7 +468,7 @@ bool log_reader_end(struct log_reader *reader, struct error *error)
     count_files(reader);
     bool read = logs->file_count > 0 || refuse_files(reader, error);
     if (read && logs->count)
-        join_facts(logs);
+        finish_facts(logs);
     if (read && !logs->count && logs->unowned_count)
         read = refuse(error, "lines from several members are mixed and cannot be told apart: use "
                              "one file per member");

@@ -52,9 +52,9 @@ static const struct known_error {
     {"ddress already in use", REASON_PORT_TAKEN},
     {"already been bootstrapped", REASON_DATA},
     {"crc mismatch", REASON_DATA},
-    {"failed to open state database", REASON_OTHER}, /* of a Nomad client, not of Raft */
+    {"failed to open state database", REASON_OTHER}, /* a Nomad client's, not Raft's */
     {"invalid database", REASON_DATA},
-    /* etcd logs it only of a peer that was connected: one that shuts down forgets its peers. */
+    /* etcd logs this only for a peer that was connected: one that shuts down forgets its peers. */
     {"failed to find local node", REASON_GONE},
     {"EOF", REASON_GONE},
     {"onnection reset", REASON_GONE},

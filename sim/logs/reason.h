@@ -4,11 +4,11 @@
 
 #include "sim/logs/log.h"
 
-/* For text that is known to be an error. Returns REASON_OTHER if no phrase matches. */
+/* Classifies text that is known to be an error. Returns REASON_OTHER if no phrase matches. */
 enum reason reason_of_error(const char *error);
-/* For any line: ignores the phrases that also occur in harmless lines. */
+/* Classifies any log line, ignoring the phrases that also occur in harmless lines. */
 enum reason reason_of_line(const char *line);
-/* False for the reasons that follow from any crash, such as a refused connection. */
+/* Returns false for the reasons that any crash produces, such as a refused connection. */
 bool reason_is_specific(enum reason reason);
 /* Iterates over the phrases by which reason_of_line finds specific reasons. Start with a position
  * of 0; returns NULL at the end. */

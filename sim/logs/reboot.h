@@ -11,10 +11,10 @@
         "-- Boot ", "-- Reboot --", "Linux version "                                               \
     }
 
-/* {0} is a file without lines. */
+/* The reboots found so far in one file; initialise it with {0}. */
 struct reboots {
-    struct map lines; /* (host, newest first): the line of the latest reboot in that order */
-    uint64_t host;    /* of the previous line */
+    struct map lines; /* maps (host, is_newest_first) to the line of the latest reboot */
+    uint64_t host;    /* a hash of the previous line's host */
     uint64_t pending; /* the line of a mark that the next line may cancel; 0: none */
     bool is_outside;  /* the previous line was outside --since and --until */
 };

@@ -9,7 +9,8 @@
 
 enum { DEPTH_MAX = 5, PATH_SIZE = 160 };
 
-/* A name also stands for longer ones that end with it after a dot. */
+/* The known fields. A name also matches the end of a dotted name, as "pod" does
+ * "kubernetes.pod". */
 static const struct {
     const char *name;
     enum field_role role;
@@ -77,16 +78,16 @@ struct field_use field_use(const char *name)
     return (struct field_use){FIELD_NONE, 0};
 }
 
-static bool is_better(const struct record_fields *record, struct field_use use)
+static bool outranks_current_field(const struct record_fields *record, struct field_use use)
 {
     return use.role && (!record->ranks[use.role] || use.rank < record->ranks[use.role]);
 }
 
-void record_take(struct record_fields *record, struct field_use use, const char *value)
+void record_add_field(struct record_fields *record, struct field_use use, const char *value)
 {
     struct log_entry *entry = record->entry;
     /* Kibana writes "-" for a field that a record lacks. */
-    if (!is_better(record, use) || !*value || strcmp(value, "-") == 0)
+    if (!outranks_current_field(record, use) || !*value || strcmp(value, "-") == 0)
         return;
     if (use.role == FIELD_TIME && !stamp_of_field(value, &entry->received))
         return;
@@ -107,12 +108,12 @@ static void copy_bytes(const char *array, char *text, size_t room)
     text[count] = '\0';
 }
 
-static void take_value(struct record_fields *record, const char *name, struct json_item *item)
+static void read_field_value(struct record_fields *record, const char *name, struct json_item *item)
 {
     struct field_use use = field_use(name);
     const char *array = item->value;
     char value[LINE_SIZE];
-    if (!is_better(record, use))
+    if (!outranks_current_field(record, use))
         return;
     if (*array == '[' && use.role == FIELD_LINE &&
         strspn(array + strspn(array, "[ "), "0123456789")) {
@@ -124,12 +125,12 @@ static void take_value(struct record_fields *record, const char *name, struct js
             return;
         json_copy(item, value, sizeof value);
     }
-    record_take(record, use, value);
+    record_add_field(record, use, value);
 }
 
-/* Takes the fields of an object. Returns the object that is a line of zap, slog or hclog, this one
- * or one within it, or NULL. */
-static const char *take_object(struct record_fields *record, const char *object, const char *path,
+/* Reads the fields of an object. Returns the object, this or a nested one, that is a line of zap,
+ * slog or hclog; or NULL. */
+static const char *read_object(struct record_fields *record, const char *object, const char *path,
                                size_t depth)
 {
     const char *program = NULL, *at = object;
@@ -139,37 +140,39 @@ static const char *take_object(struct record_fields *record, const char *object,
             program = object;
         snprintf(name, sizeof name, "%s%s%s", path, *path ? "." : "", item.key);
         if (*item.value != '{') {
-            take_value(record, name, &item);
+            read_field_value(record, name, &item);
         } else if (depth < DEPTH_MAX) {
-            const char *inner = take_object(record, item.value, name, depth + 1);
+            const char *inner = read_object(record, item.value, name, depth + 1);
             program = program ? program : inner;
         }
     }
     return program;
 }
 
-void record_take_json(struct record_fields *record, const char *json)
+void record_add_json(struct record_fields *record, const char *json)
 {
-    take_object(record, json, "", 0);
+    read_object(record, json, "", 0);
 }
 
-/* Loki's ["time", "line"], or a row of Logs Insights: [{"field": "@message", "value": ..}, ..]. */
-static void take_array(struct record_fields *record, const char *at)
+/* Reads Loki's ["time", "line"], or a row of Logs Insights: [{"field": "@message", "value": ..},
+ * ..]. */
+static void read_array(struct record_fields *record, const char *at)
 {
     struct json_item item, name, value;
     for (size_t i = 0; json_next(&at, &item); i++) {
         if (*item.value == '"' && (i == 0 || (i == 1 && record->ranks[FIELD_TIME]))) {
-            take_value(record, i ? "line" : "time", &item);
+            read_field_value(record, i ? "line" : "time", &item);
         } else if (*item.value == '{' && json_find(item.value, "field", &name) &&
                    json_find(item.value, "value", &value)) {
             json_copy(&name, item.key, sizeof item.key);
-            take_value(record, item.key, &value);
+            read_field_value(record, item.key, &value);
         }
     }
 }
 
-/* zap and hclog begin so. Their own fields, such as "host", do not say who wrote the line. */
-static bool is_bare(const char *json)
+/* Returns true for a zap or hclog line without an envelope. Its fields, such as "host", do not
+ * identify the writer. */
+static bool is_bare_program_line(const char *json)
 {
     return (strncmp(json, "{\"level\":", 9) == 0 || strncmp(json, "{\"@level\":", 10) == 0 ||
             strncmp(json, "{\"@caller\":", 11) == 0) &&
@@ -184,9 +187,9 @@ enum log_record_kind record_read(const char *json, struct log_entry *entry)
     struct stamp own;
     const char *program = NULL;
     if (*json == '[')
-        take_array(&record, json);
+        read_array(&record, json);
     else
-        program = is_bare(json) ? json : take_object(&record, json, "", 0);
+        program = is_bare_program_line(json) ? json : read_object(&record, json, "", 0);
     /* A collector may add the fields that it parsed to the line. Without a time in it, "message" is
      * only a part of a line, as TiKV and Log4j write it. */
     if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||

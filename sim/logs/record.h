@@ -1,5 +1,5 @@
-/* Records of log stores and collectors, as JSON or as a row of CSV: which field is the program's
- * line, which its time, and which its origin. */
+/* Extracts the program's line, its time and its origin from the JSON or CSV records of log stores
+ * and collectors. */
 #ifndef SIM_LOGS_RECORD_H
 #define SIM_LOGS_RECORD_H
 
@@ -7,22 +7,22 @@
 
 enum field_role { FIELD_NONE, FIELD_LINE, FIELD_TIME, FIELD_LABEL, FIELD_UNIT, FIELD_ROLES };
 
-/* Of several fields with one role, the one with the least rank counts. */
+/* If several fields have the same role, the one with the lowest rank is used. */
 struct field_use {
     enum field_role role;
     size_t rank;
 };
-/* `name` has the keys of nested objects joined by dots. Its case does not matter. */
+/* Returns a field's role and rank by its name, ignoring case. Nested keys are joined by dots. */
 struct field_use field_use(const char *name);
 
-/* A record while its fields are taken; begin with {entry}. */
+/* A record that is being read. Initialise it with only `entry` set. */
 struct record_fields {
     struct log_entry *entry;
-    size_t ranks[FIELD_ROLES]; /* of the fields taken so far; 0: none */
+    size_t ranks[FIELD_ROLES]; /* the rank of the best field so far for each role, or 0 */
 };
-void record_take(struct record_fields *record, struct field_use use, const char *value);
-/* Takes the fields of a JSON object, such as Loki's labels. */
-void record_take_json(struct record_fields *record, const char *json);
+void record_add_field(struct record_fields *record, struct field_use use, const char *value);
+/* Adds the fields of a JSON object, such as Loki's labels, to the record. */
+void record_add_json(struct record_fields *record, const char *json);
 
 enum log_record_kind {
     LOG_RECORD_NONE,

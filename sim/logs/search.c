@@ -2,27 +2,27 @@
 
 #include <stdlib.h>
 
-/* The index has all facts once for each way to look for them: sorted by kind, then by that member,
- * then by position. */
-enum way { BY_KIND, BY_NODE, BY_PEER, WAYS };
+/* The index lists all facts once per lookup key, sorted by kind, then by that key, then by
+ * position. */
+enum index_key { BY_KIND, BY_NODE, BY_PEER, INDEX_KEYS };
 
 struct index_entry {
     const struct fact *fact;
 };
 
-static int compare_keys(enum way way, const struct fact *one, const struct fact *other)
+static int compare_keys(enum index_key index_key, const struct fact *one, const struct fact *other)
 {
     if (one->kind != other->kind)
         return one->kind < other->kind ? -1 : 1;
-    return way == BY_NODE   ? compare_numbers(&one->node, &other->node)
-           : way == BY_PEER ? compare_numbers(&one->peer, &other->peer)
-                            : 0;
+    return index_key == BY_NODE   ? compare_numbers(&one->node, &other->node)
+           : index_key == BY_PEER ? compare_numbers(&one->peer, &other->peer)
+                                  : 0;
 }
 
-static int compare_entries(enum way way, const struct index_entry *one,
+static int compare_entries(enum index_key index_key, const struct index_entry *one,
                            const struct index_entry *other)
 {
-    int order = compare_keys(way, one->fact, other->fact);
+    int order = compare_keys(index_key, one->fact, other->fact);
     return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
 }
 
@@ -43,24 +43,25 @@ static int by_peer(const void *a, const void *b)
 
 void logs_index(struct logs *logs)
 {
-    static int (*const orders[WAYS])(const void *, const void *) = {by_kind, by_node, by_peer};
+    static int (*const orders[INDEX_KEYS])(const void *, const void *) = {by_kind, by_node,
+                                                                          by_peer};
     struct log_index *index = &logs->index;
     uint64_t earliest_ns = UINT64_MAX;
     must(!index->entries);
-    index->entries = allocate(logs->count * WAYS, sizeof *index->entries);
+    index->entries = allocate(logs->count * INDEX_KEYS, sizeof *index->entries);
     index->earliest_ns = allocate(logs->count, sizeof *index->earliest_ns);
     for (size_t i = logs->count; i-- > 0;) {
         const struct fact *fact = &logs->facts[i];
-        for (enum way way = 0; way < WAYS; way++)
-            index->entries[way * logs->count + i].fact = fact;
+        for (enum index_key index_key = 0; index_key < INDEX_KEYS; index_key++)
+            index->entries[index_key * logs->count + i].fact = fact;
         index->earliest_ns[i] = earliest_ns = min_u64(earliest_ns, fact->low_ns);
         index->kinds |= UINT64_C(1) << fact->kind;
         if (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE)
             index->longest_stall_ns = max_u64(index->longest_stall_ns, fact->took_ns);
     }
-    for (enum way way = 0; way < WAYS; way++)
-        stable_sort(index->entries + way * logs->count, logs->count, sizeof *index->entries,
-                    orders[way]);
+    for (enum index_key index_key = 0; index_key < INDEX_KEYS; index_key++)
+        stable_sort(index->entries + index_key * logs->count, logs->count, sizeof *index->entries,
+                    orders[index_key]);
 }
 
 static bool is_wanted(const struct search *search, const struct fact *fact)
@@ -70,24 +71,24 @@ static bool is_wanted(const struct search *search, const struct fact *fact)
            (!search->above_term || fact->term > search->above_term);
 }
 
-/* The position of the first fact of that kind in from .. to - 1 that is of the node, or else of the
- * peer, that is searched for; `to` if there is none. */
+/* Returns the position of the first fact of this kind in [from, to) that has the search's node (or
+ * else its peer). Returns `to` if there is none. */
 static size_t next_of_kind(const struct logs *logs, const struct search *search, uint32_t kind,
                            size_t from, size_t to)
 {
-    enum way way = search->node ? BY_NODE : search->peer ? BY_PEER : BY_KIND;
-    const struct index_entry *entries = logs->index.entries + way * logs->count;
+    enum index_key index_key = search->node ? BY_NODE : search->peer ? BY_PEER : BY_KIND;
+    const struct index_entry *entries = logs->index.entries + index_key * logs->count;
     const struct fact key = {.kind = (uint8_t)kind, .node = search->node, .peer = search->peer};
     size_t low = 0;
     for (size_t high = logs->count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        int order = compare_keys(way, entries[middle].fact, &key);
+        int order = compare_keys(index_key, entries[middle].fact, &key);
         if (order ? order < 0 : entries[middle].fact < logs->facts + from)
             low = middle + 1;
         else
             high = middle;
     }
-    if (low == logs->count || compare_keys(way, entries[low].fact, &key) != 0)
+    if (low == logs->count || compare_keys(index_key, entries[low].fact, &key) != 0)
         return to;
     return min_u64((size_t)(entries[low].fact - logs->facts), to);
 }
@@ -95,7 +96,7 @@ static size_t next_of_kind(const struct logs *logs, const struct search *search,
 static const struct fact *search_from(const struct logs *logs, const struct search *search,
                                       size_t from)
 {
-    enum { NEAR = 16 }; /* facts that are looked through faster than the index */
+    enum { NEAR = 16 }; /* scanning this many facts is faster than the index */
     uint64_t kinds = logs->index.kinds & (search->kinds ? search->kinds : UINT64_MAX);
     size_t to = search->to < logs->count ? search->to : logs->count;
     while (kinds && from < to) {

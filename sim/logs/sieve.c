@@ -8,14 +8,14 @@
 #include "sim/logs/reason.h"
 #include "sim/logs/reboot.h"
 
-/* The search looks up the GRAM bytes at every STRIDE-th place. The table has STRIDE neighbouring
- * grams of each part, so one of them is met wherever the part stands. */
+/* The search hashes GRAM bytes (a gram) at every STRIDE-th position. The table holds STRIDE
+ * consecutive grams of each part, so one of them is hit at any alignment. */
 enum { GRAM = 5, STRIDE = 4, PART_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
 
 struct gram {
     char *part;
-    size_t size, offset; /* of the part; of the gram in it */
-    uint16_t next;       /* 1 + the position of the next with this hash; 0: none */
+    size_t size, offset; /* the part's size, and the gram's offset in it */
+    uint16_t next;       /* 1 + the index of the next gram with this hash, or 0 */
 };
 
 struct sieve {
@@ -49,7 +49,7 @@ static void add_part(struct sieve *sieve, const char *part)
     }
 }
 
-/* The longest run of a text without a field and without any of `breaks`. */
+/* Sets `part` to the longest piece of a pattern that has no field and none of `breaks`. */
 static void longest_part(const char *text, const char *breaks, struct text *part)
 {
     const char *begin = text;
@@ -133,8 +133,9 @@ static const char *next_part(const struct sieve *sieve, const char *at, const ch
     return NULL;
 }
 
-/* A line with an odd space passes too, because it may match once the space is folded. The search
- * goes by windows, so that frequent hits of one kind do not repeat a long search for the other. */
+/* A line with a Unicode space passes too, because it may match once the space is replaced. The
+ * search works in windows, so that frequent hits of one kind do not repeat a long search for the
+ * other. */
 const char *sieve_next(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };
@@ -143,7 +144,7 @@ const char *sieve_next(const struct sieve *sieve, const char *at, const char *en
             end - at > WINDOW ? memchr(at + WINDOW, '\n', (size_t)(end - at) - WINDOW) : NULL;
         stop = stop ? stop : end;
         const char *part = next_part(sieve, at, stop);
-        const char *space = line_find_odd_space(at, part ? part : stop);
+        const char *space = line_find_unicode_space(at, part ? part : stop);
         if (space || part)
             return space ? space : part;
         at = stop;

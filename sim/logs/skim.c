@@ -5,16 +5,16 @@
 #include "raft/chance.h"
 
 enum {
-    EXACT_COUNT = 4000, /* errors and warnings of a file that are all decoded */
-    BLOCK_COUNT = 48,   /* after those: decoded in a block, of each level */
-    HEAD_COUNT = 8,     /* of them, new ones with the same beginning */
-    HEAD_SIZE = 112,    /* that beginning, from the level on */
+    EXACT_COUNT = 4000, /* this many errors and warnings per file are all decoded */
+    BLOCK_COUNT = 48,   /* after those, at most this many per block and level */
+    HEAD_COUNT = 8,     /* of which at most this many with the same beginning */
+    HEAD_SIZE = 112,    /* the size of that beginning, counted from the level */
     SLOTS = 4096,
 };
 
 struct seen {
     uint64_t key, block;
-    uint32_t decoded; /* in that block */
+    uint32_t decoded; /* lines decoded in that block */
     struct unread_result result;
 };
 
@@ -22,13 +22,13 @@ struct skim {
     struct unread_table *unread;
     uint64_t *fates;
     uint64_t block, exact;
-    uint32_t decoded[LEVEL_FATAL + 1]; /* in this block */
-    /* Most lines have their level where the latest line of that level has it, in the same bytes. */
+    uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in this block, by level */
+    /* Caches each level's latest mark: most lines have the same bytes at the same position. */
     struct level_mark marks[LEVEL_FATAL + 1];
     uint32_t mark_bytes[LEVEL_FATAL + 1];
     bool is_open;            /* the line before was decoded */
     bool in_trace;           /* the line before is an error or a warning, or a part of one */
-    struct seen *waiting[2]; /* for the result of the latest decoded line, or NULL */
+    struct seen *waiting[2]; /* slots that await the latest decoded line's result, or NULL */
     struct seen lines[SLOTS], heads[SLOTS];
 };
 
@@ -49,9 +49,9 @@ void skim_next_block(struct skim *skim)
 
 typedef uint16_t pairs __attribute__((vector_size(16)));
 
-/* A hash of the letters that are no hexadecimal digits. It adds them up, whatever their places, so
- * numbers of other lengths do not change it, and 16 bytes are taken at once. */
-static uint64_t letters_key(const char *at, size_t size)
+/* Hashes the letters that are not hexadecimal digits. The hash ignores their positions, so numbers
+ * of different lengths do not change it and 16 bytes can be processed at once. */
+static uint64_t hash_letters(const char *at, size_t size)
 {
     pairs sums = {0}, squares = {0};
     for (size_t i = 0; i < size; i += sizeof(bytes16)) {
@@ -88,7 +88,7 @@ static struct level_mark mark_of(struct skim *skim, const char *line, size_t siz
     return mark;
 }
 
-static void settle(struct skim *skim)
+static void store_pending_result(struct skim *skim)
 {
     const struct unread_result result = unread_close(skim->unread);
     for (size_t i = 0; i < countof(skim->waiting); i++) {
@@ -102,7 +102,7 @@ static void settle(struct skim *skim)
 void skim_interrupt(struct skim *skim)
 {
     if (skim->waiting[0])
-        settle(skim);
+        store_pending_result(skim);
     skim->is_open = skim->in_trace = true;
 }
 
@@ -114,8 +114,9 @@ static bool count_as(struct skim *skim, struct unread_result result)
     return false;
 }
 
-/* One message may come with different exceptions, which stand in the next line. */
-static uint64_t exception_key(const char *line, const char *limit)
+/* Hashes the exception that `line` names, or returns 0. One message may be followed by different
+ * exceptions. */
+static uint64_t hash_exception(const char *line, const char *limit)
 {
     enum { NEAR = 200 };
     size_t size = min_u64((size_t)(limit - line), NEAR);
@@ -123,23 +124,24 @@ static uint64_t exception_key(const char *line, const char *limit)
     end = end ? end : line + size;
     for (const char *at = line; (at = memchr(at, 'E', (size_t)(end - at))) != NULL; at++)
         if (strncmp(at, "Exception", 9) == 0)
-            return letters_key(line, (size_t)(at - line));
+            return hash_letters(line, (size_t)(at - line));
     return 0;
 }
 
-/* Each kind of line is decoded once in a block, to learn how long it goes on. */
-static bool wants_problem(struct skim *skim, const char *line, const char *end, const char *limit,
-                          enum log_level level)
+/* Returns true if this error or warning should be decoded; otherwise counts it. Each kind of line
+ * is decoded once per block, to find out when it last occurs. */
+static bool should_decode_problem(struct skim *skim, const char *line, const char *end,
+                                  const char *limit, enum log_level level)
 {
     const size_t size = (size_t)(end - line);
     uint32_t *decoded = &skim->decoded[level];
-    uint64_t head_key = letters_key(line, min_u64(size, HEAD_SIZE));
+    uint64_t head_key = hash_letters(line, min_u64(size, HEAD_SIZE));
     struct seen *head = &skim->heads[head_key / 2 % SLOTS];
     bool is_known = head->key == head_key, is_fresh = is_known && head->block == skim->block;
     if (is_fresh && head->decoded >= HEAD_COUNT)
         return count_as(skim, head->result);
     uint64_t key =
-        (size > HEAD_SIZE ? letters_key(line, size) : head_key) + exception_key(end, limit);
+        (size > HEAD_SIZE ? hash_letters(line, size) : head_key) + hash_exception(end, limit);
     struct seen *same = &skim->lines[key / 2 % SLOTS];
     if (same->key == key && (same->block == skim->block || *decoded >= BLOCK_COUNT / 2))
         return count_as(skim, same->result);
@@ -156,14 +158,14 @@ static bool wants_problem(struct skim *skim, const char *line, const char *end, 
     return true;
 }
 
-bool skim_wants(struct skim *skim, const char *line, const char *end, const char *limit)
+bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
     size_t size = (size_t)(end - line);
     const struct level_mark mark = mark_of(skim, line, size);
     if (!mark.level && skim->is_open && unread_is_open(skim->unread))
         return true;
     if (skim->is_open)
-        settle(skim);
+        store_pending_result(skim);
     skim->in_trace = mark.level ? mark.level > LEVEL_INFO : skim->in_trace;
     if (mark.level <= LEVEL_INFO) {
         skim->fates[size > LINE_SIZE ? FATE_TOO_LONG
@@ -171,7 +173,7 @@ bool skim_wants(struct skim *skim, const char *line, const char *end, const char
                                      : FATE_UNKNOWN]++;
         return false;
     }
-    skim->is_open =
-        skim->exact++ < EXACT_COUNT || wants_problem(skim, line + mark.at, end, limit, mark.level);
+    skim->is_open = skim->exact++ < EXACT_COUNT ||
+                    should_decode_problem(skim, line + mark.at, end, limit, mark.level);
     return skim->is_open;
 }

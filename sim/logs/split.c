@@ -12,8 +12,8 @@
 
 enum {
     FOLLOWED_MAX = 64,
-    PARTS_MAX = 64,  /* lines after the first part of a line, in which the others are looked for */
-    JOINED = '\037', /* replaces the first byte of such a part */
+    PARTS_MAX = 64,  /* how many lines to search for the rest of a split line */
+    JOINED = '\037', /* overwrites the first byte of a part that was joined */
 };
 
 /* An origin whose last line in each block is decoded. */
@@ -24,37 +24,37 @@ struct followed {
 
 struct splitter {
     const struct splitting *splitting;
-    struct document *document; /* of the file, or for lines that hold several records */
+    struct document *document; /* parses the whole file, or lines with several records */
     struct skim *skim;
-    uint64_t number;      /* of the line at `at` */
+    uint64_t number;      /* the number of the line at `at` */
     const char *at, *end; /* the whole lines of the block that are left */
     struct followed followed[FOLLOWED_MAX];
     size_t followed_count, searched_count;
-    uint64_t record_count; /* that `document` found */
-    uint64_t latest_ns;    /* of the last line that was decoded */
+    uint64_t record_count; /* records that `document` has found */
+    uint64_t latest_ns;    /* the time of the last decoded line */
     struct local_zone zone;
-    bool lacks_newlines;      /* its records look like Docker's parts, and none ends */
-    struct log_origin origin; /* of the line whose records `document` reads */
+    bool lacks_newlines;      /* records look like Docker's partial lines, but never end */
+    struct log_origin origin; /* the origin of the line that `document` is parsing */
     struct log_entry entry, part;
     char block[SPLIT_BLOCK + 1];
 };
 
-static bool is_same(const struct log_origin *one, const struct log_origin *other)
+static bool is_same_origin(const struct log_origin *one, const struct log_origin *other)
 {
     return strcmp(one->label, other->label) == 0 && strcmp(one->unit, other->unit) == 0;
 }
 
-static void follow(struct splitter *splitter, const struct log_origin *origin)
+static void follow_origin(struct splitter *splitter, const struct log_origin *origin)
 {
     for (size_t i = 0; i < splitter->followed_count; i++)
-        if (is_same(&splitter->followed[i].origin, origin))
+        if (is_same_origin(&splitter->followed[i].origin, origin))
             return;
     if (splitter->followed_count < FOLLOWED_MAX)
         splitter->followed[splitter->followed_count++] = (struct followed){*origin, NULL};
 }
 
-/* A record may hold several lines, such as a stack trace. */
-static void deliver(struct splitter *splitter, const struct log_entry *entry)
+/* Passes each line of the entry to the callback. A record may hold several, as in a stack trace. */
+static void deliver_lines(struct splitter *splitter, const struct log_entry *entry)
 {
     const struct splitting *splitting = splitter->splitting;
     struct log_entry *part = &splitter->part;
@@ -71,11 +71,11 @@ static void deliver(struct splitter *splitter, const struct log_entry *entry)
         part->line[size] = '\0';
         at += size;
         if (splitting->take(splitting->context, part))
-            follow(splitter, &entry->origin);
+            follow_origin(splitter, &entry->origin);
     }
 }
 
-static void take_record(void *context, struct log_entry *entry)
+static void handle_record(void *context, struct log_entry *entry)
 {
     struct splitter *splitter = context;
     splitter->record_count++;
@@ -83,7 +83,7 @@ static void take_record(void *context, struct log_entry *entry)
     if (!*entry->origin.label && !*entry->origin.unit)
         entry->origin = splitter->origin;
     envelope_open(entry, &splitter->splitting->today);
-    deliver(splitter, entry);
+    deliver_lines(splitter, entry);
 }
 
 /* ---- lines ---- */
@@ -108,8 +108,9 @@ static const char *line_begin(const struct splitter *splitter, const char *at)
     return at;
 }
 
-/* Zeros, which a crash leaves in a file, are left out. So are the 8 bytes of length that
- * journalctl -o export puts before a message with control characters; a newline may cut them. */
+/* Copies a line into the entry, without the zero bytes that a crash leaves in a file. Also skips
+ * the 8-byte length that journalctl -o export puts before a message with control characters; a
+ * newline may split that length. */
 static struct log_entry *load_line(struct splitter *splitter, const char *begin, const char *end)
 {
     struct log_entry *entry = &splitter->entry;
@@ -167,7 +168,7 @@ static void join_parts(struct splitter *splitter, const char *begin, const char 
     text_close(&whole);
 }
 
-/* Where a second record of JSON begins in the line, or NULL. */
+/* Returns the start of a second JSON record in the line, or NULL. */
 static const char *second_record(struct splitter *splitter, const char *line)
 {
     for (const char *at = line; (at = strchr(at, '}')) != NULL;) {
@@ -178,8 +179,8 @@ static const char *second_record(struct splitter *splitter, const char *line)
     return NULL;
 }
 
-/* Returns whether the text had records. */
-static bool take_records(struct splitter *splitter, const char *begin, const char *end)
+/* Delivers the JSON records in the text, and returns true if there were any. */
+static bool deliver_records(struct splitter *splitter, const char *begin, const char *end)
 {
     uint64_t records = splitter->record_count;
     document_restart(splitter->document, splitter->number);
@@ -197,27 +198,27 @@ static void decode_line(struct splitter *splitter, const char *begin, const char
     const char *second = entry->is_damaged ? NULL : second_record(splitter, entry->line);
     if (*begin == '{' && begin[1] == '"' && (second || end - begin >= LINE_SIZE)) {
         join_parts(splitter, begin, end);
-        if (take_records(splitter, begin, end))
+        if (deliver_records(splitter, begin, end))
             return;
         envelope_open(entry, today);
-    } else if (second) { /* the first record is cut off, or has the envelope of all */
+    } else if (second) { /* the first record is cut off, or carries the shared envelope */
         const char *rest = begin + (second - entry->line);
         envelope_open(load_line(splitter, begin, rest), today);
         entry->is_damaged = *entry->line != '{';
-        deliver(splitter, entry);
+        deliver_lines(splitter, entry);
         splitter->origin = entry->origin;
-        take_records(splitter, rest, end);
+        deliver_records(splitter, rest, end);
         splitter->origin = (struct log_origin){"", ""};
         return;
     } else {
         join_parts(splitter, begin, end);
-        if (!envelope_open(entry, today) && take_records(splitter, begin, end))
+        if (!envelope_open(entry, today) && deliver_records(splitter, begin, end))
             return;
     }
-    deliver(splitter, entry); /* JSON of an unknown kind is read as text */
+    deliver_lines(splitter, entry); /* JSON of an unknown kind is read as text */
 }
 
-static void take_line(struct splitter *splitter)
+static void consume_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
     if (*begin == JOINED)
@@ -228,8 +229,8 @@ static void take_line(struct splitter *splitter)
     splitter->at = end;
 }
 
-/* The last line with a time that this origin has in the block, or NULL. */
-static const char *find_last(struct splitter *splitter, const struct log_origin *origin)
+/* Returns this origin's last line with a timestamp in the block, or NULL. */
+static const char *find_last_line_of(struct splitter *splitter, const struct log_origin *origin)
 {
     enum { NAMELESS_TRIES = 500 };
     const struct date *today = &splitter->splitting->today;
@@ -244,7 +245,7 @@ static const char *find_last(struct splitter *splitter, const struct log_origin 
         bool may_be = strstr(entry->line, origin->label) != NULL;
         if (may_be)
             envelope_open(entry, today);
-        if (may_be && is_same(&entry->origin, origin) &&
+        if (may_be && is_same_origin(&entry->origin, origin) &&
             (entry->received.grain_ns || stamp_find(entry->line, today, &stamp)))
             return begin;
         end = begin;
@@ -252,13 +253,13 @@ static const char *find_last(struct splitter *splitter, const struct log_origin 
     return NULL;
 }
 
-/* The first line that is the last of an origin, or else `limit`. */
-static const char *next_last(struct splitter *splitter, const char *limit)
+/* Returns the next line before `limit` that is an origin's last in this block, or else `limit`. */
+static const char *next_final_line(struct splitter *splitter, const char *limit)
 {
     for (size_t i = 0; i < splitter->followed_count; i++) {
         struct followed *followed = &splitter->followed[i];
         if (i >= splitter->searched_count)
-            followed->last = find_last(splitter, &followed->origin);
+            followed->last = find_last_line_of(splitter, &followed->origin);
         if (followed->last && followed->last >= splitter->at && followed->last < limit)
             limit = followed->last;
     }
@@ -266,8 +267,9 @@ static const char *next_last(struct splitter *splitter, const char *limit)
     return limit;
 }
 
-/* Where the time goes back, one log has ended and another begun since the last decoded line. */
-static bool goes_back(struct splitter *splitter, const char *line)
+/* Returns true if the line is over 2 s older than the last one checked, which means that another
+ * log began in between. */
+static bool time_jumps_back(struct splitter *splitter, const char *line)
 {
     struct stamp stamp;
     const struct log_entry *entry = load_line(splitter, line, line_end(splitter, line));
@@ -278,7 +280,7 @@ static bool goes_back(struct splitter *splitter, const char *line)
     return back;
 }
 
-static void sift_lines(struct splitter *splitter)
+static void decode_selected_lines(struct splitter *splitter)
 {
     const char *sifted = NULL; /* the next line that passes the sieve */
     splitter->searched_count = 0;
@@ -288,14 +290,16 @@ static void sift_lines(struct splitter *splitter)
             sifted = sieve_next(splitter->splitting->sieve, splitter->at, splitter->end);
             sifted = sifted ? line_begin(splitter, sifted) : splitter->end;
         }
-        const char *next = next_last(splitter, sifted);
-        bool decodes_all = next > splitter->at && next < splitter->end && goes_back(splitter, next);
+        const char *next = next_final_line(splitter, sifted);
+        bool decodes_all =
+            next > splitter->at && next < splitter->end && time_jumps_back(splitter, next);
         while (splitter->at < next) {
             const char *end = line_end(splitter, splitter->at);
             if (decodes_all)
                 skim_interrupt(splitter->skim);
-            if (decodes_all || skim_wants(splitter->skim, splitter->at, end, splitter->end)) {
-                take_line(splitter);
+            if (decodes_all ||
+                skim_should_decode(splitter->skim, splitter->at, end, splitter->end)) {
+                consume_line(splitter);
             } else {
                 splitter->at = end;
                 splitter->number += end[-1] == '\n';
@@ -303,7 +307,7 @@ static void sift_lines(struct splitter *splitter)
         }
         if (next < splitter->end && next == splitter->at) {
             skim_interrupt(splitter->skim);
-            take_line(splitter);
+            consume_line(splitter);
         }
     }
 }
@@ -320,13 +324,14 @@ static void find_zone(struct splitter *splitter)
     }
 }
 
-static void skip_rest(struct splitter *splitter)
+static void skip_rest_of_line(struct splitter *splitter)
 {
     splitter->at = line_end(splitter, splitter->at);
     splitter->number += splitter->at > splitter->block && splitter->at[-1] == '\n';
 }
 
-/* `size` bytes of the block are read; the first `begin` are no text. */
+/* Splits a file of lines, block by block. The first `size` bytes are already in the block, and the
+ * text starts at `begin`. */
 static void split_lines(struct splitter *splitter, struct log_stream *stream, size_t begin,
                         size_t size)
 {
@@ -341,15 +346,15 @@ static void split_lines(struct splitter *splitter, struct log_stream *stream, si
         const char *last =
             splitter->end > splitter->at ? line_begin(splitter, splitter->end - 1) : NULL;
         if (is_cut) /* the rest of a line that is longer than a block */
-            skip_rest(splitter);
+            skip_rest_of_line(splitter);
         is_cut = splitter->end > block && splitter->end[-1] != '\n';
         if (is_first)
             find_zone(splitter);
         if (is_first && last)
-            goes_back(splitter, last);
+            time_jumps_back(splitter, last);
         while (is_first && splitter->at < splitter->end)
-            take_line(splitter);
-        sift_lines(splitter);
+            consume_line(splitter);
+        decode_selected_lines(splitter);
         if (is_last)
             return;
         size_t kept = (size_t)(block + size - splitter->end);
@@ -370,7 +375,7 @@ static bool split_text(struct splitter *splitter, struct log_stream *stream, str
     if (size >= 8 && memcmp(block, "LPKSHHRH", 8) == 0)
         return refuse(why, "this is a binary journal: export it with journalctl -o json --file");
     enum document_kind kind = document_kind(block + begin, size - begin);
-    splitter->document = document_new(kind ? kind : DOCUMENT_JSON, take_record, splitter);
+    splitter->document = document_new(kind ? kind : DOCUMENT_JSON, handle_record, splitter);
     if (kind == DOCUMENT_NONE)
         split_lines(splitter, stream, begin, size);
     for (; kind != DOCUMENT_NONE && size; begin = 0) {

@@ -1,8 +1,8 @@
-/* From the bytes of a file to its entries, out of their envelopes.
+/* Splits a file into entries and removes their envelopes.
  *
- * Decoding every line of a large file would take too long. After the first block, a file of lines
- * yields only those that pass the sieve, those that show where the log of an origin ends, and the
- * errors and warnings that skim.h picks. */
+ * Decoding every line of a large file would take too long. After the first block, only these lines
+ * are decoded: those that pass the sieve, the last line of each origin in a block, and the errors
+ * and warnings that skim.h picks. */
 #ifndef SIM_LOGS_SPLIT_H
 #define SIM_LOGS_SPLIT_H
 
@@ -15,16 +15,17 @@ enum { SPLIT_BLOCK = 1 << 20 }; /* bytes read at once; a longer line is cut ther
 
 struct splitting {
     const struct sieve *sieve;
-    struct date today; /* dates the times that have no year */
-    /* Returns whether the entry was of use: then its origin is followed to its last line. */
+    struct date today; /* supplies the year for timestamps without one */
+    /* Returns true if the entry was recognised; the last line of its origin is then decoded too. */
     bool (*take)(void *context, struct log_entry *entry);
     void *context;
-    /* These get the lines that yield no entry. */
+    /* Lines that yield no entry are counted here. */
     struct unread_table *unread;
     uint64_t *fates;
 };
 
-/* False: the file is empty, is no UTF-8 or cannot be read to its end, and `why` says which. */
+/* Returns false, with the reason in `why`, if the file is empty, is not UTF-8 text or cannot be
+ * read to its end. */
 bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why);
 
 #endif

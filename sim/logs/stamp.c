@@ -5,9 +5,9 @@
 
 enum { BEGINNING = 90, DAYS_TO_1970 = 719468, DAYS_IN_ERA = 146097 };
 
-/* Days since 1970 in the Gregorian calendar, whose years begin in March here: then the leap day is
- * the last one. */
-static uint64_t days_of(uint64_t year, uint32_t month, uint32_t day)
+/* Returns the days since 1970 in the Gregorian calendar. Years begin in March here, so that the
+ * leap day comes last. */
+static uint64_t days_since_1970(uint64_t year, uint32_t month, uint32_t day)
 {
     year -= month <= 2;
     uint64_t era = year / 400, of_era = year % 400;
@@ -28,8 +28,8 @@ struct date date_of(uint64_t at_ns)
     return date;
 }
 
-/* Exactly `count` digits; moves on after them. */
-static bool take_digits(const char **at, size_t count, uint32_t *number)
+/* Reads exactly `count` digits and advances past them. */
+static bool read_digits(const char **at, size_t count, uint32_t *number)
 {
     *number = 0;
     for (size_t i = 0; i < count; i++) {
@@ -41,7 +41,7 @@ static bool take_digits(const char **at, size_t count, uint32_t *number)
     return true;
 }
 
-static bool take_one_of(const char **at, const char *characters)
+static bool skip_one_of(const char **at, const char *characters)
 {
     if (!**at || !strchr(characters, **at))
         return false;
@@ -49,35 +49,35 @@ static bool take_one_of(const char **at, const char *characters)
     return true;
 }
 
-/* ".123456" or ",123": adds it, and sets the grain. */
-static void take_fraction(const char **at, struct stamp *stamp)
+/* Adds a fraction such as ".123456" or ",123" to the stamp, and sets its resolution. */
+static void read_fraction(const char **at, struct stamp *stamp)
 {
-    uint64_t worth = NS_PER_S;
+    uint64_t unit_ns = NS_PER_S;
     stamp->grain_ns = NS_PER_S;
     if ((**at != '.' && **at != ',') || (*at)[1] < '0' || (*at)[1] > '9')
         return;
     for ((*at)++; **at >= '0' && **at <= '9'; (*at)++) {
-        worth /= 10;
-        stamp->at_ns += (uint64_t)(**at - '0') * worth;
+        unit_ns /= 10;
+        stamp->at_ns += (uint64_t)(**at - '0') * unit_ns;
     }
-    stamp->grain_ns = worth ? worth : 1;
+    stamp->grain_ns = unit_ns ? unit_ns : 1;
 }
 
-/* "Z", "+08:00", " -0530", or nothing. */
-static void take_zone(const char **at, struct stamp *stamp)
+/* Reads an optional zone such as "Z", "+08:00" or " -0530", and converts the stamp to UTC. */
+static void read_zone(const char **at, struct stamp *stamp)
 {
     const char *zone = *at + (**at == ' ');
-    stamp->has_zone = take_one_of(at, "Z");
+    stamp->has_zone = skip_one_of(at, "Z");
     stamp->east_ns = 0;
     uint32_t hours, minutes;
     bool east = *zone == '+';
     if (*zone != '+' && *zone != '-')
         return;
     zone++;
-    if (!take_digits(&zone, 2, &hours))
+    if (!read_digits(&zone, 2, &hours))
         return;
     zone += *zone == ':';
-    if (!take_digits(&zone, 2, &minutes) || (*zone >= '0' && *zone <= '9'))
+    if (!read_digits(&zone, 2, &minutes) || (*zone >= '0' && *zone <= '9'))
         return;
     uint64_t ahead_ns = (hours * UINT64_C(60) + minutes) * 60 * NS_PER_S;
     if (east && stamp->at_ns >= ahead_ns)
@@ -89,33 +89,33 @@ static void take_zone(const char **at, struct stamp *stamp)
     *at = zone;
 }
 
-/* "20:24:08.077001+08:00" of the day `days` after 1970. */
-static bool take_time(const char **at, uint64_t days, struct stamp *stamp)
+/* Reads a time of day such as "20:24:08.077001+08:00". `days` is the date, in days since 1970. */
+static bool read_time_of_day(const char **at, uint64_t days, struct stamp *stamp)
 {
     uint32_t hour, minute, second;
-    if (!take_digits(at, 2, &hour) || !take_one_of(at, ":") || !take_digits(at, 2, &minute) ||
-        !take_one_of(at, ":") || !take_digits(at, 2, &second) || hour > 23 || minute > 59 ||
+    if (!read_digits(at, 2, &hour) || !skip_one_of(at, ":") || !read_digits(at, 2, &minute) ||
+        !skip_one_of(at, ":") || !read_digits(at, 2, &second) || hour > 23 || minute > 59 ||
         second > 60)
         return false;
     stamp->at_ns = (((days * 24 + hour) * 60 + minute) * 60 + second) * NS_PER_S;
-    take_fraction(at, stamp);
-    take_zone(at, stamp);
+    read_fraction(at, stamp);
+    read_zone(at, stamp);
     return true;
 }
 
-/* "2026-12-17T20:24:08", "2026/12/17 20:24:08". */
-static bool take_dated(const char **at, struct stamp *stamp)
+/* Reads a date and time such as "2026-12-17T20:24:08" or "2026/12/17 20:24:08". */
+static bool read_date_time(const char **at, struct stamp *stamp)
 {
     uint32_t year, month, day;
-    if (!take_digits(at, 4, &year) || !take_one_of(at, "-/") || !take_digits(at, 2, &month) ||
-        !take_one_of(at, "-/") || !take_digits(at, 2, &day) || !take_one_of(at, "T ") ||
+    if (!read_digits(at, 4, &year) || !skip_one_of(at, "-/") || !read_digits(at, 2, &month) ||
+        !skip_one_of(at, "-/") || !read_digits(at, 2, &day) || !skip_one_of(at, "T ") ||
         year < 1970 || year > 2500 || month < 1 || month > 12 || day < 1 || day > 31)
         return false;
     stamp->has_year = true;
-    return take_time(at, days_of(year, month, day), stamp);
+    return read_time_of_day(at, days_since_1970(year, month, day), stamp);
 }
 
-/* "Nov ": 11. 0: no month. */
+/* Returns the number of the month at `at` (11 for "Nov "), or 0. */
 static uint32_t month_at(const char *at)
 {
     static const char months[] = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec ";
@@ -125,8 +125,8 @@ static uint32_t month_at(const char *at)
     return 0;
 }
 
-/* "Nov 01 09:39:33.055", "Dec  7 20:24:08". */
-static bool take_syslog(const char **at, const struct date *latest, struct stamp *stamp)
+/* Reads a syslog time such as "Nov 01 09:39:33.055". The day may be padded with a space. */
+static bool read_syslog_time(const char **at, const struct date *latest, struct stamp *stamp)
 {
     uint32_t month = month_at(*at), day;
     if (!month || !(*at)[4])
@@ -134,93 +134,93 @@ static bool take_syslog(const char **at, const struct date *latest, struct stamp
     *at += 4;
     bool one_digit = **at == ' ' || (*at)[1] == ' ';
     *at += **at == ' ';
-    if (!take_digits(at, one_digit ? 1 : 2, &day) || !take_one_of(at, " ") || day < 1 || day > 31)
+    if (!read_digits(at, one_digit ? 1 : 2, &day) || !skip_one_of(at, " ") || day < 1 || day > 31)
         return false;
     /* A zone east of Greenwich may be a day ahead. */
-    bool later =
-        days_of(latest->year, month, day) > days_of(latest->year, latest->month, latest->day) + 1;
+    bool later = days_since_1970(latest->year, month, day) >
+                 days_since_1970(latest->year, latest->month, latest->day) + 1;
     stamp->has_year = false;
-    return take_time(at, days_of(latest->year - later, month, day), stamp);
+    return read_time_of_day(at, days_since_1970(latest->year - later, month, day), stamp);
 }
 
-/* Seconds since 1970, with a fraction or with 3, 6 or 9 more digits. */
-static bool take_count(const char **at, struct stamp *stamp)
+/* Reads a Unix time: seconds with an optional fraction, or milli-, micro- or nanoseconds. */
+static bool read_unix_time(const char **at, struct stamp *stamp)
 {
     size_t digits = strspn(*at, "0123456789");
-    uint64_t count = 0, worth = NS_PER_S;
+    uint64_t count = 0, unit_ns = NS_PER_S;
     if (digits < 10 || digits > 19 || digits % 3 != 1 || **at < '1' || **at > '3')
         return false;
     for (size_t i = 0; i < digits; i++) {
         count = count * 10 + (uint64_t)(*(*at)++ - '0');
-        worth /= i < 10 ? 1 : 10;
+        unit_ns /= i < 10 ? 1 : 10;
     }
-    *stamp = (struct stamp){count * worth, worth, true, true, 0};
+    *stamp = (struct stamp){count * unit_ns, unit_ns, true, true, 0};
     if (digits == 10)
-        take_fraction(at, stamp);
+        read_fraction(at, stamp);
     return true;
 }
 
-/* "ts":1639772648.123 or "ts":"2026-..": the value stands after the key. */
-static bool take_value(const char *at, struct stamp *stamp)
+/* Reads the value after a JSON key, as in "ts":1639772648.123 or "ts":"2026-..". */
+static bool read_json_time(const char *at, struct stamp *stamp)
 {
     at += *at == ' ';
     at += *at == '"';
     const char *again = at;
-    return take_dated(&at, stamp) || take_count(&again, stamp);
+    return read_date_time(&at, stamp) || read_unix_time(&again, stamp);
 }
 
-bool stamp_take(const char **at, const struct date *latest, struct stamp *stamp)
+bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp)
 {
     const char *dated = *at, *count = *at, *syslog = *at;
-    const char *end = take_dated(&dated, stamp)             ? dated
-                      : take_count(&count, stamp)           ? count
-                      : take_syslog(&syslog, latest, stamp) ? syslog
-                                                            : NULL;
+    const char *end = read_date_time(&dated, stamp)              ? dated
+                      : read_unix_time(&count, stamp)            ? count
+                      : read_syslog_time(&syslog, latest, stamp) ? syslog
+                                                                 : NULL;
     *at = end ? end : *at;
     return end != NULL;
 }
 
-/* Kibana's "May 12, 2026 @ 07:40:00.000". */
-static bool take_kibana(const char *at, struct stamp *stamp)
+/* Reads a time in Kibana's format, such as "May 12, 2026 @ 07:40:00.000". */
+static bool read_kibana_time(const char *at, struct stamp *stamp)
 {
     uint32_t month = month_at(at), day, year;
     if (!month)
         return false;
     at += 4;
-    if (!*at || !take_digits(&at, at[1] == ',' ? 1 : 2, &day) || !take_one_of(&at, ",") ||
-        !take_one_of(&at, " ") || !take_digits(&at, 4, &year) || strncmp(at, " @ ", 3) != 0 ||
+    if (!*at || !read_digits(&at, at[1] == ',' ? 1 : 2, &day) || !skip_one_of(&at, ",") ||
+        !skip_one_of(&at, " ") || !read_digits(&at, 4, &year) || strncmp(at, " @ ", 3) != 0 ||
         year < 1970 || year > 2500 || day < 1 || day > 31)
         return false;
     at += 3;
     stamp->has_year = true;
-    return take_time(&at, days_of(year, month, day), stamp);
+    return read_time_of_day(&at, days_since_1970(year, month, day), stamp);
 }
 
 bool stamp_of_field(const char *value, struct stamp *stamp)
 {
     struct stamp found;
-    if (!take_value(value, &found) && !take_kibana(value, &found))
+    if (!read_json_time(value, &found) && !read_kibana_time(value, &found))
         return false;
     *stamp = found;
     return true;
 }
 
-static bool find_value(const char *line, const char *key, struct stamp *stamp)
+static bool find_json_time(const char *line, const char *key, struct stamp *stamp)
 {
     const char *found = strstr(line, key);
-    return found && take_value(found + strlen(key), stamp);
+    return found && read_json_time(found + strlen(key), stamp);
 }
 
 bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp)
 {
     bool found = false;
-    if (find_value(line, "\"ts\":", stamp) || find_value(line, "\"@timestamp\":", stamp))
+    if (find_json_time(line, "\"ts\":", stamp) || find_json_time(line, "\"@timestamp\":", stamp))
         return true;
     for (const char *at = line; *at && at < line + BEGINNING;) {
         struct stamp here;
         const char *end = at;
-        bool is_one = (*at >= '0' && *at <= '9') ? take_dated(&end, &here)
-                      : *at >= 'A' && *at <= 'S' ? take_syslog(&end, latest, &here)
+        bool is_one = (*at >= '0' && *at <= '9') ? read_date_time(&end, &here)
+                      : *at >= 'A' && *at <= 'S' ? read_syslog_time(&end, latest, &here)
                                                  : false;
         /* The program's own stamp comes after those that others put before it. */
         if (is_one && (!found || here.grain_ns <= stamp->grain_ns)) {
@@ -229,7 +229,7 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
         }
         at = is_one ? end : at + 1;
     }
-    return found || find_value(line, "\"time\":", stamp);
+    return found || find_json_time(line, "\"time\":", stamp);
 }
 
 bool stamp_parse(const char *words, struct stamp *stamp)
@@ -245,7 +245,7 @@ bool stamp_parse(const char *words, struct stamp *stamp)
     snprintf(whole, sizeof whole, "%.*s%s%s", size, words, missing, words + size);
     *stamp = (struct stamp){0};
     bool dated = !colon || colon - words > 2;
-    return (dated ? take_dated(&at, stamp) : take_time(&at, 0, stamp)) && !*at;
+    return (dated ? read_date_time(&at, stamp) : read_time_of_day(&at, 0, stamp)) && !*at;
 }
 
 static uint64_t distance(uint64_t a, uint64_t b)

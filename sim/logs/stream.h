@@ -1,20 +1,20 @@
-/* Bytes that are read once, from beginning to end: those of a file, or what another stream holds in
- * packed form. */
+/* A stream of bytes that is read once, from beginning to end: a file, or the unpacked contents of
+ * another stream. */
 #ifndef SIM_LOGS_STREAM_H
 #define SIM_LOGS_STREAM_H
 
 #include "sim/base/base.h"
 
-enum { STREAM_HEAD = 512 }; /* bytes that tell what a stream is */
+enum { STREAM_HEAD = 512 }; /* bytes needed to detect a stream's format */
 
 struct log_stream {
-    const char *name;   /* "bundle.tar.gz/logs/m1.log" */
+    const char *name;   /* for example "bundle.tar.gz/logs/m1.log" */
     uint64_t changed_s; /* when the file was last written, since 1970 */
     /* Returns up to `room` bytes; 0 at the end, and after setting `problem`. */
     size_t (*fill)(struct log_stream *stream, char *bytes, size_t room);
-    void *state;              /* of `fill` */
-    struct log_stream *outer; /* which holds this one, or NULL */
-    /* Or NULL: counts the bytes, and the stream ends if this returns false. */
+    void *state;              /* private data for `fill` */
+    struct log_stream *outer; /* the stream that contains this one, or NULL */
+    /* An optional callback that counts the bytes read. The stream ends if it returns false. */
     bool (*allow)(void *meter, size_t count);
     void *meter;
     struct error problem; /* why it ended early, or "" */

@@ -1,4 +1,5 @@
-/* The terms of lines that name none. hashicorp/raft logs a term only when a member campaigns. */
+/* Infers the terms of lines that have none. hashicorp/raft logs a term only when a member
+ * campaigns. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +12,7 @@
 /* What the lines of one source have shown so far. */
 struct known {
     uint64_t term;
-    uint64_t leader; /* of that term; 0: unknown */
+    uint64_t leader; /* that term's leader, or 0 if unknown */
     enum fact_kind kind;
 };
 
@@ -20,7 +21,7 @@ static struct known *known_new(const struct logs *logs)
     return allocate(logs->source_count + 1, sizeof(struct known));
 }
 
-/* Only a member that asks for pre-votes campaigns twice for one term. */
+/* Returns true if the logs show pre-vote in use. Campaigning twice for one term is such a sign. */
 static bool shows_prevotes(const struct logs *logs)
 {
     struct known *known = known_new(logs);
@@ -55,9 +56,9 @@ static void resolve_campaigns(struct logs *logs)
     free(next);
 }
 
-/* A member that loses its leader campaigns at once, so the next line has the term. `all`: the lines
- * before a file's first term get it too, but none higher than that term. */
-static void take_from_next(struct logs *logs, bool all)
+/* Gives a lost-leader line the term of the next campaign, which follows at once. With `all`, the
+ * lines before a file's first term get one too, but never a higher one than that. */
+static void infer_terms_from_later_lines(struct logs *logs, bool all)
 {
     struct known *next = known_new(logs);
     for (size_t i = logs->count; i-- > 0;) {
@@ -72,7 +73,7 @@ static void take_from_next(struct logs *logs, bool all)
     free(next);
 }
 
-/* The term in which a follower next lost that winner as its leader; 0: none did. */
+/* Returns the term in which a follower next lost this winner as its leader, or 0. */
 static uint64_t term_when_lost(const struct logs *logs, const struct fact *won)
 {
     const struct fact *first = NULL;
@@ -83,8 +84,8 @@ static uint64_t term_when_lost(const struct logs *logs, const struct fact *won)
     return first ? first->term : 0;
 }
 
-/* A log may begin between a campaign, whose line has the term, and its win. */
-static void take_from_followers(struct logs *logs)
+/* Takes a win's term from the followers if the log begins after the campaign, whose line has it. */
+static void infer_terms_from_followers(struct logs *logs)
 {
     bool *begun = allocate(logs->source_count + 1, sizeof *begun);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
@@ -95,7 +96,7 @@ static void take_from_followers(struct logs *logs)
     free(begun);
 }
 
-static void take_from_before(struct logs *logs)
+static void infer_terms_from_earlier_lines(struct logs *logs)
 {
     struct known *all = known_new(logs);
     for (size_t i = 0; i < logs->count; i++) {
@@ -137,7 +138,7 @@ static int by_winner(const void *a, const void *b)
     return compare_numbers(&one->at_ns, &other->at_ns);
 }
 
-/* The node's first win of that term or a later one, or NULL. */
+/* Returns the node's first win of that term or a later one, or NULL. */
 static const struct win *first_win(const struct win *wins, size_t count, uint64_t node,
                                    uint64_t term)
 {
@@ -154,7 +155,7 @@ static const struct win *first_win(const struct win *wins, size_t count, uint64_
 }
 
 /* A follower may have missed terms. Its leader's own log says which term that leader won. */
-static void take_from_leaders(struct logs *logs)
+static void infer_terms_from_leaders(struct logs *logs)
 {
     struct win *wins = allocate(logs->count, sizeof *wins);
     size_t count = 0;
@@ -178,7 +179,8 @@ static void take_from_leaders(struct logs *logs)
     free(wins);
 }
 
-/* The member at the address of a line that ends in "NAME ADDRESS", and that name; or 0. */
+/* For a line that ends in "NAME ADDRESS", returns the member at that address, or 0. Sets `name` to
+ * the hash of NAME. */
 static uint64_t joined_member(const struct logs *logs, const struct fact *fact, uint64_t *name)
 {
     const char *before = strstr(fact->text, "Join: ");
@@ -196,8 +198,8 @@ static uint64_t joined_member(const struct logs *logs, const struct fact *fact, 
     return 0;
 }
 
-/* The only member whose log has that name as its label; else the name itself. */
-static uint64_t member_called(const struct logs *logs, uint64_t name)
+/* Returns the only member whose log has this name as its label, or else the name's hash itself. */
+static uint64_t member_with_label(const struct logs *logs, uint64_t name)
 {
     uint64_t id = 0;
     for (size_t i = 0; i < logs->source_count; i++) {
@@ -211,8 +213,8 @@ static uint64_t member_called(const struct logs *logs, uint64_t name)
     return id ? id : name;
 }
 
-/* Gossip names a new leader by its name, whereas Raft's lines have its address. An announcement
- * counts as a line of a follower unless Raft's lines tell of the same election. */
+/* Turns gossip's announcements of a leader into FACT_FOLLOWS, unless Raft's lines report the same
+ * election. Gossip gives the leader's name, whereas Raft's lines have its address. */
 static void resolve_announcements(struct logs *logs)
 {
     const uint64_t near_ns = 5 * NS_PER_S;
@@ -232,20 +234,20 @@ static void resolve_announcements(struct logs *logs)
         any = true;
         fact->kind = FACT_FOLLOWS;
         fact->by_leader = true;
-        fact->peer = id ? *id : member_called(logs, fact->peer);
-        /* An election that another name was announced for is not this one. */
+        fact->peer = id ? *id : member_with_label(logs, fact->peer);
+        /* Ignore elections from before a different leader was announced. */
         const uint64_t *last_ns = map_find(&heard, fact->source, 0);
         uint64_t since_ns =
             last_ns && *map_find(&heard, fact->source, 1) != fact->peer ? *last_ns + 1 : 0;
         const uint64_t slots[] = {slot - 1, slot, (fact->at_ns + NS_PER_S) / near_ns};
-        bool is_told = false;
+        bool is_duplicate = false;
         for (size_t i = 0; i < countof(slots); i++) {
             const uint64_t *at_ns = map_find(&elections, slots[i], 0);
-            is_told |= at_ns && *at_ns >= since_ns;
+            is_duplicate |= at_ns && *at_ns >= since_ns;
         }
         map_put(&heard, fact->source, 0, fact->at_ns);
         map_put(&heard, fact->source, 1, fact->peer);
-        if (is_told)
+        if (is_duplicate)
             fact_drop(fact);
     }
     map_close(&elections);
@@ -253,7 +255,7 @@ static void resolve_announcements(struct logs *logs)
     map_close(&heard);
     collect_sweep(logs);
     if (any)
-        members_forget_strangers(logs);
+        members_remove_unused(logs);
 }
 
 void logs_find_terms(struct logs *logs)
@@ -262,9 +264,9 @@ void logs_find_terms(struct logs *logs)
     for (size_t i = 0; i < logs->count; i++)
         logs->facts[i].term_unsaid = !logs->facts[i].term;
     resolve_campaigns(logs);
-    take_from_next(logs, false);
-    take_from_followers(logs);
-    take_from_before(logs);
-    take_from_next(logs, true);
-    take_from_leaders(logs);
+    infer_terms_from_later_lines(logs, false);
+    infer_terms_from_followers(logs);
+    infer_terms_from_earlier_lines(logs);
+    infer_terms_from_later_lines(logs, true);
+    infer_terms_from_leaders(logs);
 }

@@ -35,8 +35,8 @@ static struct track *track_of(struct tracks *tracks, const struct log_origin *or
     return track;
 }
 
-/* An envelope's time is that of the line, a little later, in its own zone. If the two differ by
- * more, the line was shipped late, and that tells nothing of zones. */
+/* Derives the zone offset between the program's time and the envelope's, which is only slightly
+ * later. A larger gap means that the line was shipped late, and is ignored. */
 static void learn_zone(struct track *track, const struct stamp *own, const struct stamp *received)
 {
     const int64_t late_ns = 60 * (int64_t)NS_PER_S, zones_ns = QUARTER_NS * 4 * 26;
@@ -52,9 +52,10 @@ static void learn_zone(struct track *track, const struct stamp *own, const struc
     track->keeps_own = own->has_year && (own->has_zone || !received->has_zone);
 }
 
-/* The program's own time, in UTC if either knows its zone. The envelope's time counts where the
- * program gives none, or only whole seconds. */
-static struct stamp join_times(const struct track *track, struct stamp own, struct stamp received)
+/* Returns the line's time: the program's own, in UTC if either stamp has a zone. Uses the
+ * envelope's time if the program gives none, or only whole seconds. */
+static struct stamp combine_times(const struct track *track, struct stamp own,
+                                  struct stamp received)
 {
     if (track->knows_zone && track->keeps_own) {
         received.at_ns -= (uint64_t)track->zone_ns;
@@ -70,7 +71,8 @@ static struct stamp join_times(const struct track *track, struct stamp own, stru
     return !own.grain_ns || refines ? received : own;
 }
 
-/* Puts a program's lines with and without a zone on one clock: UTC if the zone is known in time. */
+/* Puts lines with and without a zone on one clock. That clock is UTC if the zone is known before
+ * the first line without one. */
 static void unify_zone(struct track *track, int64_t file_east_ns, struct stamp *own)
 {
     local_zone_learn(&track->local, own);
@@ -82,8 +84,8 @@ static void unify_zone(struct track *track, int64_t file_east_ns, struct stamp *
     own->has_zone = !track->stays_local;
 }
 
-static void step(struct tracks *tracks, struct track *track, const struct stamp *stamp,
-                 const struct log_origin *origin)
+static void detect_time_jump(struct tracks *tracks, struct track *track, const struct stamp *stamp,
+                             const struct log_origin *origin)
 {
     const struct stamp *before = &track->stamp;
     bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
@@ -117,17 +119,18 @@ const struct track *tracks_add(struct tracks *tracks, const struct log_entry *en
     if (own.grain_ns && entry->received.grain_ns) {
         bool knew = track->knows_zone;
         learn_zone(track, &own, &entry->received);
-        if (!knew && track->zone_ns && track->keeps_own) { /* the lines so far were in another */
+        /* Discard the times so far, which were in another zone. */
+        if (!knew && track->zone_ns && track->keeps_own) {
             tracks->stretches[track->stretch].first_ns = UINT64_MAX;
             tracks->stretches[track->stretch].last_ns = 0;
             track->stamp.grain_ns = 0;
         }
     }
-    struct stamp stamp = join_times(track, own, entry->received);
+    struct stamp stamp = combine_times(track, own, entry->received);
     if (!stamp.grain_ns || stamp.at_ns >= NS_MAX)
         return track;
     if (track->stamp.grain_ns)
-        step(tracks, track, &stamp, &entry->origin);
+        detect_time_jump(tracks, track, &stamp, &entry->origin);
     struct log_stretch *stretch = &tracks->stretches[track->stretch];
     stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
     stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);

@@ -1,33 +1,33 @@
-/* The time of each line of one file, and the stretches in which an origin's time does not jump
- * back. In a file that joins several logs, each of them is such a stretch. */
+/* Determines the time of each line of a file, and splits each origin's lines into stretches in
+ * which time does not jump back. In a file of concatenated logs, each log is one stretch. */
 #ifndef SIM_LOGS_TRACK_H
 #define SIM_LOGS_TRACK_H
 
 #include "sim/base/map.h"
 #include "sim/logs/entry.h"
 
-enum { TRACKS_MAX = 2000, STRETCHES_MAX = 200 /* of a track */ };
+enum { TRACKS_MAX = 2000, STRETCHES_MAX = 200 /* per track */ };
 
 struct log_stretch {
     struct log_origin origin;
     uint64_t first_ns, last_ns; /* the earliest and the latest time */
     bool has_year;
-    bool is_mixed;   /* its track jumps back too often to be a row of whole logs */
-    uint32_t source; /* for the caller; 0 at first */
+    bool is_mixed;   /* time jumps back too often for a series of whole logs */
+    uint32_t source; /* for the caller's use; initially 0 */
 };
 
 /* The lines of one origin. */
 struct track {
-    struct stamp stamp; /* of its last line; grain_ns 0: none had a time */
+    struct stamp stamp; /* its last line's time; grain_ns is 0 if no line had one */
     struct local_zone local;
     bool stays_local; /* lines were read before their zone was known */
     size_t stretch, stretch_count;
-    /* What must be added to the program's time to give the envelope's: their zones may differ. */
+    /* The offset from the program's time to the envelope's, whose zones may differ. */
     int64_t zone_ns;
     bool knows_zone, keeps_own; /* keeps_own: times are in the program's zone */
 };
 
-/* {.today} is a file without lines. */
+/* The tracks of one file. Initialise it with only `today` set. */
 struct tracks {
     struct date today;
     struct map by_origin;
@@ -35,11 +35,11 @@ struct tracks {
     size_t count, room;
     struct log_stretch *stretches;
     size_t stretch_count, stretch_room;
-    uint64_t forwards, backwards; /* steps from a line to the next of its origin */
+    uint64_t forwards, backwards; /* how often time moved each way between an origin's lines */
 };
 
-/* The track of the entry, with the entry's time, or with that of the line before if it has none.
- * NULL: there are too many origins. */
+/* Adds the entry to its origin's track and returns the track, or NULL if there are too many
+ * origins. The track's `stamp` is then the entry's time, or the previous line's if it has none. */
 const struct track *tracks_add(struct tracks *tracks, const struct log_entry *entry);
 void tracks_close(struct tracks *tracks);
 

@@ -37,7 +37,7 @@ static const struct packing *packing_of(const struct log_stream *stream)
     };
     for (const struct packing *one = packings; one < packings + countof(packings); one++) {
         size_t size = strlen(one->magic), end = one->offset + size;
-        /* "ustar" is also a part of words; a tar header has a zero soon after it. */
+        /* "ustar" also occurs in ordinary words, so require a zero byte, as a tar header has. */
         if (stream->head_size >= end && memcmp(stream->head + one->offset, one->magic, size) == 0 &&
             (one->offset < 257 || memchr(stream->head, 0, stream->head_size)))
             return one;
@@ -58,7 +58,7 @@ struct unpacking {
     char chunk[CHUNK];
 };
 
-static struct log_stream inner_of(struct log_stream *packed, void *state)
+static struct log_stream inner_stream_of(struct log_stream *packed, void *state)
 {
     return (struct log_stream){
         .name = packed->name, .changed_s = packed->changed_s, .outer = packed, .state = state};
@@ -105,7 +105,7 @@ static bool unpack_gzip(struct unpacking *unpacking, struct error *why)
     struct gzip gzip = {.chunk = unpacking->chunk};
     if (inflateInit2(&gzip.z, MAX_WBITS + GZIP_HEADER) != Z_OK)
         return refuse(why, "out of memory");
-    struct log_stream inner = inner_of(unpacking->packed, &gzip);
+    struct log_stream inner = inner_stream_of(unpacking->packed, &gzip);
     inner.fill = fill_from_gzip;
     unpacking->take(unpacking->context, &inner);
     inflateEnd(&gzip.z);
@@ -143,7 +143,7 @@ struct library {
 
 #ifdef RAFTSIM_ARCHIVE_LINKED
 
-static bool load(struct library *library)
+static bool load_libarchive(struct library *library)
 {
 #define X(name) library->name = archive_##name;
     FUNCTIONS(X)
@@ -161,7 +161,7 @@ static bool find_function(void *handle, const char *name, void *function)
 }
 
 /* The library stays loaded, for the next archive. */
-static bool load(struct library *library)
+static bool load_libarchive(struct library *library)
 {
     void *handle = dlopen("libarchive.so.13", RTLD_LAZY | RTLD_LOCAL);
     bool found = handle != NULL;
@@ -173,7 +173,7 @@ static bool load(struct library *library)
 
 #endif
 
-static int turn_on(const struct library *library, enum packing_kind kind)
+static int enable_format(const struct library *library, enum packing_kind kind)
 {
     int (*const support[])(struct archive *) = {
         [ZSTD] = library->read_support_filter_zstd,
@@ -197,14 +197,14 @@ static la_ssize_t feed_library(struct archive *archive, void *context, const voi
 
 static bool refuse_archive(const struct library *library, struct error *why)
 {
-    const char *said = library->error_string(library->archive);
-    if (said && (strstr(said, "assphrase") || strstr(said, "ncrypt")))
+    const char *message = library->error_string(library->archive);
+    if (message && (strstr(message, "assphrase") || strstr(message, "ncrypt")))
         return refuse(why, "this %s file is encrypted: unpack it", library->format);
-    if (said && (strstr(said, "memory") || strstr(said, "nsupported")))
+    if (message && (strstr(message, "memory") || strstr(message, "nsupported")))
         return refuse(why, "libarchive cannot read this kind of %s file (%.100s): unpack it",
-                      library->format, said);
+                      library->format, message);
     return refuse(why, "damaged or truncated %s file (%.100s)", library->format,
-                  said ? said : "unexpected end of file");
+                  message ? message : "unexpected end of file");
 }
 
 static size_t fill_from_library(struct log_stream *stream, char *bytes, size_t room)
@@ -231,7 +231,7 @@ static int next_header(const struct library *library, struct archive_entry **ent
     return status;
 }
 
-static bool take_entries(struct unpacking *unpacking, struct library *library, struct error *why)
+static bool visit_entries(struct unpacking *unpacking, struct library *library, struct error *why)
 {
     struct text name = {0};
     struct archive_entry *entry;
@@ -244,7 +244,7 @@ static bool take_entries(struct unpacking *unpacking, struct library *library, s
             text_close(&name);
             return refuse_archive(library, why);
         }
-        struct log_stream inner = inner_of(unpacking->packed, library);
+        struct log_stream inner = inner_stream_of(unpacking->packed, library);
         inner.fill = fill_from_library;
         if (unpacking->packing->has_files) {
             if (library->entry_filetype(entry) != AE_IFREG)
@@ -268,7 +268,7 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
 {
     const struct packing *packing = unpacking->packing;
     struct library library = {.format = packing->name};
-    if (!load(&library))
+    if (!load_libarchive(&library))
         return refuse(why, "%s files need libarchive: install libarchive13, or unpack the file",
                       packing->name);
     library.archive = library.read_new();
@@ -276,13 +276,13 @@ static bool unpack_by_library(struct unpacking *unpacking, struct error *why)
     if (!packing->has_files)
         library.read_support_format_raw(library.archive);
     bool read;
-    /* With a warning, libarchive would run another program to unpack. */
-    if (turn_on(&library, packing->kind) != ARCHIVE_OK)
+    /* ARCHIVE_WARN means that libarchive would run an external program, so refuse it too. */
+    if (enable_format(&library, packing->kind) != ARCHIVE_OK)
         read = refuse(why, "this libarchive cannot read %s: unpack the file", packing->name);
     else if (library.read_open(library.archive, unpacking, NULL, feed_library, NULL) != ARCHIVE_OK)
         read = refuse_archive(&library, why);
     else
-        read = take_entries(unpacking, &library, why);
+        read = visit_entries(unpacking, &library, why);
     library.read_free(library.archive);
     return read;
 }

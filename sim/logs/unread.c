@@ -14,7 +14,7 @@ enum {
     GROUPS_MAX = 2000,
     SHAPE_WORDS = 60,
     TRACE_MAX = 500, /* lines */
-    HEAD_SIZE = 190, /* of a long text, its beginning and its end are quoted */
+    HEAD_SIZE = 190, /* a long text is quoted by its beginning and its end */
     TAIL_SIZE = 130,
 };
 
@@ -23,7 +23,7 @@ struct unread_table {
     size_t count, room;
     struct map by_shape;
 
-    /* The latest line that was no part of a trace. */
+    /* The latest line that was not part of a stack trace. */
     enum { AFTER_NOTHING, AFTER_INFO, AFTER_READ, AFTER_UNREAD } after;
     struct unread_line line; /* without its entry */
     struct unread_writer writer;
@@ -51,8 +51,8 @@ static bool is_in_word(char c)
            c == '_' || c == ':' || c == '@';
 }
 
-/* Numbers, ids, addresses, times and paths, and values after "=" other than errors and constants.
- */
+/* Returns true for words that vary between repeats of a message: numbers, ids, addresses, times,
+ * paths, and values after "=" other than errors and constants. */
 static bool is_variable(const char *text, const char *word, size_t size)
 {
     bool is_hex = size >= 8, is_constant = true;
@@ -70,7 +70,7 @@ static bool is_variable(const char *text, const char *word, size_t size)
     return is_hex || is_host || (is_value && !is_constant && !is_error);
 }
 
-static uint64_t add_shape(uint64_t shape, const char *text, const char *end)
+static uint64_t hash_shape(uint64_t shape, const char *text, const char *end)
 {
     size_t words = 0;
     for (const char *at = text; at < end && words < SHAPE_WORDS; at++) {
@@ -86,7 +86,7 @@ static uint64_t add_shape(uint64_t shape, const char *text, const char *end)
     return shape;
 }
 
-/* Of a string in JSON, whose inner quotes are no longer escaped. */
+/* Returns the end of a JSON string whose inner quotes are no longer escaped. */
 static const char *value_end(const char *value)
 {
     const char *end = strstr(value, "\",\"");
@@ -99,7 +99,7 @@ static const char *value_of(const char *line, const char *key)
     return found ? found + strlen(key) + strspn(found + strlen(key), " \"") : NULL;
 }
 
-static bool is_inside_character(char c)
+static bool is_utf8_continuation(char c)
 {
     return ((unsigned char)c & 0xc0) == 0x80;
 }
@@ -108,18 +108,18 @@ static void add_quote(struct text *text, const char *begin, const char *end)
 {
     if (end - begin > HEAD_SIZE + TAIL_SIZE) {
         size_t size = HEAD_SIZE;
-        while (size && is_inside_character(begin[size]))
+        while (size && is_utf8_continuation(begin[size]))
             size--;
         text_bytes(text, begin, size);
         text_add(text, " .. ");
-        for (begin = end - TAIL_SIZE; begin < end && is_inside_character(*begin);)
+        for (begin = end - TAIL_SIZE; begin < end && is_utf8_continuation(*begin);)
             begin++;
     }
     text_bytes(text, begin, (size_t)(end - begin));
 }
 
-/* The shape of a line of JSON is that of its message and its error. */
-static void take_message(struct unread_table *table, const char *line, struct level_mark mark)
+/* Stores the line's text and shape. For JSON, the shape covers only the message and the error. */
+static void store_message(struct unread_table *table, const char *line, struct level_mark mark)
 {
     const char *message = value_of(line, "\"msg\":"), *end;
     message = message ? message : value_of(line, "\"message\":");
@@ -127,12 +127,12 @@ static void take_message(struct unread_table *table, const char *line, struct le
         const char *error = value_of(line, "\"error\":");
         end = strstr(message, ",\"stacktrace\":");
         end = end ? end - (end > message && end[-1] == '"') : message + strlen(message);
-        table->shape = add_shape(mark.level, message, value_end(message));
-        table->shape = error ? add_shape(table->shape, error, value_end(error)) : table->shape;
+        table->shape = hash_shape(mark.level, message, value_end(message));
+        table->shape = error ? hash_shape(table->shape, error, value_end(error)) : table->shape;
     } else {
         message = line + mark.end + strspn(line + mark.end, "]\":| \t");
         end = message + strlen(message);
-        table->shape = add_shape(mark.level, message, end);
+        table->shape = hash_shape(mark.level, message, end);
     }
     text_clear(&table->text);
     add_quote(&table->text, message, end);
@@ -158,7 +158,7 @@ static enum topic topic_of(const char *text)
                         "StorageException", "disk full", "disk is full", "disk error",
                         "disk failure"},
     };
-    /* A field such as securityProtocol=SSL is in any request, whatever is wrong with it. */
+    /* Ignore fields such as securityProtocol=SSL, which appear whatever the problem is. */
     struct text prose = {0};
     for (size_t size; *text; text += size) {
         size_t key = strcspn(text, "= ");
@@ -185,7 +185,7 @@ static bool is_routine(const char *text)
 
 /* ---- groups ---- */
 
-static int rank_of(const struct unread *group)
+static int importance_of(const struct unread *group)
 {
     bool is_error =
         group->level == LEVEL_ERROR || group->topic || reason_is_specific(group->reason);
@@ -197,7 +197,7 @@ static int rank_of(const struct unread *group)
 static int by_importance(const void *a, const void *b)
 {
     const struct unread *one = a, *other = b;
-    int order = rank_of(other) - rank_of(one);
+    int order = importance_of(other) - importance_of(one);
     order = order ? order : compare_numbers(&other->count, &one->count);
     order = order ? order : compare_numbers(&one->first.at_ns, &other->first.at_ns);
     order = order ? order : compare_numbers(&one->line, &other->line);
@@ -209,8 +209,9 @@ void unread_sort(struct unread *groups, size_t count)
     stable_sort(groups, count, sizeof *groups, by_importance);
 }
 
-/* Each level keeps its own share, so that a flood of one leaves the others. */
-static void forget_groups(struct unread_table *table)
+/* Drops the least important groups. Each level has a quota, so a flood of one cannot evict the
+ * others. */
+static void evict_groups(struct unread_table *table)
 {
     size_t kept[LEVEL_FATAL + 1] = {0}, count = 0;
     unread_sort(table->groups, table->count);
@@ -235,14 +236,15 @@ static struct unread *group_of(struct unread_table *table, uint64_t shape)
 static struct unread *insert_group(struct unread_table *table, const struct unread *group)
 {
     if (table->count == GROUPS_MAX)
-        forget_groups(table);
+        evict_groups(table);
     table->groups = make_room(table->groups, &table->room, table->count + 1, sizeof *group);
     map_put(&table->by_shape, group->shape, 0, table->count);
     table->groups[table->count] = *group;
     return &table->groups[table->count++];
 }
 
-/* NULL: the line is routine, and tells nothing. */
+/* Creates a group for the open line. Returns NULL if the line is routine and shows no failed
+ * connection. */
 static struct unread *add_group(struct unread_table *table)
 {
     static const char *const fatal[] = {"fatal", "Fatal", "OutOfMemoryError", NULL};
@@ -265,7 +267,7 @@ static bool is_same_writer(const struct unread_writer *one, const struct unread_
     return one->file == other->file && one->label == other->label && one->unit == other->unit;
 }
 
-static void count_in(struct unread *group, const struct unread_table *table)
+static void count_line_in_group(struct unread *group, const struct unread_table *table)
 {
     const struct stamp *stamp = &table->line.stamp;
     size_t i = 0;
@@ -291,9 +293,9 @@ static void count_in(struct unread *group, const struct unread_table *table)
 static void add_detail(struct unread_table *table, const char *detail)
 {
     const char *end = detail + strlen(detail);
-    /* The message of an exception often names topics, keys or clients: its class is its shape. */
+    /* An exception's message often names topics, keys or clients, so hash only its class. */
     const char *class = strstr(detail, "Exception: ");
-    table->shape = add_shape(table->shape, detail, class ? class : end);
+    table->shape = hash_shape(table->shape, detail, class ? class : end);
     text_add(&table->text, " | ");
     add_quote(&table->text, detail, end);
 }
@@ -307,7 +309,7 @@ struct unread_result unread_close(struct unread_table *table)
         struct unread *group = group_of(table, table->shape);
         group = group ? group : add_group(table);
         if (group)
-            count_in(group, table);
+            count_line_in_group(group, table);
         table->result.fate = group && !group->is_routine ? FATE_PROBLEM : FATE_ROUTINE;
         table->result.shape = group ? group->shape : 0;
         table->line.fates[table->result.fate]++;
@@ -330,53 +332,54 @@ void unread_repeat(struct unread_table *table, uint64_t shape)
 
 /* ---- lines and their traces ---- */
 
-static bool begins(const char *text, const char *words)
+static bool has_prefix(const char *text, const char *words)
 {
     return strncmp(text, words, strlen(words)) == 0;
 }
 
-/* "java.io.IOException: ..", also after "Caused by: ". */
+/* Returns true for a Java exception such as "java.io.IOException: ..", also after "Caused by: ". */
 static bool is_exception(const char *text)
 {
-    text += begins(text, "Caused by: ") ? strlen("Caused by: ") : 0;
+    text += has_prefix(text, "Caused by: ") ? strlen("Caused by: ") : 0;
     size_t size = strcspn(text, ": \t\"{");
     return *text >= 'a' && *text <= 'z' && (!text[size] || text[size] == ':') &&
            memchr(text, '.', size) && size > 9 &&
-           (begins(text + size - 9, "Exception") || begins(text + size - 5, "Error"));
+           (has_prefix(text + size - 9, "Exception") || has_prefix(text + size - 5, "Error"));
 }
 
-static bool is_frame(const char *text)
+static bool is_stack_frame(const char *text)
 {
-    return begins(text, "at ") || begins(text, "... ") || begins(text, "Suppressed: ");
+    return has_prefix(text, "at ") || has_prefix(text, "... ") || has_prefix(text, "Suppressed: ");
 }
 
-/* Of a trace the exception and its last cause are kept; of other lines, what a colon announces. */
+/* Adds a continuation line. Keeps a stack trace's exception and last cause, and the lines that
+ * follow a message ending in ':' or '='. */
 static void add_to_trace(struct unread_table *table, const char *text)
 {
     const char *before = table->text.count ? &table->text.data[table->text.count - 1] : "";
     bool is_announced = (*before == ':' || *before == '=') && table->trace_count < 3;
     text += strspn(text, "|* \t");
-    if (begins(text, "Caused by")) {
+    if (has_prefix(text, "Caused by")) {
         text_clear(&table->cause);
         text_add(&table->cause, "%s", text);
-    } else if (*text && !is_frame(text) &&
+    } else if (*text && !is_stack_frame(text) &&
                (is_announced || (!table->has_detail && is_exception(text)))) {
         table->has_detail = true;
         add_detail(table, text);
     }
 }
 
-static bool continues(const struct unread_table *table, const struct unread_line *line,
-                      const char *text)
+static bool is_continuation(const struct unread_table *table, const struct unread_line *line,
+                            const char *text)
 {
     struct stamp own;
     /* A known reason must not disappear in the trace of an unrelated line. */
     if (reason_is_specific(line->reason) && !line->is_read &&
         (table->after != AFTER_UNREAD || !is_exception(text)))
         return false;
-    if (is_exception(text)) /* one that no rule reads may say more than its line does */
+    if (is_exception(text)) /* an unmatched exception may say more than the line before */
         return table->after == AFTER_UNREAD || table->after == AFTER_INFO || line->is_read;
-    return is_frame(text) ||
+    return is_stack_frame(text) ||
            (table->after >= AFTER_READ && (table->after == AFTER_READ || table->line.mark.level) &&
             !line->mark.level && !stamp_find(text, &(struct date){1971, 1, 1}, &own));
 }
@@ -389,7 +392,7 @@ static struct unread_writer writer_of(const struct unread_line *line)
                                   .at_ns = line->stamp.at_ns};
 }
 
-/* The member in a context such as "[BrokerServer id=2]", or 0. */
+/* Returns the member in a Kafka log prefix such as "[BrokerServer id=2]", or 0. */
 static uint64_t kafka_node_of(const char *line)
 {
     for (const char *at = strchr(line, '['); at; at = strchr(at + 1, '[')) {
@@ -417,7 +420,7 @@ static void open_line(struct unread_table *table, const struct unread_line *line
     table->trace_count = 0;
     table->has_detail = false;
     text_clear(&table->cause);
-    take_message(table, line->entry->line, mark);
+    store_message(table, line->entry->line, mark);
 }
 
 bool unread_add(struct unread_table *table, const struct unread_line *line)
@@ -436,7 +439,7 @@ bool unread_add(struct unread_table *table, const struct unread_line *line)
     const struct unread_writer writer = writer_of(line);
     if (table->after == AFTER_UNREAD && !is_same_writer(&writer, &table->writer))
         unread_close(table);
-    if (continues(table, line, text)) {
+    if (is_continuation(table, line, text)) {
         /* "join failed:" and its reason in the next lines are one message. */
         if (table->after == AFTER_UNREAD && line->is_read && table->trace_count < 3 &&
             !is_exception(text) && text > entry->line) {
@@ -491,7 +494,7 @@ void unread_add_known(struct unread_table *table, const struct unread_line *line
     if (key.subject == WARNING_HEARTBEAT || key.subject == WARNING_SYNC)
         group->longest_ns = max_u64(group->longest_ns, fact->took_ns);
     open_line(table, line, line->mark);
-    count_in(group, table);
+    count_line_in_group(group, table);
 }
 
 struct unread *unread_end(struct unread_table *table, size_t *count)

@@ -1,8 +1,8 @@
-/* The errors and warnings that no rule reads, grouped by their shape: their words without numbers,
- * ids, addresses and times. A stack trace belongs to the line before it. Memory is bounded: of too
- * many shapes the least important are forgotten. A line with a known reason counts at any level.
+/* Groups the errors and warnings that no pattern matches by their shape: their words without
+ * numbers, ids, addresses and times. A stack trace belongs to the line before it. If there are too
+ * many shapes, the least important are dropped. A line with a known reason counts at any level.
  *
- * A second table summarises the warnings that rules did read, by subject and reason. */
+ * A second table summarises the warnings that patterns did match, by subject and reason. */
 #ifndef SIM_LOGS_UNREAD_H
 #define SIM_LOGS_UNREAD_H
 
@@ -10,10 +10,10 @@
 #include "sim/logs/level.h"
 #include "sim/logs/reason.h"
 
-/* What a line speaks of. Each can pass for a broken network. */
+/* The topic of an unrecognised line. Each of these problems can look like a network failure. */
 enum topic { TOPIC_NONE, TOPIC_CERTIFICATES, TOPIC_AUTHORISATION, TOPIC_DISK };
 
-/* What a warning that a rule has read is about. */
+/* The subject of a warning that a pattern matched. */
 enum warning_subject { WARNING_OTHER, WARNING_LINK, WARNING_HEARTBEAT, WARNING_SYNC, WARNING_EXIT };
 enum warning_subject warning_subject_of(const struct fact *fact);
 
@@ -22,9 +22,9 @@ enum { WRITERS_MAX = 8 };
 struct unread_writer {
     uint32_t file;
     uint64_t label, unit; /* hashes of its origin */
-    uint64_t at_ns;       /* of its first such line */
-    uint64_t kafka_node;  /* that the line itself names; 0: none */
-    uint64_t node;        /* after the last file; 0: not known */
+    uint64_t at_ns;       /* the time of its first line in the group */
+    uint64_t kafka_node;  /* the Kafka node that the line names, or 0 */
+    uint64_t node;        /* set after the last file; 0 if unknown */
 };
 
 struct unread {
@@ -33,15 +33,15 @@ struct unread {
     enum topic topic;
     enum reason reason;
     enum warning_subject subject;
-    uint64_t longest_ns; /* of late heartbeats or slow disk writes */
-    bool is_foreign;     /* raftsim knows no line of those that wrote it */
-    bool is_routine;     /* after any failover; kept only because it tells of a failed connection */
-    /* Of the earliest line. */
+    uint64_t longest_ns; /* the longest heartbeat delay or slow disk write */
+    bool is_foreign;     /* no line from its writers was recognised */
+    bool is_routine;     /* normal after a failover; kept as it shows a failed connection */
+    /* The text, place and time of the group's earliest line. */
     char *text, *path;
     uint64_t line;
-    struct stamp first; /* grain_ns 0: it has no time */
+    struct stamp first; /* grain_ns is 0 if the line has no time */
     uint64_t last_ns;
-    struct unread_writer writers[WRITERS_MAX]; /* that of the earliest line comes first */
+    struct unread_writer writers[WRITERS_MAX]; /* the earliest line's writer comes first */
     size_t writer_count;
 };
 
@@ -53,34 +53,34 @@ struct unread_line {
     uint32_t file;
     struct stamp stamp;
     enum reason reason;
-    bool is_read;    /* by a rule */
-    bool is_outside; /* of --since and --until */
-    uint64_t *fates; /* of its file */
+    bool is_read;    /* a pattern matched it */
+    bool is_outside; /* outside --since and --until */
+    uint64_t *fates; /* its file's line counts */
 };
 
 /* What a line was counted as, so that its repeats need no decoding. */
 struct unread_result {
     enum line_fate fate;
-    uint64_t shape; /* 0: it is in no group */
+    uint64_t shape; /* 0 if the line is in no group */
 };
 
 struct unread_table;
 struct unread_table *unread_new(void);
-/* False: the line is no error, no warning and no part of one; the caller counts it. */
+/* Adds an error, a warning or a continuation of one. Returns false for any other line, which the
+ * caller must count. */
 bool unread_add(struct unread_table *table, const struct unread_line *line);
-/* Counts a line from which a rule has read `fact`, if the line reports a problem. */
+/* Counts a line that a pattern matched as `fact`, if the line reports a problem. */
 void unread_add_known(struct unread_table *table, const struct unread_line *line,
                       const struct fact *fact);
-/* Is there a line to which a stack trace may be added? */
+/* Returns true if the latest error or warning can still take continuation lines. */
 bool unread_is_open(const struct unread_table *table);
-/* Ends that line, and returns what the latest line was counted as. */
+/* Finishes the open error or warning, and returns how the latest line was counted. */
 struct unread_result unread_close(struct unread_table *table);
 void unread_repeat(struct unread_table *table, uint64_t shape);
 /* Frees the table, and returns its groups. */
 struct unread *unread_end(struct unread_table *table, size_t *count);
 
-/* Fatal lines first, then errors, then warnings, then routine ones; of each the most frequent
- * first. */
+/* Sorts the groups: fatal lines, then errors, warnings and routine lines, each by frequency. */
 void unread_sort(struct unread *groups, size_t count);
 void unread_free(struct unread *groups, size_t count);
 

@@ -74,7 +74,7 @@ static struct reason why_foreign(const struct judge *judge, const struct mention
 {
     enum kinship prefix = kinship_of_prefix(judge->walk, mention);
     const struct owner *other =
-        owners_other(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
+        owners_foreign(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
     if (other)
         return make_reason(other->kind == OWNER_PROSE ? "in " : "belongs to ",
                            other->name ? other->name : "another program", "");
@@ -353,7 +353,7 @@ static void list_unsimulated_settings(struct lookup *lookup, const struct outlin
     for (size_t i = 0; i < walk->mention_count; i++) {
         const struct mention *mention = &walk->mentions[i];
         if (mention->setting != MENTION_UNKNOWN ||
-            owners_other(&walk->owners, mention->owner, false) ||
+            owners_foreign(&walk->owners, mention->owner, false) ||
             map_find(&of_shape, name_hash(mention->word), mention->owner) ||
             is_source_of_fact(&lookup->shape, mention))
             continue;

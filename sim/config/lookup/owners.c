@@ -108,7 +108,7 @@ static bool is_other_section(const struct owners *owners, const struct owner *ow
                                              owners->items[owner->parent].has_our_children);
 }
 
-const struct owner *owners_other(const struct owners *owners, uint32_t index, bool prefixed)
+const struct owner *owners_foreign(const struct owners *owners, uint32_t index, bool prefixed)
 {
     const struct owner *section = NULL;
     bool settled = prefixed; /* sections further out no longer count */
@@ -151,7 +151,7 @@ bool owners_differ(const struct owners *owners, struct owner_difference *differe
     for (uint32_t i = 1; i < owners->count && !unequal; i++) {
         const struct owner *node = &owners->items[i];
         if ((node->kind != OWNER_NODE && (!is_our_program(node) || node->has_our_program)) ||
-            owners_other(owners, i, false))
+            owners_foreign(owners, i, false))
             continue;
         uint64_t has = node->settings, role = node->role;
         for (const struct owner *outer = node; (outer = parent_of(owners, outer));) {

@@ -56,7 +56,7 @@ void owners_assume(struct owners *owners);
 
 /* Returns the foreign owner that encloses owner `index`, or NULL if a setting there belongs to the
  * system. `prefixed` means that the setting has the system's prefix, which outweighs sections. */
-const struct owner *owners_other(const struct owners *owners, uint32_t index, bool prefixed);
+const struct owner *owners_foreign(const struct owners *owners, uint32_t index, bool prefixed);
 /* Returns the nearest owner of this kind from `index` upwards, or NULL. */
 struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind);
 

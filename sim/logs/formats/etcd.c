@@ -1,7 +1,7 @@
-/* etcd 3.3 to 3.6, and whatever else embeds etcd's raft library.
+/* The log format of etcd 3.3 to 3.6, and of other programs that embed etcd's raft library.
  *
- * Texts of the library are the same in all versions; those of the server are sentences up to 3.4
- * and, with --logger=zap, fields of JSON. */
+ * The library's messages are the same in all versions. The server's are sentences up to 3.4, and
+ * JSON fields with --logger=zap. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -138,7 +138,7 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* A request of an older term; `old_term` is that of the request. */
+/* A vote request from an older term counts as rejected; `old_term` is the request's term. */
 static const struct log_text live_texts[] = {
     {"{node} [term: {term}] ignored a MsgVote message with lower term from {peer} "
      "[term: {old_term}]",
@@ -146,7 +146,7 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* The JSON says in many lines who wrote them. */
+/* Returns the writer's id from the "local-member-id" that many JSON lines have, or 0. */
 static uint64_t local_member(const char *line)
 {
     static const char key[] = "\"local-member-id\":";
@@ -176,7 +176,7 @@ static const struct log_program programs[] = {
     {"/rancher/k3s/", "k3s", 500 * NS_PER_MS, 5 * NS_PER_S, false},
     {"rke2[", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S, false},
     {"/rancher/rke2/", "RKE2", 500 * NS_PER_MS, 5 * NS_PER_S, false},
-    /* Not the tag "dockerd": any container may log under it. */
+    /* Do not match the tag "dockerd": any container may log under it. */
     {" module=raft", "Docker Swarm", NS_PER_S, 10 * NS_PER_S, false},
     {"[component=\"embed etcd\"]", "DM's etcd", 100 * NS_PER_MS, NS_PER_S, false},
     {"pd-server[", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, false},

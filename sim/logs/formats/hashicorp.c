@@ -1,7 +1,7 @@
-/* Consul, Vault, Nomad and others with hashicorp/raft.
+/* The log format of Consul, Vault, Nomad and other programs that use hashicorp/raft.
  *
- * Members are their addresses. Most lines have no term: it is that of the lines before.
- * A leader calls a peer "Nonvoter" for as long as it leads, also after the peer's promotion. */
+ * Members are identified by address. Most lines have no term, and inherit it from earlier lines. A
+ * leader calls a peer "Nonvoter" for as long as it leads, even after the peer's promotion. */
 #include "sim/base/paths.h"
 #include "sim/logs/logs.h"
 
@@ -74,7 +74,7 @@ static const struct log_text texts[] = {
     {"core: attempting to join possible raft leader", FACT_JOINS, NULL, false},
     {"core: root token generated", FACT_INITIALIZED, NULL, false},
 
-    /* Before 2019: sentences, whole seconds. */
+    /* Versions before 2019 log sentences, with whole seconds. */
     {"Node at {node} [Candidate] entering Candidate state in term {term}", FACT_CANDIDATE, NULL,
      false},
     {"Node at {node} [Leader] entering Leader state", FACT_LEADER, NULL, false},
@@ -114,8 +114,9 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* A leader first warns of a silent follower when its lease is over. The lease is half of the
- * election timeout, and that is a whole number of seconds: the multiplier. */
+/* Derives the election timeout from a leader's first warning about a silent follower, or returns 0.
+ * The warning comes when the lease expires, after half of the election timeout. That timeout is a
+ * whole number of seconds: the multiplier. */
 static uint64_t election_by_lease(uint64_t silent_ns)
 {
     enum { LATE_MS = 20, MULTIPLIER_MAX = 10 };
@@ -134,7 +135,7 @@ static void mark_replication(struct logs *logs)
                            starts_with(fact->text, "pipelining replication");
 }
 
-/* The library logs no shutdown; `texts` has those of the programs below. */
+/* The library logs no shutdown; `texts` has only the shutdown lines of the programs below. */
 static bool is_unknown_program(const struct logs *logs)
 {
     return !logs->program->mark;

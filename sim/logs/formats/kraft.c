@@ -1,4 +1,5 @@
-/* Kafka in KRaft mode. A transition has the whole state, new and old; an epoch is a term. */
+/* The log format of Kafka in KRaft mode. A transition line has the whole new and old state. An
+ * epoch is a Raft term. */
 #include "sim/logs/formats/kraft.h"
 
 #include <string.h>
@@ -16,7 +17,8 @@
 #define CONTROLLER "{node}] "
 #define BROKER "Broker id={node}] "
 
-/* Of two keys the second counts: Kafka 4 has "leaderId" only where it is no plain number. */
+/* If a field has two keys, the second wins: Kafka 4 has "leaderId" only where it is not a plain
+ * number. */
 static const struct log_text texts[] = {
     {TO "{} from null", FACT_START, "term=epoch count=epoch", false},
     {TO "{} from null", FACT_VOTERS, "voters=voters", false},
@@ -49,7 +51,8 @@ static const struct log_text texts[] = {
      NULL, false},
     {"={node}] Beginning graceful shutdown", FACT_STOPPED, NULL, false},
     {"kafka:type=kafka.Log4jController", FACT_BOOT, NULL, false},
-    /* With the logger's name last, as Kafka writes it: applications log their client's version. */
+    /* Require the logger's name last, as Kafka writes it: applications log their client's version
+     * too. */
     {"Kafka version: {word} (org.apache.kafka.common.utils.AppInfoParser)", FACT_VERSION, NULL,
      false},
     {"Terminating process due to signal", FACT_STOPPED, NULL, false},
@@ -67,7 +70,7 @@ static const struct log_text texts[] = {
     {RAFT "Disconnecting from node -{count} due to {} timeout", FACT_DISCONNECTED,
      "because=timeout", false},
     {RAFT "Unexpected error {refusal}", FACT_DISCONNECTED, NULL, false},
-    /* The line after "Error connecting to node". */
+    /* These exceptions follow "Error connecting to node". */
     {"java.net.UnknownHostException", FACT_DISCONNECTED, "because=name", false},
     {"java.nio.channels.UnresolvedAddressException", FACT_DISCONNECTED, "because=name", false},
     {"SocketException: Network is unreachable", FACT_DISCONNECTED, "because=no-route", false},
@@ -79,7 +82,7 @@ static const struct log_text texts[] = {
     {"errors.SaslAuthenticationException", FACT_DENIED, "because=login", false},
     {"errors.AuthorizerNotReadyException", FACT_DENIED, "because=authorization", false},
     {"errors.ClusterAuthorizationException", FACT_DENIED, "because=authorization", false},
-    /* Not a broker's listener: there it is a client that fails. */
+    /* Skip a broker's listener: a failure there is a client's. */
     {"CONTROLLER, nodeId={}] Failed authentication with {refusal}", FACT_DENIED, NULL, false},
     {"RaftManager {}] Failed authentication with {refusal}", FACT_DENIED, NULL, false},
     {"No readable meta.properties files found", FACT_FATAL, "because=data", false},
@@ -123,9 +126,10 @@ static bool is_exception(const struct fact *fact)
     return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "[RaftManager ");
 }
 
-/* "Error connecting to node" has its reason on the next line. The reader thins out both kinds of
- * line, so the nearest exception of the node counts, in the direction of `step`. */
-static void take_exceptions(struct logs *logs, int step)
+/* Copies the reason into "Error connecting to node" from the exception on the next line. The reader
+ * drops repeats of both, so this uses the node's nearest exception, scanning in the direction of
+ * `step`. */
+static void copy_exception_reasons(struct logs *logs, int step)
 {
     struct map nearest = {0};
     for (size_t i = 0; i < logs->count; i++) {
@@ -151,8 +155,9 @@ static bool is_real_response(const struct fact *fact)
            !strstr(fact->text, " REQUEST_TIMED_OUT ") && strstr(fact->text, " response");
 }
 
-/* Reads what the table of texts cannot. False: the line says nothing about a link. */
-static bool complete_link(struct fact *fact)
+/* Fills in the peer, port and reason that the patterns cannot read. Returns false if the line says
+ * nothing about a link. */
+static bool complete_link_fact(struct fact *fact)
 {
     uint64_t number;
     const char *address = kafka_after(fact->text, "] Error connecting to node ");
@@ -180,12 +185,12 @@ static void refine_links(struct logs *logs)
 {
     const uint64_t series_ns = 15 * NS_PER_S;
     struct map failed = {0}, closed = {0}; /* by node and peer: when last */
-    take_exceptions(logs, -1);
-    take_exceptions(logs, 1);
+    copy_exception_reasons(logs, -1);
+    copy_exception_reasons(logs, 1);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (fact->kind != FACT_DISCONNECTED)
             continue;
-        bool is_link = complete_link(fact);
+        bool is_link = complete_link_fact(fact);
         uint64_t failed_ns = *map_put(&failed, fact->node, fact->peer, 0);
         bool is_closed = fact->reason == REASON_GONE;
         bool repeats =
@@ -231,7 +236,7 @@ static bool changes_state(const struct fact *fact)
 
 /* In Kafka 4 a node whose pre-vote fails follows its old leader again, whether or not it has heard
  * from it. It has heard from it only if it does not time out once more. */
-static void refine_returns(struct logs *logs)
+static void drop_unconfirmed_follows(struct logs *logs)
 {
     struct map followed = {0}, doubted = {0}; /* by node: the term; 1 + position of its return */
     for (size_t i = 0; i < logs->count; i++) {
@@ -260,7 +265,7 @@ static void refine_returns(struct logs *logs)
     map_close(&doubted);
 }
 
-/* Does the line show that a broker has received metadata? */
+/* Returns true if the line shows that a broker has received metadata. */
 static bool applies_metadata(const struct fact *fact)
 {
     enum kafka_event event = kafka_fact_read(fact).event;
@@ -319,7 +324,7 @@ static void refine(struct logs *logs)
     refine_version(logs->version);
     refine_links(logs);
     find_wrong_ports(logs);
-    refine_returns(logs);
+    drop_unconfirmed_follows(logs);
     collect_sweep(logs);
     refine_observers(logs);
     collect_sweep(logs);

@@ -1,5 +1,5 @@
-/* TiKV, Chronik and whatever else embeds raft-rs: its texts are those of etcd's library without the
- * member, which is a field of the line, or only known by whose log it is. */
+/* The log format of TiKV, Chronik and other programs that embed raft-rs. Its messages are like
+ * those of etcd's library, but the member is in a separate field or is known only from the file. */
 #include "sim/logs/log.h"
 
 #define LOG "[logterm: {log_term}, index: {log_index}, vote: {}]"
