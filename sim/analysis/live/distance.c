@@ -4,13 +4,15 @@
 
 /* A value is far above another if it is this many times as large, after the slack. */
 #define FAR 1.5
-/* Tails are tried at many values, so each try needs a stricter level than KS. */
+/* Tails are tested at many values, so each test needs a stricter significance level than KS. */
 #define TAIL_LEVEL 0.001
-/* Noise above this share of a figure, and above its slack, leaves the figure open. */
+/* A figure is inconclusive if its noise exceeds both its slack and this fraction of its value. */
 #define NOISY_SHARE 0.2
 
-/* How far the curve of `a` rises above that of `b`, if `b` is moved to the left by the slack. */
-static double lead_of(const struct figure_samples *a, const struct figure_samples *b, double slack)
+/* Returns how far the cumulative distribution of `a` rises above that of `b`, after `b` is moved
+ * left by the slack. */
+static double cdf_excess(const struct figure_samples *a, const struct figure_samples *b,
+                         double slack)
 {
     double most = 0;
     for (size_t i = 0, below = 0; i < a->count; i++) {
@@ -30,7 +32,7 @@ static double log_choose(size_t of, size_t count)
 
 /* Fisher's exact test: the chance that `in_a` or more of the `in_a + in_b` largest values belong to
  * `a`, if both samples come from one distribution. */
-static double chance_of_split(size_t a, size_t b, size_t in_a, size_t in_b)
+static double fisher_p_value(size_t a, size_t b, size_t in_a, size_t in_b)
 {
     double all = log_choose(a + b, in_a + in_b), sum = 0, term = 1;
     if ((double)in_a / (double)a <= (double)in_b / (double)b)
@@ -46,25 +48,26 @@ struct tail {
     double chance, from;
 };
 
-/* The value from which on `a` is most surely commoner than all that is not far below it in `b`. */
+/* Finds the threshold at which `a` has the most significant excess of large values over `b`. Values
+ * of `b` that are not far below the threshold count as reaching it. */
 static struct tail heavier_tail(const struct figure_samples *a, const struct figure_samples *b,
                                 double slack)
 {
-    struct tail surest = {.chance = 1};
+    struct tail best = {.chance = 1};
     for (size_t i = 0, below = 0; i < a->count; i++) {
         if (i > 0 && a->items[i] == a->items[i - 1])
             continue;
         while (below < b->count && b->items[below] < a->items[i] &&
                b->items[below] * FAR + slack <= a->items[i])
             below++;
-        double chance = chance_of_split(a->count, b->count, a->count - i, b->count - below);
-        if (chance < surest.chance)
-            surest = (struct tail){chance, a->items[i]};
+        double chance = fisher_p_value(a->count, b->count, a->count - i, b->count - below);
+        if (chance < best.chance)
+            best = (struct tail){chance, a->items[i]};
     }
-    return surest;
+    return best;
 }
 
-static size_t count_from(const struct figure_samples *samples, double from)
+static size_t count_at_least(const struct figure_samples *samples, double from)
 {
     size_t count = 0;
     for (size_t i = 0; i < samples->count; i++)
@@ -72,16 +75,18 @@ static size_t count_from(const struct figure_samples *samples, double from)
     return count;
 }
 
-/* ---- the size ---- */
+/* ---- the size of a difference ---- */
 
 static double statistic_of(const struct figure_samples *samples, uint64_t percent)
 {
     return (percent ? figure_quantile(samples, percent) : figure_mean(samples)).value;
 }
 
-/* The first statistic that is off by more than a slight share, or else the one farthest off. */
-static void find_size(struct distance *distance, const struct figure_samples *real,
-                      const struct figure_samples *simulated, struct figure_tolerance tolerance)
+/* Stores the size of the difference in `distance`. Uses the first statistic that is off by more
+ * than SLIGHT_SHARE, or else the one that is farthest off. */
+static void measure_difference(struct distance *distance, const struct figure_samples *real,
+                               const struct figure_samples *simulated,
+                               struct figure_tolerance tolerance)
 {
     static const uint64_t of_times[] = {50, 0, 90, 10}, of_counts[] = {0};
     size_t count = tolerance.counts ? countof(of_counts) : countof(of_times);
@@ -110,22 +115,24 @@ static double noise_of(double late_ms, struct figure_tolerance tolerance)
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
 }
 
-static double far_slack_of(struct figure_tolerance tolerance)
+static double tail_slack(struct figure_tolerance tolerance)
 {
     return fmax(tolerance.slack, SLIGHT_SHARE * tolerance.whole);
 }
 
-static bool is_larger(const struct figure_samples *a, const struct figure_samples *b,
-                      struct figure_tolerance tolerance, double critical)
+static bool is_significantly_larger(const struct figure_samples *a, const struct figure_samples *b,
+                                    struct figure_tolerance tolerance, double critical)
 {
-    return lead_of(b, a, tolerance.slack) > critical ||
-           heavier_tail(a, b, far_slack_of(tolerance)).chance < TAIL_LEVEL;
+    return cdf_excess(b, a, tolerance.slack) > critical ||
+           heavier_tail(a, b, tail_slack(tolerance)).chance < TAIL_LEVEL;
 }
 
-/* Gives each real sample the benefit of its noise: the real side is larger only if its least
- * possible values are, and smaller only if its greatest are. */
-static void weigh_noise(struct distance *distance, const struct figure_samples *real,
-                        const struct figure_samples *simulated, struct figure_tolerance tolerance)
+/* Decides whether noise can explain the difference. The real side counts as larger only if it still
+ * is with each sample's noise subtracted, and as smaller only if it still is with the noise
+ * added. */
+static void account_for_noise(struct distance *distance, const struct figure_samples *real,
+                              const struct figure_samples *simulated,
+                              struct figure_tolerance tolerance)
 {
     struct figure_samples least = {0}, greatest = {0}, noise = {0};
     for (size_t i = 0; i < real->count; i++) {
@@ -139,10 +146,11 @@ static void weigh_noise(struct distance *distance, const struct figure_samples *
     figure_samples_sort(&noise);
     bool apart = distance->shifted || distance->tail.found;
     distance->noise = statistic_of(&noise, 75);
-    distance->differs = apart && (is_larger(&least, simulated, tolerance, distance->critical) ||
-                                  is_larger(simulated, &greatest, tolerance, distance->critical));
-    double worst_ks = fmax(lead_of(simulated, &greatest, tolerance.slack),
-                           lead_of(&least, simulated, tolerance.slack));
+    distance->differs =
+        apart && (is_significantly_larger(&least, simulated, tolerance, distance->critical) ||
+                  is_significantly_larger(simulated, &greatest, tolerance, distance->critical));
+    double worst_ks = fmax(cdf_excess(simulated, &greatest, tolerance.slack),
+                           cdf_excess(&least, simulated, tolerance.slack));
     bool may_hide =
         worst_ks > distance->critical ||
         distance->noise > fmax(tolerance.slack, NOISY_SHARE * statistic_of(simulated, 50));
@@ -152,9 +160,10 @@ static void weigh_noise(struct distance *distance, const struct figure_samples *
     figure_samples_close(&noise);
 }
 
-/* A copy of a distribution that is shifted by d is as far from it, by KS, as the largest share of
- * samples within a width of d. So this is the narrowest range with more than the critical share. */
-static double least_visible_shift(const struct figure_samples *samples, double critical)
+/* Returns the smallest shift that KS would detect. The KS distance between a distribution and a
+ * copy shifted by d is the largest fraction of samples within a width of d. So the result is the
+ * width of the narrowest range that holds more than the critical fraction. */
+static double min_detectable_shift(const struct figure_samples *samples, double critical)
 {
     size_t span = (size_t)(critical * (double)samples->count);
     double least = INFINITY;
@@ -168,23 +177,23 @@ struct distance figure_distance(const struct figure_samples *real,
                                 struct figure_tolerance tolerance)
 {
     const double one_percent = 1.6276; /* sqrt(-ln(0.01 / 2) / 2) */
-    double slack = tolerance.slack, far_slack = far_slack_of(tolerance);
+    double slack = tolerance.slack, far_slack = tail_slack(tolerance);
     struct distance distance = {
-        .ks = fmax(lead_of(real, simulated, 0), lead_of(simulated, real, 0)),
+        .ks = fmax(cdf_excess(real, simulated, 0), cdf_excess(simulated, real, 0)),
         .critical = one_percent * sqrt(1 / (double)real->count + 1 / (double)simulated->count)};
-    distance.shifted =
-        fmax(lead_of(real, simulated, slack), lead_of(simulated, real, slack)) > distance.critical;
+    distance.shifted = fmax(cdf_excess(real, simulated, slack),
+                            cdf_excess(simulated, real, slack)) > distance.critical;
     struct tail tail = heavier_tail(real, simulated, far_slack);
     struct tail missing = heavier_tail(simulated, real, far_slack);
     if (missing.chance < tail.chance)
         tail = missing;
     distance.tail.found = tail.chance < TAIL_LEVEL;
     distance.tail.from = tail.from;
-    distance.tail.real = count_from(real, tail.from);
-    distance.tail.simulated = count_from(simulated, tail.from);
-    weigh_noise(&distance, real, simulated, tolerance);
+    distance.tail.real = count_at_least(real, tail.from);
+    distance.tail.simulated = count_at_least(simulated, tail.from);
+    account_for_noise(&distance, real, simulated, tolerance);
     distance.resolution =
-        least_visible_shift(simulated, distance.critical) + slack + distance.noise;
-    find_size(&distance, real, simulated, tolerance);
+        min_detectable_shift(simulated, distance.critical) + slack + distance.noise;
+    measure_difference(&distance, real, simulated, tolerance);
     return distance;
 }

@@ -1,45 +1,48 @@
-/* Whether the real samples of a figure differ from the simulated ones, and by how much. */
+/* Tests whether the real samples of a figure differ from the simulated ones, and by how much. */
 #ifndef SIM_ANALYSIS_LIVE_DISTANCE_H
 #define SIM_ANALYSIS_LIVE_DISTANCE_H
 
 #include "sim/analysis/live/figures.h"
 
-/* A difference of less than this share is slight. */
+/* A relative difference below this fraction counts as slight. */
 #define SLIGHT_SHARE 0.1
 
-/* What a figure's samples are measured against. */
+/* The tolerances that apply when the samples of a figure are compared. */
 struct figure_tolerance {
     double slack; /* values that are closer count as equal */
-    /* Of a phase: the simulated median of its whole, of which a difference is a share. 0: it is a
-     * share of the simulated value. */
+    /* For a phase, the simulated median of the whole failover; a difference is expressed as a
+     * fraction of it. If 0, a difference is a fraction of the simulated value. */
     double whole;
-    bool counts;          /* only their mean says much */
+    bool counts;          /* the samples are counts, so sizes are compared by the mean */
     double calm_noise_ms; /* each real time may be off by this much, even without a stall */
     double stall_ms;      /* a count may be off by one if the machine stalled for this long */
 };
 
 struct distance {
-    double ks, critical; /* of Kolmogorov and Smirnov, at the level of 1 % */
-    bool shifted;        /* above that even if either curve is moved by the slack */
-    /* One side has far larger values than the other, more often than chance explains. KS misses
-     * that if it happens in a few runs only. So many of each side are `from` or more. */
+    double ks, critical; /* the Kolmogorov-Smirnov (KS) statistic, and its limit at 1 % */
+    bool shifted;        /* KS exceeds the limit even if a curve is moved by the slack */
+    /* `found` is set if one side has far larger values than the other, more often than chance
+     * explains. KS misses this if it happens in only a few runs. `real` and `simulated` count the
+     * samples that are `from` or more. */
     struct {
         bool found;
         double from;
         size_t real, simulated;
     } tail;
-    bool differs;      /* shifted or in its tail, by more than the machine's noise can explain */
-    bool noisy;        /* the noise can explain its difference, or could hide one */
-    double noise;      /* that three in four real samples stay within */
-    double resolution; /* the smallest shift that would differ; infinite with too few samples */
-    /* The size of the difference, where it shows best. */
-    uint64_t percent; /* of that quantile; 0: the mean */
+    bool differs;      /* the shift or the tail is more than the machine's noise can explain */
+    bool noisy;        /* noise can explain the difference, or could hide one */
+    double noise;      /* the 75th percentile of the real samples' noise */
+    double resolution; /* the smallest detectable shift; infinite with too few samples */
+    /* The fields below give the size of the difference, at the statistic that shows it best. */
+    uint64_t percent; /* the quantile that is compared; 0 for the mean */
     double real, simulated;
-    double share; /* negative: the real value is less; infinite: only one is 0 or did not end */
-    bool large;   /* it differs, and not slightly */
+    /* The relative difference: negative if the real value is less, infinite if only one value is 0
+     * or unfinished. */
+    double share;
+    bool large; /* the samples differ, and more than slightly */
 };
 
-/* Both ascending, neither empty. */
+/* Compares the two sets of samples. Both must be sorted and not empty. */
 struct distance figure_distance(const struct figure_samples *real,
                                 const struct figure_samples *simulated,
                                 struct figure_tolerance tolerance);

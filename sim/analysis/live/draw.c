@@ -1,12 +1,13 @@
-/* The real and the simulated distribution of one figure, in one chart. */
+/* Draws the real and the simulated distribution of one figure in one chart. */
 #include <math.h>
 
 #include "sim/analysis/live/page.h"
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/terminal/page.h"
 
-/* The chart shows the figure behind the verdict, or else the commonest failover, or else a time. */
-static size_t weight_of(const struct live_study *study, size_t at)
+/* Ranks a figure for the chart: first the figure behind the verdict, then the failover with the
+ * most samples, then any time. */
+static size_t chart_priority(const struct live_study *study, size_t at)
 {
     enum figure_kind kind = figure_at(at)->kind;
     if (at == study->culprit)
@@ -18,14 +19,14 @@ size_t live_study_drawn(const struct live_study *study)
 {
     size_t best = FIGURES;
     for (size_t i = 0; i < FIGURES; i++)
-        if (live_study_judges(study, i) && isfinite(study->real[i].items[0]) &&
+        if (live_study_judges_figure(study, i) && isfinite(study->real[i].items[0]) &&
             isfinite(study->simulated[i].items[0]) &&
-            (best == FIGURES || weight_of(study, i) > weight_of(study, best)))
+            (best == FIGURES || chart_priority(study, i) > chart_priority(study, best)))
             best = i;
     return best;
 }
 
-static struct drawn_samples drawn_of(const struct figure_samples *samples)
+static struct drawn_samples finite_samples(const struct figure_samples *samples)
 {
     struct drawn_samples drawn = {.items = samples->items, .all = samples->count};
     while (drawn.count < drawn.all && isfinite(drawn.items[drawn.count]))
@@ -39,8 +40,8 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
     const struct live_study *study = of;
     size_t at = live_study_drawn(study);
     const struct figure *figure = figure_at(at);
-    struct drawn_samples real = drawn_of(&study->real[at]),
-                         simulated = drawn_of(&study->simulated[at]);
+    struct drawn_samples real = finite_samples(&study->real[at]),
+                         simulated = finite_samples(&study->simulated[at]);
     struct diagram diagram = {
         .x = {.label = figure->words, .time = figure->kind != FIGURE_COUNT},
         .y = {.label = "fraction at or below this value", .from = 0, .to = 1}};

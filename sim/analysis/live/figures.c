@@ -35,8 +35,8 @@ static void pack_interval(const struct figure_source *source, struct interval ti
                 stalls_during_ns(source->stalls, time));
 }
 
-static uint64_t late_in_episode_ns(const struct figure_source *source,
-                                   const struct episode *episode)
+static uint64_t stalls_in_episode_ns(const struct figure_source *source,
+                                     const struct episode *episode)
 {
     uint64_t converged_ns = episode_converged_ns(episode);
     return stalls_during_ns(source->stalls,
@@ -45,16 +45,17 @@ static uint64_t late_in_episode_ns(const struct figure_source *source,
                                                                      : converged_ns});
 }
 
-static uint64_t late_in_outages_ns(const struct figure_source *source)
+static uint64_t stalls_in_outages_ns(const struct figure_source *source)
 {
     const struct episode *episodes;
     uint64_t late_ns = 0;
     for (uint32_t i = 1, all = measures_episodes(source->run->measures, &episodes); i < all; i++)
-        late_ns += late_in_episode_ns(source, &episodes[i]);
+        late_ns += stalls_in_episode_ns(source, &episodes[i]);
     return late_ns;
 }
 
-/* The cold start of a real cluster is not timed, so terms count once a leader has worked. */
+/* Counts the terms that began after the first leader was working, because the cold start of a real
+ * cluster is not timed. */
 static uint64_t count_terms(const struct run *run, bool only_won)
 {
     const struct episode *episodes;
@@ -70,12 +71,12 @@ static uint64_t count_terms(const struct run *run, bool only_won)
 
 static void pack_elections(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, true), late_in_outages_ns(source));
+    pack_sample(source, (double)count_terms(source->run, true), stalls_in_outages_ns(source));
 }
 
 static void pack_terms(const struct figure_source *source)
 {
-    pack_sample(source, (double)count_terms(source->run, false), late_in_outages_ns(source));
+    pack_sample(source, (double)count_terms(source->run, false), stalls_in_outages_ns(source));
 }
 
 static bool has_requests(const struct run *run)
@@ -83,7 +84,8 @@ static bool has_requests(const struct run *run)
     return run->scenario->client_count > 0 && measures_service(run->measures)->any[FLOW_COMMANDS];
 }
 
-/* The wait for the first leader is left out: it would differ, or hide a shorter one that does. */
+/* Returns the longest wait of a client. The wait for the first leader is left out: it would differ
+ * from the simulation, or hide a shorter wait that does. */
 static struct interval longest_wait(const struct run *run)
 {
     const struct episode *start;
@@ -97,9 +99,9 @@ static void pack_longest_wait(const struct figure_source *source)
         pack_interval(source, longest_wait(source->run));
 }
 
-/* The longest wait of a client before the first fault. A client's first wait includes its dial, so
- * it counts only where it is also the wait that is judged. */
-static void pack_calm_wait(const struct figure_source *source)
+/* Packs the longest wait of a client before the first fault. A client's first wait includes
+ * connecting, so it counts only if it is also the longest wait of the run. */
+static void pack_wait_before_faults(const struct figure_source *source)
 {
     const struct run *run = source->run;
     if (!has_requests(run))
@@ -113,8 +115,9 @@ static void pack_calm_wait(const struct figure_source *source)
         pack_sample(source, value_ms(wait_ns).number, 0);
 }
 
-/* The nodes that end with another part than they began with: voter, learner or none. A server may
- * refuse a change that the simulation makes, and no election need show that. */
+/* Packs the number of nodes whose membership (voter, learner or none) differs between the start and
+ * the end. A server may refuse a change that the simulation makes, without any effect on
+ * elections. */
 static void pack_changed_members(const struct figure_source *source)
 {
     const struct run *run = source->run;
@@ -127,8 +130,9 @@ static void pack_changed_members(const struct figure_source *source)
         pack_sample(source, count, 0);
 }
 
-/* From each action to the first leader that was elected after it, and before the next one. */
-static void pack_since_fault(const struct figure_source *source)
+/* Packs the time from each action to the first election after it, unless another action comes
+ * first. */
+static void pack_fault_to_election(const struct figure_source *source)
 {
     const struct run *run = source->run;
     const struct episode *episodes;
@@ -145,8 +149,9 @@ static void pack_since_fault(const struct figure_source *source)
     }
 }
 
-/* A server shows a stall only by a write that waits, so some client must write often enough. */
-static bool is_written_to(const struct run *run, uint64_t at_ns)
+/* Returns true if a client writes often enough around `at_ns` to reveal a stall. A server shows a
+ * stall only through a write that waits. */
+static bool has_frequent_writer(const struct run *run, uint64_t at_ns)
 {
     uint64_t soon_ns = min_u64(run->cluster->shortest_timeout_ns, NS_PER_S) / 4;
     for (uint32_t i = 0; i < run->scenario->client_count; i++) {
@@ -158,14 +163,16 @@ static bool is_written_to(const struct run *run, uint64_t at_ns)
     return false;
 }
 
-/* 1 if an outage began with a stall that neither a server's log nor a client would show. */
+/* Packs 1 if an outage began with a stall that neither a server's log nor a client would show,
+ * otherwise 0. */
 static void pack_unseen_stalls(const struct figure_source *source)
 {
     const struct run *run = source->run;
     const struct episode *episodes;
     bool any = false;
     for (uint32_t i = 0, all = measures_episodes(run->measures, &episodes); i < all; i++)
-        any |= episodes[i].awaited != AWAITED_NOTHING && !is_written_to(run, episodes[i].begin_ns);
+        any |= episodes[i].awaited != AWAITED_NOTHING &&
+               !has_frequent_writer(run, episodes[i].begin_ns);
     pack_sample(source, any, 0);
 }
 
@@ -173,14 +180,14 @@ static void pack_unseen_stalls(const struct figure_source *source)
 #define CONVERGENCE "failover.convergence_ms"
 #define CATCH_UP "snapshots.catch_up_ms"
 
-/* In the order of the page. */
+/* The figures, in the order in which the page lists them. */
 static const struct figure figures[] = {
     {CONVERGENCE, "convergence", CONVERGENCE, FIGURE_TIME, .use = USE_WITH_FOLLOWERS},
     {"failover.total_ms", "convergence to commit", CONVERGENCE, FIGURE_TIME, USE_WITHOUT_FOLLOWERS,
      .probed = PROBED_ONCE},
     {"terms", "terms per run", FAILOVER, FIGURE_COUNT, .pack = pack_terms},
     {"elected_after_fault_ms", "fault to election", FAILOVER, FIGURE_WHOLE, USE_FROM_FAULT,
-     .pack = pack_since_fault},
+     .pack = pack_fault_to_election},
     {"failover.outage_ms", "failover", FAILOVER, FIGURE_WHOLE, USE_FROM_LOSS,
      .probed = PROBED_ONCE},
     {"failover.detect_ms", "detect", NULL, FIGURE_PHASE, .use = USE_FROM_LOSS},
@@ -205,7 +212,7 @@ static const struct figure figures[] = {
     {"snapshots.sent", "snapshots per run", CATCH_UP, .kind = FIGURE_COUNT},
     {"failover.elected_ms", "loss to election", NULL, FIGURE_WHOLE, .use = USE_FROM_LOSS},
     {"failover.split_votes", "split votes", .kind = FIGURE_COUNT},
-    {"calm_wait_ms", "wait without faults", NULL, FIGURE_TIME, .pack = pack_calm_wait},
+    {"calm_wait_ms", "wait without faults", NULL, FIGURE_TIME, .pack = pack_wait_before_faults},
     {"unseen_stalls", "unseen stalls", NULL, FIGURE_COUNT, USE_NEVER, .pack = pack_unseen_stalls},
 };
 _Static_assert(countof(figures) == FIGURES, "FIGURES counts the rows");
@@ -224,8 +231,10 @@ size_t figure_named(const char *name)
     return at;
 }
 
-/* An outage that did not end is longer than all others, but its phases and counts are unknown. */
-static struct value sample_of(const struct figure_source *source, struct value value, bool unended)
+/* Turns the unknown length of an unfinished outage into infinity, so that it is longer than all
+ * others. Its phases and counts stay unknown. */
+static struct value infinite_if_unfinished(const struct figure_source *source, struct value value,
+                                           bool unended)
 {
     enum figure_kind kind = figure_at(source->figure)->kind;
     bool endless = !value.known && unended && (kind == FIGURE_WHOLE || kind == FIGURE_TIME);
@@ -238,9 +247,9 @@ static void pack_episodes(const struct figure_source *source, const struct metri
     for (uint32_t i = 0, all = measures_episodes(source->run->measures, &episodes); i < all; i++) {
         bool unended;
         struct value value = episode_value(ref, &episodes[i], &unended);
-        value = sample_of(source, value, unended);
+        value = infinite_if_unfinished(source, value, unended);
         if (value.known && episode_counts(ref, &episodes[i], i))
-            pack_sample(source, value.number, late_in_episode_ns(source, &episodes[i]));
+            pack_sample(source, value.number, stalls_in_episode_ns(source, &episodes[i]));
     }
 }
 
@@ -255,7 +264,7 @@ static void pack_partitions(const struct figure_source *source, const struct met
          left--, episode++) {
         bool unended;
         struct value value = partition_value(ref, episode, &unended);
-        value = sample_of(source, value, unended);
+        value = infinite_if_unfinished(source, value, unended);
         if (!value.known || !partition_counts(ref, episode))
             continue;
         if (!first || episode->lost != first->lost ||
@@ -284,8 +293,8 @@ static void pack_metric(const struct figure_source *source)
     } else if (ref.metric->kind == METRIC_EPISODE) {
         pack_episodes(source, &ref);
     } else {
-        /* Where the measured interval is not known, any one stall may have hit it. */
-        uint64_t late_ns = figure->use == USE_FROM_LOSS ? late_in_outages_ns(source)
+        /* The measured interval may be unknown; then assume that the longest stall hit it. */
+        uint64_t late_ns = figure->use == USE_FROM_LOSS ? stalls_in_outages_ns(source)
                                                         : stalls_longest_ns(source->stalls);
         struct samples samples = measure_samples(source->run->measures, &ref, 0);
         for (size_t i = 0; i < samples.count; i++)
@@ -322,7 +331,7 @@ void figures_unpack(const struct bytes *packed, struct figure_samples *samples)
     }
 }
 
-static int by_value(const void *a, const void *b)
+static int compare_by_value(const void *a, const void *b)
 {
     const struct packed_sample *x = a, *y = b;
     return (x->value > y->value) - (x->value < y->value);
@@ -334,7 +343,7 @@ void figure_samples_sort(struct figure_samples *samples)
     for (size_t i = 0; i < samples->count; i++)
         pairs[i] =
             (struct packed_sample){.value = samples->items[i], .late_ms = samples->late_ms[i]};
-    stable_sort(pairs, samples->count, sizeof *pairs, by_value);
+    stable_sort(pairs, samples->count, sizeof *pairs, compare_by_value);
     for (size_t i = 0; i < samples->count; i++) {
         samples->items[i] = pairs[i].value;
         samples->late_ms[i] = pairs[i].late_ms;
@@ -368,7 +377,7 @@ struct figure_value figure_mean(const struct figure_samples *samples)
     struct figure_value mean = {sum / count, {NAN, NAN}};
     for (size_t i = 0; i < samples->count; i++)
         squares += (samples->items[i] - mean.value) * (samples->items[i] - mean.value);
-    if (!(squares > 0)) /* equal samples show no spread, but rule none out */
+    if (!(squares > 0)) /* equal samples give no estimate of the spread, so no interval */
         return mean;
     double half = student_t(samples->count - 1) * sqrt(squares / (count - 1) / count);
     mean.interval = (struct confidence){fmax(mean.value - half, 0), mean.value + half};

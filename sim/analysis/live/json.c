@@ -14,7 +14,8 @@ static void add_value(cJSON *object, const char *name, struct figure_value value
     tree_add_number(item, "high", value.interval.high);
 }
 
-static cJSON *add_side(cJSON *object, const char *name, const struct figure_samples *samples)
+static cJSON *add_sample_summary(cJSON *object, const char *name,
+                                 const struct figure_samples *samples)
 {
     cJSON *side = cJSON_AddObjectToObject(object, name);
     tree_add_count(side, "count", samples->count);
@@ -58,7 +59,7 @@ static void add_numbers(cJSON *object, const char *name, const double *numbers, 
                              tree_of_value((struct value){.known = true, .number = numbers[i]}));
 }
 
-static cJSON *tree_of_figure(const struct live_study *study, size_t at)
+static cJSON *figure_to_json(const struct live_study *study, size_t at)
 {
     const struct figure_samples *real = &study->real[at];
     cJSON *object = cJSON_CreateObject();
@@ -67,14 +68,14 @@ static cJSON *tree_of_figure(const struct live_study *study, size_t at)
     cJSON_AddBoolToObject(object, "differs", study->distances[at].differs);
     add_difference(object, &study->distances[at]);
     tree_add_text(object, "verdict", live_study_figure_verdict(study, at));
-    cJSON_AddBoolToObject(object, "judged", live_study_judges(study, at));
+    cJSON_AddBoolToObject(object, "judged", live_study_judges_figure(study, at));
     tree_add_number(object, "noise", study->distances[at].noise);
     tree_add_number(object, "resolution_ms",
                     figure_at(at)->kind == FIGURE_COUNT ? NAN : study->distances[at].resolution);
-    cJSON *side = add_side(object, "real", real);
+    cJSON *side = add_sample_summary(object, "real", real);
     add_numbers(side, "samples", real->items, real->count);
     add_numbers(side, "late_ms", real->late_ms, real->count);
-    add_side(object, "simulated", &study->simulated[at]);
+    add_sample_summary(object, "simulated", &study->simulated[at]);
     return object;
 }
 
@@ -125,7 +126,7 @@ void live_study_json(const struct live_study *study, FILE *out)
     cJSON *figures = cJSON_AddObjectToObject(object, "figures");
     for (size_t i = 0; i < FIGURES; i++)
         if (live_study_has(study, i))
-            cJSON_AddItemToObject(figures, figure_at(i)->name, tree_of_figure(study, i));
+            cJSON_AddItemToObject(figures, figure_at(i)->name, figure_to_json(study, i));
     tree_print(object, out);
     cJSON_Delete(object);
     text_close(&reason);

@@ -9,7 +9,8 @@
 
 enum { FAULTS_FILE, TRACE_FILE, FIRST_LOG };
 
-/* Two names may give one file name; then the later node's id tells them apart. */
+/* Declares the files of a run. A node name that had to be changed to be a file name gets the node's
+ * id appended, so that two nodes cannot share a file. */
 void keep_declare_files(struct out_folder *folder, const struct scenario *scenario)
 {
     out_folder_declare(folder, "faults.tsv");
@@ -68,7 +69,8 @@ static void write_fault(FILE *out, const struct cluster_state *cluster, const st
     fputc('\n', out);
 }
 
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+static void write_record(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     const uint8_t *logged =
         KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_BECAME_FOLLOWER,
@@ -93,10 +95,10 @@ void keep_subscribe(struct keep *keep, const struct cluster_state *cluster)
     keep->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
     if (keep->scenario)
         cluster_subscribe(cluster, record_all_kinds,
-                          (struct subscription){.observe = observe, .state = keep});
+                          (struct subscription){.observe = write_record, .state = keep});
 }
 
-/* After a failure the other files are dropped. */
+/* Saves the file if `ok`, and discards it after an earlier failure. Returns the new `ok`. */
 static bool close_file(struct file_out *file, bool ok, struct error *error)
 {
     ok = ok && (!file->stream || file_out_keep(file, error));

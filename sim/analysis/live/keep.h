@@ -1,4 +1,5 @@
-/* `live --keep`: each node's log, the faults as they happened, and all records. */
+/* Writes the files of `live --keep`: each node's log, the faults as they happened, and all
+ * records. */
 #ifndef SIM_ANALYSIS_LIVE_KEEP_H
 #define SIM_ANALYSIS_LIVE_KEEP_H
 
@@ -7,7 +8,7 @@
 #include "sim/live/driver/facts.h"
 #include "sim/show/folder/writer.h"
 
-/* {0} keeps nothing. */
+/* The open files of one run. A zeroed struct writes nothing. */
 struct keep {
     const struct scenario *scenario;
     struct out_folder folder;
@@ -17,13 +18,13 @@ struct keep {
 };
 
 void keep_declare_files(struct out_folder *folder, const struct scenario *scenario);
-/* Makes and locks the folder. Close it whatever came of it. */
+/* Creates and locks the folder. Call keep_close afterwards, even if this fails. */
 bool keep_open(struct keep *keep, const char *folder, const struct scenario *scenario,
                struct error *error);
 void keep_subscribe(struct keep *keep, const struct cluster_state *cluster);
-/* live_plan.line */
+/* Appends a line to the log of node `id`. This is the callback for live_plan.line. */
 void keep_line(void *keep, uint32_t id, const char *line);
-/* Puts the files in their places. */
+/* Closes the files and moves them from the staging folder to their final place. */
 bool keep_close(struct keep *keep, struct error *error);
 
 #endif

@@ -9,8 +9,8 @@ struct live_pace live_pace_open(uint32_t jobs, uint32_t processors)
     return (struct live_pace){.limit = first < jobs ? first : jobs, .jobs = jobs};
 }
 
-/* Half of the CPU time must be spare. A host steals only from a guest that wants to run, and would
- * take the same share of the time that is now idle. */
+/* Admits a run only if half of the CPU time is spare. A hypervisor steals time only from a guest
+ * that wants to run, so assume that it would take the same fraction of the idle time. */
 bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct system_load before,
                       struct system_load now)
 {
@@ -22,7 +22,7 @@ bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct sys
 
 void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed)
 {
-    if (number < pace->lowered_at) /* it began under a higher limit */
+    if (number < pace->lowered_at) /* the run began under a higher limit */
         return;
     if (disturbed) {
         pace->limit = (running + 1) / 2;

@@ -1,5 +1,6 @@
-/* How many real clusters run at once. Idle clusters need little CPU, so idle time alone would admit
- * too many: the limit also follows the runs that end, as TCP's congestion window does. */
+/* Decides how many real clusters run at once. Idle clusters need little CPU, so idle time alone
+ * would admit too many. The limit therefore also adapts to how runs end, like TCP's congestion
+ * window. */
 #ifndef SIM_ANALYSIS_LIVE_PACE_H
 #define SIM_ANALYSIS_LIVE_PACE_H
 
@@ -12,10 +13,12 @@ struct live_pace {
 };
 
 struct live_pace live_pace_open(uint32_t jobs, uint32_t processors);
-/* May one more run begin? `before` and `now` are two readings of the machine's load. */
+/* Returns true if one more run may begin. `before` and `now` are two readings of the machine's
+ * load. */
 bool live_pace_admits(const struct live_pace *pace, uint32_t running, struct system_load before,
                       struct system_load now);
-/* A run has ended. `number` is what `begun` was before it; `running` still counts it. */
+/* Adapts the limit after a run has ended. `number` is the value of `begun` when that run began.
+ * `running` still includes the run. */
 void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed);
 
 #endif

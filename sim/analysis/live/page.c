@@ -17,16 +17,17 @@ static struct short_text number_text(const struct figure *figure, double number)
     return result_time_text((struct result_time){.known = true, .ms = number});
 }
 
-static struct figure_value value_at(const struct figure *figure,
-                                    const struct figure_samples *samples, uint64_t percent)
+static struct figure_value quantile_or_mean(const struct figure *figure,
+                                            const struct figure_samples *samples, uint64_t percent)
 {
     return figure->kind == FIGURE_COUNT ? figure_mean(samples) : figure_quantile(samples, percent);
 }
 
 /* ---- the verdict ---- */
 
-/* " (4 % more)", " (2.3 times as much)"; nothing beside 0 or an outage that did not end. */
-static void add_size(const struct distance *distance, struct text *text)
+/* Appends the relative difference, such as " (4 % more)" or " (2.3 times as much)". Appends nothing
+ * if it is infinite, as for a comparison with 0 or an unfinished outage. */
+static void add_relative_difference(const struct distance *distance, struct text *text)
 {
     double share = distance->share, percent = 100 * fabs(share);
     struct short_text number = short_number(percent, percent < 1);
@@ -48,7 +49,7 @@ static void add_statistic(const struct figure *figure, const struct distance *di
     text_add(text, " is %s in real runs, against %s in the simulation",
              number_text(figure, distance->real).text,
              number_text(figure, distance->simulated).text);
-    add_size(distance, text);
+    add_relative_difference(distance, text);
 }
 
 static void add_tail(const struct live_study *study, size_t at, struct text *text)
@@ -82,7 +83,7 @@ static void add_difference(const struct live_study *study, struct text *text)
         text_add(text, "; the \"%s\" phase differs most", figure_at(study->phase)->words);
 }
 
-static void add_noise(const struct live_study *study, struct text *text)
+static void add_noise_reason(const struct live_study *study, struct text *text)
 {
     const struct distance *distance = &study->distances[study->culprit];
     text_add(text, "on this machine: noise %s difference in %s. ",
@@ -96,14 +97,15 @@ static void add_noise(const struct live_study *study, struct text *text)
                  study->most_at_once > 1 ? " or lower --jobs" : "");
 }
 
-/* Of the failovers and the clients' wait. */
-static void add_resolution(const struct live_study *study, struct text *text)
+/* Appends the smallest difference in failover time and client wait that these runs could have
+ * detected. */
+static void add_detectable_difference(const struct live_study *study, struct text *text)
 {
     bool any = false;
     for (size_t i = 0; i < FIGURES; i++) {
         const struct figure *figure = figure_at(i);
         double resolution = study->distances[i].resolution;
-        if (!live_study_judges(study, i) || isinf(resolution) ||
+        if (!live_study_judges_figure(study, i) || isinf(resolution) ||
             (figure->kind != FIGURE_WHOLE && i != figure_named("client.outage_ms")))
             continue;
         text_add(text, "%s %s in %s",
@@ -141,13 +143,13 @@ void live_study_reason(const struct live_study *study, struct text *text)
         text_add(text,
                  "nothing differs so far, but a verdict needs %d completed failovers (or runs "
                  "without a failover) and has only %" PRIu64,
-                 SAMPLES_ENOUGH, live_study_samples(study));
+                 SAMPLES_ENOUGH, live_study_sample_count(study));
         break;
     case AGREEMENT_NOISY:
-        add_noise(study, text);
+        add_noise_reason(study, text);
         break;
     case AGREEMENT_AGREES:
-        add_resolution(study, text);
+        add_detectable_difference(study, text);
         break;
     }
 }
@@ -160,8 +162,9 @@ static void add_row(const struct live_study *study, size_t at, struct doc *doc)
     const struct distance *distance = &study->distances[at];
     text_add(doc_row(doc, ""), "%s%s", figure->kind == FIGURE_PHASE ? "  " : "", figure->words);
     doc_cell(doc, short_count(study->real[at].count).text);
-    doc_cell(doc, number_text(figure, value_at(figure, &study->real[at], 50).value).text);
-    doc_cell(doc, number_text(figure, value_at(figure, &study->simulated[at], 50).value).text);
+    doc_cell(doc, number_text(figure, quantile_or_mean(figure, &study->real[at], 50).value).text);
+    doc_cell(doc,
+             number_text(figure, quantile_or_mean(figure, &study->simulated[at], 50).value).text);
     if (!figure->criterion)
         return;
     doc_cell(doc, figure->kind == FIGURE_COUNT ? "" : number_text(figure, distance->noise).text);
@@ -187,7 +190,7 @@ static void add_table(const struct live_study *study, struct doc *doc)
     for (size_t i = 0; i < FIGURES; i++) {
         bool phase = figure_at(i)->kind == FIGURE_PHASE;
         whole_differs = phase ? whole_differs : study->distances[i].differs;
-        if (phase ? whole_differs && live_study_has(study, i) : live_study_judges(study, i))
+        if (phase ? whole_differs && live_study_has(study, i) : live_study_judges_figure(study, i))
             add_row(study, i, doc);
     }
     text_add(doc_paragraph(doc, "", 0),
@@ -195,7 +198,7 @@ static void add_table(const struct live_study *study, struct doc *doc)
     doc_print(doc, "\n");
 }
 
-static void add_runs(const struct live_study *study, struct text *text)
+static void add_run_summary(const struct live_study *study, struct text *text)
 {
     static const char *const words[VERDICT_COUNT] = {
         [VERDICT_SAFETY] = "broke a safety rule",
@@ -223,7 +226,8 @@ static void add_runs(const struct live_study *study, struct text *text)
     live_changes_words(&study->plan.changes, text);
 }
 
-/* Real and simulated clusters may well agree in being broken. */
+/* Prints the verdict and any harms, because real and simulated clusters can agree and both be
+ * broken. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, agreement_status(study->agreement));
@@ -265,6 +269,6 @@ void live_study_page(const struct live_study *study, struct doc *doc)
     objectives_write(&study->all.objectives, NULL, doc);
     notes_print(study->scenario, NULL, doc);
     add_table(study, doc);
-    add_runs(study, doc_paragraph(doc, "", 0));
+    add_run_summary(study, doc_paragraph(doc, "", 0));
     times_print(&study->times, doc);
 }

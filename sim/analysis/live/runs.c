@@ -1,4 +1,5 @@
-/* Real runs side by side, each in a process of its own, as many as the machine keeps up with. */
+/* Executes real runs in parallel, each in its own process, as many at once as the machine can
+ * handle. */
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -20,14 +21,15 @@
 #include "sim/base/terminal.h"
 
 /* The load is measured for this long before a further run begins. */
-#define LOOK_NS (400 * NS_PER_MS)
+#define LOAD_INTERVAL_NS (400 * NS_PER_MS)
 /* The runs of a batch begin this far apart, so that their faults do not coincide. */
 #define STAGGER_NS NS_PER_S
-/* A batch takes no more clusters after this time: a server's own periodic tasks would come due. */
+/* A batch accepts no more clusters after this time, or the servers' periodic tasks would become
+ * due. */
 #define GATHER_NS (120 * NS_PER_S)
 
-/* What a run sends back, after one byte that says that its cluster is warm. Its text follows, then
- * its row as a sweep has it, then its samples. */
+/* The result that a child sends to the parent. One byte precedes it, to announce that the cluster
+ * is warm. It is followed by a text, the run's row for the sweep, and its samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
@@ -36,7 +38,7 @@ struct run_summary {
     bool has_incident; /* a process refused a request of the operator, or exited by itself */
     struct process_times times;
     uint32_t unchecked_harms;
-    size_t text_size; /* the trouble, or the rule that was broken */
+    size_t text_size; /* the text is an error message, or the rule that was broken */
     size_t row_size;
 };
 
@@ -51,23 +53,23 @@ struct child {
 struct pool {
     struct live_study *study;
     struct totals *totals;
-    struct packed_results results; /* of the runs that are not spoiled */
+    struct packed_results results; /* only from unspoiled runs */
     struct child *children;
     struct pollfd *polled;
     uint32_t count;
     struct live_pace pace;
-    uint64_t *seeds; /* by a run's number: all that were asked for, then those to repeat */
-    uint64_t seed_count, looked_ns;
-    uint64_t gathers_until_ns, released_ns; /* of the present batch */
+    uint64_t *seeds; /* indexed by run number: the requested seeds, then those to repeat */
+    uint64_t seed_count, load_read_ns;
+    uint64_t gathers_until_ns, released_ns; /* both refer to the current batch */
     struct system_load load;
-    struct objective_tally objectives; /* of the runs that are not spoiled */
+    struct objective_tally objectives; /* only from unspoiled runs */
     enum live_end end;
 };
 
 /* ---- in the child ---- */
 
-static void pack(const struct live_study *study, struct live_trial *trial, enum live_end end,
-                 struct bytes *packed)
+static void pack_run_result(const struct live_study *study, struct live_trial *trial,
+                            enum live_end end, struct bytes *packed)
 {
     struct run_summary outcome = {.end = end};
     struct bytes row = {0};
@@ -100,7 +102,8 @@ struct start_gate {
     bool announced;
 };
 
-/* Tells the parent once that the cluster is warm. Any answer lets the run begin. */
+/* Notifies the parent, once, that the cluster is warm. Returns true when the parent has
+ * answered. */
 static bool may_begin(void *context)
 {
     struct start_gate *gate = context;
@@ -128,7 +131,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
     enum live_end end = live_trial_run(&trial);
     if (!gate.announced)
         bytes_add(&packed, "", 1);
-    pack(study, &trial, end, &packed);
+    pack_run_result(study, &trial, end, &packed);
     for (size_t at = 0; at < packed.size;) {
         ssize_t count = write(out, packed.data + at, packed.size - at);
         if (count < 0 && errno != EINTR)
@@ -172,17 +175,18 @@ static void begin_run(struct pool *pool)
         study->most_at_once = pool->count;
 }
 
-static bool has_room(struct pool *pool)
+static bool can_start_run(struct pool *pool)
 {
-    if (pool->count > 0 && wall_ns() < pool->looked_ns + LOOK_NS)
+    if (pool->count > 0 && wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
         return false;
     struct system_load before = pool->load;
     pool->load = system_load();
-    pool->looked_ns = wall_ns();
+    pool->load_read_ns = wall_ns();
     return pool->count == 0 || live_pace_admits(&pool->pace, pool->count, before, pool->load);
 }
 
-/* The clusters of a batch all start before any of them is measured. */
+/* Starts or releases the next run of a batch. All clusters of a batch start up before any of them
+ * is measured. */
 static void advance_batch(struct pool *pool)
 {
     struct child *next = NULL;
@@ -193,10 +197,10 @@ static void advance_batch(struct pool *pool)
     }
     if (pool->count == 0)
         pool->gathers_until_ns = wall_ns() + GATHER_NS;
-    else if (wall_ns() < pool->looked_ns + LOOK_NS)
+    else if (wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
         return;
     if (wall_ns() < pool->gathers_until_ns && pool->pace.begun < pool->seed_count &&
-        has_room(pool)) {
+        can_start_run(pool)) {
         begin_run(pool);
     } else if (cold > 0) {
         pool->released_ns = wall_ns(); /* the load is measured again once all are warm */
@@ -208,8 +212,9 @@ static void advance_batch(struct pool *pool)
     }
 }
 
-/* Was the noise in this run large enough to matter to a client? That only lowers the number of runs
- * at once: a wait is also a result, so it must never decide whether the run counts. */
+/* Returns true if the noise in this run was large enough to matter to a client. This only lowers
+ * the number of concurrent runs: a client's wait is also a result, so it must never decide whether
+ * the run counts. */
 static bool was_disturbed(const struct live_study *study, const struct run_summary *outcome,
                           size_t calm_before)
 {
@@ -224,8 +229,8 @@ static bool was_disturbed(const struct live_study *study, const struct run_summa
     return outcome->spoiled || noise_ms > criterion_least_ms("client.wait_ms", 0, 0);
 }
 
-static void take_run(struct pool *pool, const struct child *child,
-                     const struct run_summary *outcome)
+static void add_finished_run(struct pool *pool, const struct child *child,
+                             const struct run_summary *outcome)
 {
     struct live_study *study = pool->study;
     struct lateness *worst = &study->lateness;
@@ -246,7 +251,7 @@ static void take_run(struct pool *pool, const struct child *child,
         worst->p99_ns = max_u64(worst->p99_ns, outcome->lateness.p99_ns);
     }
     if (outcome->spoiled) {
-        if (study->spoiled++ < live_study_repeats(study))
+        if (study->spoiled++ < live_study_max_repeats(study))
             pool->seeds[pool->seed_count++] = child->seed;
     } else {
         packed_results_add(&pool->results, &packed);
@@ -258,7 +263,7 @@ static void take_run(struct pool *pool, const struct child *child,
                      was_disturbed(study, outcome, calm_before));
 }
 
-static void take(struct pool *pool, const struct child *child, int status)
+static void handle_child_exit(struct pool *pool, const struct child *child, int status)
 {
     struct live_study *study = pool->study;
     struct run_summary outcome;
@@ -270,14 +275,14 @@ static void take(struct pool *pool, const struct child *child, int status)
     }
     memcpy(&outcome, child->sent.data, sizeof outcome);
     unsigned char *text = child->sent.data + sizeof outcome;
-    struct text *said = outcome.end == LIVE_RAN ? &study->unsafe : &study->trouble;
-    if (outcome.text_size && !said->count && outcome.end != LIVE_INTERRUPTED)
-        text_add(said, "seed %" PRIu64 ": %.*s", child->seed, (int)outcome.text_size,
+    struct text *message = outcome.end == LIVE_RAN ? &study->unsafe : &study->trouble;
+    if (outcome.text_size && !message->count && outcome.end != LIVE_INTERRUPTED)
+        text_add(message, "seed %" PRIu64 ": %.*s", child->seed, (int)outcome.text_size,
                  (const char *)text);
     if (outcome.has_incident && (study->incidents++ == 0 || child->seed < study->incident_seed))
         study->incident_seed = child->seed;
     if (outcome.end == LIVE_RAN)
-        take_run(pool, child, &outcome);
+        add_finished_run(pool, child, &outcome);
     else
         stop_all(pool, outcome.end);
 }
@@ -297,7 +302,7 @@ static void read_child(struct pool *pool, uint32_t at)
     while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR)
         ;
     pool->children[at] = pool->children[--pool->count];
-    take(pool, &child, status);
+    handle_child_exit(pool, &child, status);
     free(child.sent.data);
 }
 
@@ -317,14 +322,14 @@ enum live_end live_study_run_real(struct live_study *study)
     struct progress progress = progress_begin("real runs");
     struct seed_range range = {study->first_seed, study->first_seed + study->runs - 1, 0, 1};
     columns_open(&study->columns, study->scenario);
-    struct pool pool = {
-        .study = study,
-        .objectives = {.scenario = study->scenario},
-        .totals = totals_new(&study->columns, &range),
-        .children = allocate(study->jobs, sizeof *pool.children),
-        .polled = allocate(study->jobs, sizeof *pool.polled),
-        .pace = live_pace_open(study->jobs, system_processors()),
-        .seeds = allocate((size_t)(study->runs + live_study_repeats(study)), sizeof *pool.seeds)};
+    struct pool pool = {.study = study,
+                        .objectives = {.scenario = study->scenario},
+                        .totals = totals_new(&study->columns, &range),
+                        .children = allocate(study->jobs, sizeof *pool.children),
+                        .polled = allocate(study->jobs, sizeof *pool.polled),
+                        .pace = live_pace_open(study->jobs, system_processors()),
+                        .seeds = allocate((size_t)(study->runs + live_study_max_repeats(study)),
+                                          sizeof *pool.seeds)};
     for (; pool.seed_count < study->runs; pool.seed_count++)
         pool.seeds[pool.seed_count] = study->first_seed + pool.seed_count;
     struct system_load first = system_load();
@@ -335,7 +340,7 @@ enum live_end live_study_run_real(struct live_study *study)
             stop_all(&pool, LIVE_INTERRUPTED);
         if (pool.end == LIVE_RAN && study->plan.server->system->starts_slowly)
             advance_batch(&pool);
-        else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && has_room(&pool))
+        else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && can_start_run(&pool))
             begin_run(&pool);
         progress_show(&progress, study->done, pool.seed_count);
         wait_for_children(&pool);
@@ -348,7 +353,7 @@ enum live_end live_study_run_real(struct live_study *study)
     study->all.objectives = objectives_judge(&pool.objectives);
     objectives_close(&pool.objectives);
     study->results = packed_results_finish(&pool.results);
-    study->results.rates.given = false; /* they are about a simulation */
+    study->results.rates.given = false; /* rates apply only to simulated runs */
     free(pool.children);
     free(pool.polled);
     free(pool.seeds);

@@ -9,10 +9,10 @@
 
 enum { SIMULATED_RUNS_MIN = 1000 };
 /* Real processes need time for a step, which the simulation leaves out. A fiftieth of the election
- * timeout covers that, and is too little to matter to anybody. */
-enum { SLACK_OF_TIMEOUT = 50 };
-/* Unseen stalls in fewer runs move no distribution by as much as the tests could find. */
-#define STALLS_MATTER 0.02
+ * timeout covers that, and is too small to matter in practice. */
+enum { SLACK_DIVISOR = 50 };
+/* If a smaller fraction of the runs has unseen stalls, the tests could not detect their effect. */
+#define UNSEEN_STALLS_MIN 0.02
 
 #define X(id, name, headline, status) {name, headline, status},
 static const struct {
@@ -44,7 +44,7 @@ static void simulate(void *context, struct run **worlds, uint64_t job, struct by
     figures_pack(worlds[0], NULL, result);
 }
 
-static bool take_simulated(void *context, uint64_t job, const struct bytes *result)
+static bool add_simulated_run(void *context, uint64_t job, const struct bytes *result)
 {
     struct live_study *study = context;
     (void)job;
@@ -60,7 +60,7 @@ enum live_end live_study_run(struct live_study *study)
                                            .count = max_u64(SIMULATED_RUNS_MIN, 4 * study->runs),
                                            .context = study,
                                            .work = simulate,
-                                           .take = take_simulated});
+                                           .take = add_simulated_run});
     figure_samples_sort(&study->simulated[figure_named("calm_wait_ms")]);
     return live_study_run_real(study);
 }
@@ -84,7 +84,7 @@ bool live_study_has(const struct live_study *study, size_t at)
            simulated->items[simulated->count - 1] > 0;
 }
 
-bool live_study_judges(const struct live_study *study, size_t at)
+bool live_study_judges_figure(const struct live_study *study, size_t at)
 {
     return figure_at(at)->criterion && live_study_has(study, at);
 }
@@ -97,8 +97,9 @@ const char *live_study_figure_verdict(const struct live_study *study, size_t at)
                                                     : "agrees";
 }
 
-/* A server can be delayed more than raftsim's probe is, which shows in its clients' waits. The time
- * before the first fault is short, so all runs are pooled and a high quantile is taken. */
+/* Returns how much longer real clients wait than simulated ones before the first fault. This
+ * reveals delays of a server that raftsim's own measurement of lateness misses. The time before the
+ * first fault is short, so all runs are pooled and a high quantile is used. */
 static double calm_noise_ms(const struct live_study *study)
 {
     size_t at = figure_named("calm_wait_ms");
@@ -113,11 +114,11 @@ static double unseen_stalls(const struct live_study *study)
     const struct figure_samples *runs = &study->simulated[figure_named("unseen_stalls")];
     double share =
         runs->count && !server_reports_steps(study->plan.server) ? figure_mean(runs).value : 0;
-    return share >= STALLS_MATTER ? share : 0;
+    return share >= UNSEEN_STALLS_MIN ? share : 0;
 }
 
-/* Of the phases that differ, the one whose mean is farthest off; FIGURES: none. */
-static size_t blame_phase(const struct live_study *study, size_t whole)
+/* Returns the differing phase whose mean is farthest off, or FIGURES if no phase differs. */
+static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = FIGURES;
     double most = 0;
@@ -140,7 +141,7 @@ static double slack_ms(const struct scenario *scenario)
         const struct raft_options *options = &scenario->nodes[id].options;
         timeout_ns = min_u64(timeout_ns, options->election_min * timer_unit_ns(options));
     }
-    return (double)timeout_ns / SLACK_OF_TIMEOUT / (double)NS_PER_MS;
+    return (double)timeout_ns / SLACK_DIVISOR / (double)NS_PER_MS;
 }
 
 static size_t count_finished(const struct figure_samples *samples)
@@ -151,17 +152,18 @@ static size_t count_finished(const struct figure_samples *samples)
     return count;
 }
 
-uint64_t live_study_samples(const struct live_study *study)
+uint64_t live_study_sample_count(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX;
     for (size_t i = 0; i < FIGURES; i++)
-        if (figure_at(i)->kind == FIGURE_WHOLE && live_study_judges(study, i))
+        if (figure_at(i)->kind == FIGURE_WHOLE && live_study_judges_figure(study, i))
             fewest = min_u64(fewest, count_finished(&study->real[i]));
     return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
 }
 
-/* A server that logs no commits ends each outage late: raftsim's write must reach the new leader,
- * be committed behind its first entry, and be answered. */
+/* Returns the extra slack for a server that logs no commits. There, each outage seems to end late:
+ * raftsim's probe write must reach the new leader, be committed after its first entry, and be
+ * answered. */
 static double probe_slack_ms(const struct live_study *study, size_t at)
 {
     const struct scenario *scenario = study->scenario;
@@ -182,8 +184,8 @@ static double simulated_median(const struct live_study *study, size_t at)
     return isfinite(median) ? median : 0;
 }
 
-/* A difference matters if it would fail a baseline, and the method of measuring cannot explain it.
- */
+/* Returns the tolerance of a figure. A difference matters if it would fail a baseline check, and
+ * the method of measuring cannot explain it. */
 static struct figure_tolerance tolerance_of(const struct live_study *study, size_t at)
 {
     const struct figure *figure = figure_at(at);
@@ -202,16 +204,16 @@ static struct figure_tolerance tolerance_of(const struct live_study *study, size
         .calm_noise_ms = study->calm_noise_ms};
 }
 
-/* The most telling of the judged figures that do not agree; FIGURES: all agree. Among equals it is
- * a failover, because its phases can explain the difference. */
-static size_t find_culprit(const struct live_study *study)
+/* Returns the judged figure that disagrees most, or FIGURES if all agree. A tie goes to a failover
+ * figure, because its phases can explain the difference. */
+static size_t most_different_figure(const struct live_study *study)
 {
     size_t culprit = FIGURES;
     int worst = 0;
     for (size_t i = 0; i < FIGURES; i++) {
         const struct distance *distance = &study->distances[i];
         int rank = distance->large ? 3 : distance->differs ? 2 : distance->noisy;
-        if (rank && live_study_judges(study, i) &&
+        if (rank && live_study_judges_figure(study, i) &&
             (rank > worst || (rank == worst && figure_at(i)->kind == FIGURE_WHOLE))) {
             culprit = i;
             worst = rank;
@@ -220,9 +222,9 @@ static size_t find_culprit(const struct live_study *study)
     return culprit;
 }
 
-static enum agreement agreement_of(const struct live_study *study)
+static enum agreement decide_agreement(const struct live_study *study)
 {
-    bool too_few = live_study_samples(study) < SAMPLES_ENOUGH;
+    bool too_few = live_study_sample_count(study) < SAMPLES_ENOUGH;
     if (study->unsafe.count)
         return AGREEMENT_UNSAFE;
     if (2 * study->spoiled > study->done)
@@ -234,7 +236,7 @@ static enum agreement agreement_of(const struct live_study *study)
     if (study->culprit < FIGURES)
         return study->distances[study->culprit].differs ? AGREEMENT_DIFFERS : AGREEMENT_NOISY;
     if (too_few)
-        return study->spoiled > live_study_repeats(study) ? AGREEMENT_LATE : AGREEMENT_TOO_FEW;
+        return study->spoiled > live_study_max_repeats(study) ? AGREEMENT_LATE : AGREEMENT_TOO_FEW;
     return AGREEMENT_AGREES;
 }
 
@@ -252,11 +254,11 @@ void live_study_judge(struct live_study *study)
             live_study_has(study, i)
                 ? figure_distance(&study->real[i], &study->simulated[i], tolerance_of(study, i))
                 : (struct distance){0};
-    study->culprit = find_culprit(study);
-    study->agreement = agreement_of(study);
+    study->culprit = most_different_figure(study);
+    study->agreement = decide_agreement(study);
     bool differs = study->agreement == AGREEMENT_DIFFERS;
-    study->phase = differs ? blame_phase(study, study->culprit) : FIGURES;
-    study->slight = differs && live_study_samples(study) >= SAMPLES_ENOUGH &&
+    study->phase = differs ? most_different_phase(study, study->culprit) : FIGURES;
+    study->slight = differs && live_study_sample_count(study) >= SAMPLES_ENOUGH &&
                     !study->distances[study->culprit].large;
 }
 

@@ -1,4 +1,5 @@
-/* `live --runs`: many real runs of a scenario beside many simulated ones. */
+/* Implements `live --runs`: runs a scenario many times on real processes and in the simulation, and
+ * compares the results. */
 #ifndef SIM_ANALYSIS_LIVE_STUDY_H
 #define SIM_ANALYSIS_LIVE_STUDY_H
 
@@ -6,7 +7,7 @@
 #include "sim/analysis/live/trial.h"
 #include "sim/analysis/sweep/sweep.h"
 
-/* X(id, name, headline, exit status). The first that applies. */
+/* The verdicts of a study, as X(id, name, headline, exit status). The first that applies wins. */
 #define AGREEMENTS(X)                                                                              \
     X(UNSAFE, "safety", "SAFETY BROKEN", 3)                                                        \
     X(LATE, "machine late", "MACHINE TOO LATE", 6)                                                 \
@@ -27,45 +28,45 @@ enum { SAMPLES_ENOUGH = 20 };
 enum { CALM_PERCENT = 90 };
 
 struct live_study {
-    /* Set by the caller; all else begins as zero. */
+    /* The caller sets these fields, and zeroes all others. */
     struct live_plan plan;
     const struct scenario *scenario;
     uint64_t first_seed, runs;
-    uint32_t jobs;      /* real runs at one time, at most */
-    const char *folder; /* keeps each real run in FOLDER/seed-N; or NULL */
-    /* Real runs. Those that the machine's lateness spoiled give no samples, and are repeated. */
+    uint32_t jobs;      /* the maximum number of concurrent real runs */
+    const char *folder; /* if not NULL, each real run is saved in FOLDER/seed-N */
+    /* Counts of real runs. A run is spoiled if the machine's scheduling delays were too long; it
+     * gives no samples, and is repeated. */
     uint64_t done, spoiled, verdicts[VERDICT_COUNT];
     struct columns columns;
-    struct sweep all;         /* for their harms, also those of the spoiled ones */
-    struct results results;   /* of those that are not spoiled */
-    uint32_t unchecked_harms; /* that these processes could hide */
+    struct sweep all;         /* the harms of all real runs, including spoiled ones */
+    struct results results;   /* the results of the unspoiled runs */
+    uint32_t unchecked_harms; /* the harms that cannot be detected on these processes */
     uint32_t most_at_once;
-    double steal_share; /* of the CPU time during the real runs, taken by the host */
-    /* Runs in which a process refused a request or exited by itself, and the least of their seeds.
-     */
+    double steal_share; /* the fraction of CPU time that the hypervisor took during real runs */
+    /* The number of runs in which a process refused a request or exited by itself, and the lowest
+     * seed among them. */
     uint64_t incidents, incident_seed;
-    struct lateness lateness;   /* the worst of those that are not spoiled, or of all if all are */
-    struct text unsafe;         /* "seed 7: RULE: DETAIL", of the first that broke a rule */
-    struct text trouble;        /* why they did not end with LIVE_RAN */
-    struct process_times times; /* of those that are not spoiled */
+    struct lateness lateness; /* the worst among unspoiled runs, or among all if all are spoiled */
+    struct text unsafe;       /* "seed 7: RULE: DETAIL" for the first run that broke a rule */
+    struct text trouble;      /* the error message if the runs did not end with LIVE_RAN */
+    struct process_times times; /* measured in the unspoiled runs */
     uint64_t simulated_runs;
     struct figure_samples real[FIGURES], simulated[FIGURES];
-    /* Set by study_judge. */
+    /* live_study_judge sets the remaining fields. */
     struct distance distances[FIGURES];
-    double slack_ms; /* the time of real steps: closer times always count as equal */
-    double
-        calm_noise_ms; /* how much longer real clients wait than simulated ones, without faults */
-    /* The share of simulated runs with a stall that this server would not show, if that is enough
-     * to keep outages from being compared; or 0. */
+    double slack_ms;      /* allows for the time of real steps: closer times count as equal */
+    double calm_noise_ms; /* the extra wait of real over simulated clients, without faults */
+    /* The fraction of simulated runs with a stall that this server would not show. It is 0 unless
+     * the fraction is so large that outages cannot be compared. */
     double unseen_stalls;
     enum agreement agreement;
-    bool slight;    /* DIFFERS: no difference is large, and the samples are enough to tell */
-    size_t culprit; /* DIFFERS, NOISY: the figure that says most about it */
-    size_t phase;   /* DIFFERS: the phase of that figure that explains it; FIGURES: none */
+    bool slight;    /* with DIFFERS: no difference is large, and there are enough samples */
+    size_t culprit; /* with DIFFERS or NOISY: the figure behind the verdict */
+    size_t phase;   /* with DIFFERS: the phase that explains the difference, or FIGURES */
 };
 
-/* At most so many spoiled runs are repeated. */
-static inline uint64_t live_study_repeats(const struct live_study *study)
+/* Returns how many spoiled runs may be repeated. */
+static inline uint64_t live_study_max_repeats(const struct live_study *study)
 {
     return study->runs / 2;
 }
@@ -74,15 +75,17 @@ static inline uint64_t live_study_repeats(const struct live_study *study)
  * far can be judged. */
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
-/* Is the figure measured on both sides, and not 0 in all samples? */
+/* Returns true if the figure has comparable samples on both sides, and they are not all 0.
+ * A count with its own `pack` function is included even then. */
 bool live_study_has(const struct live_study *study, size_t figure);
-/* Does it also count for the verdict? */
-bool live_study_judges(const struct live_study *study, size_t figure);
-/* "agrees", "differs", "cannot tell" or "too few" */
+/* Returns true if live_study_has does, and the figure also counts for the verdict. */
+bool live_study_judges_figure(const struct live_study *study, size_t figure);
+/* Returns "agrees", "differs", "cannot tell" or "too few". */
 const char *live_study_figure_verdict(const struct live_study *study, size_t figure);
-/* The real samples that a verdict rests on: the failovers of the rarer kind, Raft's or a
- * partition's, or the runs if there was none. Many clients do not make up for few failovers. */
-uint64_t live_study_samples(const struct live_study *study);
+/* Returns the number of real samples behind the verdict: the failovers of the rarer kind (Raft or
+ * partition), or the runs if there was no failover. Many clients do not make up for few
+ * failovers. */
+uint64_t live_study_sample_count(const struct live_study *study);
 void live_study_close(struct live_study *study);
 
 const char *agreement_name(enum agreement agreement);

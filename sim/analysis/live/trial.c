@@ -2,7 +2,7 @@
 
 #include "sim/base/interrupt.h"
 
-static void subscribe(void *context, const struct cluster_state *cluster)
+static void subscribe_observers(void *context, const struct cluster_state *cluster)
 {
     struct live_trial *trial = context;
     strip_open(trial->strip, cluster);
@@ -17,7 +17,8 @@ static enum live_end execute(struct live_trial *trial)
     trial->live = live_new(&trial->plan);
     struct driver driver = live_driver(trial->live);
     run_execute(trial->run, trial->scenario, trial->seed,
-                &(struct run_options){.driver = &driver, .subscribe = subscribe, .context = trial});
+                &(struct run_options){
+                    .driver = &driver, .subscribe = subscribe_observers, .context = trial});
     const struct live_facts *facts = trial->facts = live_finish(trial->live);
     if (!facts->failed)
         return LIVE_RAN;

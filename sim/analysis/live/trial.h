@@ -1,4 +1,4 @@
-/* One run of a scenario on real processes, with all who watch it. */
+/* Runs a scenario once on real processes, with all its observers. */
 #ifndef SIM_ANALYSIS_LIVE_TRIAL_H
 #define SIM_ANALYSIS_LIVE_TRIAL_H
 
@@ -11,22 +11,23 @@
 enum live_end { LIVE_RAN, LIVE_FAILED, LIVE_INTERRUPTED, LIVE_NOT_KEPT, LIVE_CRASHED };
 
 struct live_trial {
-    /* Set by the caller; all else begins as zero. */
+    /* The caller sets these fields, and zeroes all others. */
     struct live_plan plan;
     const struct scenario *scenario;
     uint64_t seed;
-    const char *folder; /* to keep its logs in; or NULL */
-    /* Results. */
+    const char *folder; /* the folder to save the logs in, or NULL */
+    /* live_trial_run fills in the results. */
     struct run *run;
     struct strip *strip;
     struct evidence *evidence;
     const struct live_facts *facts;
-    struct text trouble; /* lines that say why it did not end with LIVE_RAN */
+    struct text trouble; /* the error message if the run did not end with LIVE_RAN */
     struct live *live;
     struct keep keep;
 };
 
-/* Once in a process, which is in namespaces of its own from then on. */
+/* Runs the trial. Call it only once per process, because it moves the process into new
+ * namespaces. */
 enum live_end live_trial_run(struct live_trial *trial);
 void live_trial_close(struct live_trial *trial);
 
