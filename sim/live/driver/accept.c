@@ -12,21 +12,21 @@
 #include "sim/live/servers/possible.h"
 #include "sim/scenario/settings.h"
 
-/* Where the kernel cannot hold syncs, those of up to this share of an election timeout are left
- * out. */
+/* If the kernel cannot hold syncs, ignore sync times of up to an election timeout divided by
+ * this. */
 enum { NEGLIGIBLE_SYNC = 20 };
 
 struct check {
     const struct live_plan *plan;
     const struct scenario *scenario;
     const struct json *tree;
-    const char *name; /* of the system */
+    const char *name; /* the name of the system */
     bool builtin;
     struct error *error;
-    struct text *fit; /* gets the changes that would remove a refusal, if there are any */
+    struct text *fit; /* receives the changes that would fix a refusal, if there are any */
 };
 
-/* The first key of that name in a value, at any depth; or NULL. */
+/* Returns the first member named `key` at any depth in `value`, or NULL. */
 static const cJSON *find_key(const cJSON *value, const char *key)
 {
     const cJSON *found = cJSON_IsObject(value) ? json_member(value, key) : NULL;
@@ -35,9 +35,11 @@ static const cJSON *find_key(const cJSON *value, const char *key)
     return found;
 }
 
-/* Points at the keys of "a.b", each somewhere below the one before, as far as the file has them. */
-static bool refuse_key(const struct check *check, const cJSON *from, const char *path,
-                       const char *why)
+/* Reports the error `why` at the place of `path` in the file, and returns false. Each key of a path
+ * such as "a.b" may be at any depth below the previous one. The error points at the last key that
+ * was found. */
+static bool refuse_at_key(const struct check *check, const cJSON *from, const char *path,
+                          const char *why)
 {
     struct place place;
     const cJSON *value = from;
@@ -60,12 +62,13 @@ static bool refuse_unless(const struct check *check, bool possible, const char *
 {
     char why[200];
     snprintf(why, sizeof why, "live cannot %s: remove this setting, or use `raftsim run`", what);
-    return possible || refuse_key(check, check->tree->root, path, why);
+    return possible || refuse_at_key(check, check->tree->root, path, why);
 }
 
 /* ---- nodes ---- */
 
-/* `where`: the item that changes the options; NULL: the nodes begin with them. */
+/* Checks that the server supports the options. `where` is the item that sets them, or NULL for a
+ * node's initial options. */
 static bool accepts_options(const struct check *check, const struct node_options *options,
                             const cJSON *where)
 {
@@ -73,15 +76,15 @@ static bool accepts_options(const struct check *check, const struct node_options
     const cJSON *root = check->tree->root, *cluster = json_member(root, "cluster");
     const char *key = "";
     struct error why;
-    const struct node_options asked = options_asked(server, check->scenario, *options);
+    const struct node_options asked = requested_options(server, check->scenario, *options);
     if (server->system->accepts(server, check->scenario, &asked, &key, &why))
         return true;
     fit_option(server, root, key, check->fit);
     if (where)
-        return refuse_key(check, where, key, why.text);
+        return refuse_at_key(check, where, key, why.text);
     if (strchr(key, '.') || find_key(root, key))
-        return refuse_key(check, root, key, why.text);
-    return refuse_key(check, cluster ? cluster : root, "raft.preset", why.text);
+        return refuse_at_key(check, root, key, why.text);
+    return refuse_at_key(check, cluster ? cluster : root, "raft.preset", why.text);
 }
 
 static bool accepts_node(const struct check *check, uint32_t id)
@@ -91,9 +94,9 @@ static bool accepts_node(const struct check *check, uint32_t id)
     struct node_options options = node_options_of(node);
     bool can_join = check->plan->server->system->inputs & 1u << RAFT_CONFIGURE;
     if (can_join && raft_set_has(&scenario->members.learners, id))
-        return refuse_key(check, check->tree->root, "cluster.learners",
-                          "a new cluster has only voters: add a learner with \"add-node\" and "
-                          "\"as\": \"learner\"");
+        return refuse_at_key(check, check->tree->root, "cluster.learners",
+                             "a new cluster has only voters: add a learner with \"add-node\" and "
+                             "\"as\": \"learner\"");
     bool has_role = can_join || raft_set_has(&scenario->members.voters, id) ||
                     (scenario->layout.partition_count > 0 && raft_set_has(&scenario->brokers, id));
     return refuse_unless(check, !node->backend.build, "backend", "run your own library") &&
@@ -112,10 +115,11 @@ static bool can_hold_syncs(const struct check *check, const cJSON *from, const c
     if (lab_can_hold_syncs(&why))
         return true;
     refuse(&whole, "live cannot slow a disk here: %s", why.text);
-    return refuse_key(check, from, path, whole.text);
+    return refuse_at_key(check, from, path, whole.text);
 }
 
-/* What waits for a sync is a property of the program: `blocks` may only say the same. */
+/* Checks that `blocks`, if given, matches what an fsync really blocks in the program, which cannot
+ * be configured. */
 static bool accepts_blocks(const struct check *check, const cJSON *value, const char *path)
 {
     const struct scenario *scenario = check->scenario;
@@ -131,7 +135,7 @@ static bool accepts_blocks(const struct check *check, const cJSON *value, const 
         fit_add(check->fit, path, "blocks", "null");
         refuse(&why, "an fsync on %s blocks \"%s\", not \"%s\"",
                check->builtin ? scenario->nodes[id].name : check->name, own, given);
-        return refuse_key(check, value, "blocks", why.text);
+        return refuse_at_key(check, value, "blocks", why.text);
     }
     return true;
 }
@@ -142,7 +146,7 @@ static bool accepts_disk(const struct check *check)
     const struct raft_options *options = &scenario->nodes[1].options;
     const cJSON *root = check->tree->root;
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
-    if (!disks_are_held(check->plan, scenario))
+    if (!must_hold_syncs(check->plan, scenario))
         return true;
     return accepts_blocks(check, json_member(root, "disk"), "disk") &&
            (distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
@@ -161,13 +165,13 @@ static bool accepts_cluster(const struct check *check)
         duplicates |= scenario->classes[i].duplicate > 0;
     snprintf(why, sizeof why, "live runs at most %d nodes and clients in total", LAB_HOSTS_MAX - 1);
     if (scenario->node_count + scenario->client_count >= LAB_HOSTS_MAX)
-        return refuse_key(check, root, "cluster.nodes", why);
+        return refuse_at_key(check, root, "cluster.nodes", why);
     if (!scenario->duration_given)
-        return refuse_key(check, root, "",
-                          "live runs in real time: give the scenario a \"duration\"");
+        return refuse_at_key(check, root, "",
+                             "live runs in real time: give the scenario a \"duration\"");
     snprintf(why, sizeof why, "%s has no topics: use --server kafka", check->name);
     if (scenario->layout.partition_count > 0 && !check->plan->server->system->has_topics)
-        return refuse_key(check, root, "topics", why);
+        return refuse_at_key(check, root, "topics", why);
     return refuse_unless(check, !interfaces, "network.interfaces",
                          "limit bandwidth per node, only per link") &&
            refuse_unless(check, !duplicates, "network.duplicate", "duplicate packets") &&
@@ -182,19 +186,19 @@ static bool accepts_client(const struct check *check, const struct client_plan *
                            const cJSON *value)
 {
     if (client->read.given)
-        return refuse_key(check, value, "read",
-                          "live clients only write: remove the reads, or use `raftsim run`");
+        return refuse_at_key(check, value, "read",
+                             "live clients only write: remove the reads, or use `raftsim run`");
     if (client->placed)
-        return refuse_key(
+        return refuse_at_key(
             check, value, "at",
             "live clients can always reach every node: remove this setting, or use `raftsim run`");
     if (check->builtin && client->bytes > 0)
-        return refuse_key(
+        return refuse_at_key(
             check, value, "size",
             "built-in nodes do not support command sizes: remove this setting, or use --server");
     return client_uses_topic(client) == check->plan->server->system->has_topics ||
-           refuse_key(check, value, "propose",
-                      "Kafka's clients produce to a topic: use \"produce\"");
+           refuse_at_key(check, value, "propose",
+                         "Kafka's clients produce to a topic: use \"produce\"");
 }
 
 /* ---- actions ---- */
@@ -204,19 +208,21 @@ static bool accepts_links(const struct check *check, const struct item *item, co
     struct link_effect effect = item->action->link_effect(item->params);
     bool by_network = effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED;
     if (effect.choosy)
-        return refuse_key(
+        return refuse_at_key(
             check, value, effect.choosy,
             "a real link treats all packets alike: remove this filter, or use `raftsim run`");
     return by_network || (check->builtin && effect.refusal != DISCONNECT_NAME) ||
-           refuse_key(
+           refuse_at_key(
                check, value, "by",
                check->builtin
                    ? "live nodes dial addresses, not names: use \"port\""
                    : "live can block a server's connections only by \"firewall\" or \"port\"");
 }
 
-/* Whichever node the item hits may come back with these options. */
-static bool accepts_changes(const struct check *check, const struct item *item, const cJSON *value)
+/* Checks the options that the item sets. Any node may restart with them, so all nodes are
+ * checked. */
+static bool accepts_option_changes(const struct check *check, const struct item *item,
+                                   const cJSON *value)
 {
     const struct field *set = item->action->fields ? field_find(item->action->fields, "set") : NULL;
     const struct option_changes *changes = NULL;
@@ -232,7 +238,7 @@ static bool accepts_changes(const struct check *check, const struct item *item, 
     return true;
 }
 
-/* "timeline[2]" */
+/* Returns the item's JSON path, such as "timeline[2]". */
 static struct short_text path_of_item(const struct check *check, const struct item *item)
 {
     int index = (int)(item - check->scenario->items);
@@ -264,9 +270,9 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ite
                                const cJSON *value)
 {
     if (may_hit_broker(check->scenario, item))
-        return refuse_key(check, value, "node",
-                          "live can only delay fsync, which brokers do not call for partitions: "
-                          "choose a dedicated controller, or use `raftsim run`");
+        return refuse_at_key(check, value, "node",
+                             "live can only delay fsync, which brokers do not call for partitions: "
+                             "choose a dedicated controller, or use `raftsim run`");
     return accepts_blocks(check, value, path_of_item(check, item).text) &&
            can_hold_syncs(check, value, "do");
 }
@@ -274,7 +280,8 @@ static bool accepts_disk_fault(const struct check *check, const struct item *ite
 static bool accepts_item(const struct check *check, const struct item *item, const cJSON *value)
 {
     const struct action *action = item->action;
-    uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES); /* made in two steps */
+    /* A joint change is made in two steps. */
+    uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
     bool transfers =
         inputs & 1u << RAFT_CAMPAIGN && check->plan->server->system->inputs & 1u << RAFT_TRANSFER;
     char why[200];
@@ -282,44 +289,46 @@ static bool accepts_item(const struct check *check, const struct item *item, con
              action->traits & ACTION_LIVE ? check->name : "real processes",
              transfers ? "choose a leader with \"transfer\"" : "remove this action");
     if (!(action->traits & ACTION_LIVE) || (inputs & ~check->plan->server->system->inputs))
-        return refuse_key(check, value, "do", why);
+        return refuse_at_key(check, value, "do", why);
     if (cJSON_IsTrue(json_member(value, "demote")))
-        return refuse_key(check, value, "demote",
-                          "live cannot demote a voter: remove this setting, or use `raftsim run`");
+        return refuse_at_key(
+            check, value, "demote",
+            "live cannot demote a voter: remove this setting, or use `raftsim run`");
     if (json_member(value, "ask"))
-        return refuse_key(check, value, "ask",
-                          "live sends membership changes only to the leader: remove this setting, "
-                          "or use `raftsim run`");
+        return refuse_at_key(
+            check, value, "ask",
+            "live sends membership changes only to the leader: remove this setting, "
+            "or use `raftsim run`");
     if (check->scenario->layout.partition_count > 0 && cJSON_IsTrue(json_member(value, "power")))
-        return refuse_key(
+        return refuse_at_key(
             check, value, "power",
             "live cannot drop a broker's page cache: remove this setting, or use `raftsim run`");
     return (!action->link_effect || accepts_links(check, item, value)) &&
            (!action_does(action, EFFECTS_DELAYING_WRITES) ||
             accepts_disk_fault(check, item, value)) &&
-           accepts_changes(check, item, value);
+           accepts_option_changes(check, item, value);
 }
 
-/* Whether a record of this kind can be waited for. */
+/* Checks that the server logs the kind of record that the condition waits for. */
 static bool accepts_condition(const struct check *check, const struct condition *condition,
                               const cJSON *value, const char *key)
 {
-    const uint8_t *told = KINDS(
+    const uint8_t *logged = KINDS(
         RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
         RECORD_BECAME_LEADER, RECORD_CAMPAIGN, RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
         RECORD_RESUMED, RECORD_LINKS, RECORD_ACTION_BEGIN, RECORD_ACTION_END, RECORD_EFFECTIVE,
         RECORD_SERVING, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT,
         RECORD_BROKER_FENCED, RECORD_BROKER_UNFENCED, RECORD_MEMBERS, RECORD_DISK_HUNG);
     char why[160];
-    if (!condition->given || check->builtin || kinds_have(told, (uint8_t)condition->kind))
+    if (!condition->given || check->builtin || kinds_have(logged, (uint8_t)condition->kind))
         return true;
     snprintf(why, sizeof why,
              "%s does not log every \"%s\": wait for a role change, or give a time", check->name,
              record_info(condition->kind)->name);
-    return refuse_key(check, value, key, why);
+    return refuse_at_key(check, value, key, why);
 }
 
-static const cJSON *value_of_item(const struct check *check, uint32_t index)
+static const cJSON *item_json(const struct check *check, uint32_t index)
 {
     const cJSON *timeline = json_member(check->tree->root, "timeline");
     int before = cJSON_GetArraySize(timeline);
@@ -328,8 +337,8 @@ static const cJSON *value_of_item(const struct check *check, uint32_t index)
                : cJSON_GetArrayItem(json_member(check->tree->root, "chaos"), (int)index - before);
 }
 
-static bool accepts(const struct live_plan *plan, const struct scenario *scenario,
-                    const struct json *tree, struct text *fit, struct error *error)
+static bool accepts_scenario(const struct live_plan *plan, const struct scenario *scenario,
+                             const struct json *tree, struct text *fit, struct error *error)
 {
     const struct check check = {
         plan,  scenario, tree, plan->server->system->name, server_reports_steps(plan->server),
@@ -342,16 +351,16 @@ static bool accepts(const struct live_plan *plan, const struct scenario *scenari
         ok = accepts_client(&check, &scenario->clients[i],
                             cJSON_GetArrayItem(json_member(tree->root, "clients"), (int)i));
     for (uint32_t i = 0; ok && i < scenario->item_count; i++) {
-        const cJSON *value = value_of_item(&check, i);
+        const cJSON *value = item_json(&check, i);
         ok = accepts_item(&check, &scenario->items[i], value) &&
              accepts_condition(&check, &scenario->items[i].when, value, "when");
     }
     return ok;
 }
 
-/* ---- changes that would fit ---- */
+/* ---- suggesting changes ---- */
 
-/* The user's changes and then those of `fit`, as a list that the caller frees. */
+/* Returns the user's changes followed by those in `fit`. The caller frees the list. */
 static const char **list_changes(const struct settings *own, const struct text *fit,
                                  uint32_t *count)
 {
@@ -365,7 +374,8 @@ static const char **list_changes(const struct settings *own, const struct text *
 
 enum trial { TRIAL_ACCEPTED, TRIAL_FITTED, TRIAL_REFUSED, TRIAL_INVALID };
 
-/* Reads the file with the changes so far, and adds those that the first refusal asks for. */
+/* Checks the file with the changes so far, and appends to `fit` the changes that would fix the
+ * first refusal. */
 static enum trial try_changes(const struct live_plan *plan, const char *file,
                               const struct settings *own, struct text *fit, struct error *error)
 {
@@ -378,9 +388,9 @@ static enum trial try_changes(const struct live_plan *plan, const char *file,
     enum trial trial = TRIAL_INVALID;
     if (scenario_read(&scenario, file, &settings, error) &&
         scenario_tree(&tree, file, &settings, NULL, error))
-        trial = accepts(plan, &scenario, &tree, &more, error) ? TRIAL_ACCEPTED
-                : more.count                                  ? TRIAL_FITTED
-                                                              : TRIAL_REFUSED;
+        trial = accepts_scenario(plan, &scenario, &tree, &more, error) ? TRIAL_ACCEPTED
+                : more.count                                           ? TRIAL_FITTED
+                                                                       : TRIAL_REFUSED;
     json_close(&tree);
     scenario_close(&scenario);
     free(items);
@@ -389,9 +399,9 @@ static enum trial try_changes(const struct live_plan *plan, const char *file,
     return trial;
 }
 
-static enum trial try_until_settled(const struct live_plan *plan, const char *file,
-                                    const struct settings *own, struct text *fit,
-                                    struct error *error)
+static enum trial try_changes_repeatedly(const struct live_plan *plan, const char *file,
+                                         const struct settings *own, struct text *fit,
+                                         struct error *error)
 {
     enum trial trial = TRIAL_FITTED;
     for (size_t round = 0; trial == TRIAL_FITTED && round < option_count(); round++)
@@ -399,8 +409,8 @@ static enum trial try_until_settled(const struct live_plan *plan, const char *fi
     return trial;
 }
 
-/* Changes are advised only after the scenario was accepted with them. If something else stands in
- * the way that no change removes, that is the refusal. */
+/* Suggests changes only after checking that the scenario is accepted with them. If the changes
+ * reveal another problem that no change fixes, reports that problem instead. */
 bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
                   struct text *refusal)
 {
@@ -409,13 +419,14 @@ bool live_accepts(const struct live_plan *plan, const char *file, const struct s
     const enum trial at_first = try_changes(plan, file, settings, &fit, &first);
     enum trial trial = at_first;
     if (at_first == TRIAL_FITTED)
-        trial = try_until_settled(plan, file, settings, &fit, &later);
-    /* Some options are valid only beside others that had to go. */
+        trial = try_changes_repeatedly(plan, file, settings, &fit, &later);
+    /* Some options are invalid without others that were removed, so retry from the server's
+     * preset. */
     if (at_first == TRIAL_FITTED && trial != TRIAL_ACCEPTED && *plan->server->preset) {
         text_clear(&fit);
         fit_add(&fit, "cluster.raft", "", "null");
         fit_add(&fit, "cluster.raft", "preset", plan->server->preset);
-        trial = try_until_settled(plan, file, settings, &fit, &later);
+        trial = try_changes_repeatedly(plan, file, settings, &fit, &later);
     }
     if (at_first != TRIAL_ACCEPTED)
         text_add(refusal, "%s",
@@ -431,7 +442,7 @@ bool live_accepts(const struct live_plan *plan, const char *file, const struct s
     return at_first == TRIAL_ACCEPTED;
 }
 
-/* ---- what real processes are like ---- */
+/* ---- matching the scenario to real processes ---- */
 
 static uint32_t add_change(struct text *changes, bool needed, const char *change)
 {
@@ -440,7 +451,8 @@ static uint32_t add_change(struct text *changes, bool needed, const char *change
     return needed;
 }
 
-/* The program around a built-in node is not that of the preset's system. */
+/* Adds the changes that turn off the preset's host behaviour, because a built-in node runs in
+ * raftsim's own host program. Returns their number. */
 static uint32_t add_builtin_changes(const struct scenario *scenario, struct text *changes)
 {
     const struct host_options *host = &scenario->nodes[1].host;
@@ -476,9 +488,10 @@ uint32_t live_changes(const struct live_plan *plan, const struct scenario *scena
     uint32_t count = add_change(changes, !scenario->tcp, "network.transport=tcp");
     if (server_reports_steps(plan->server))
         count += add_builtin_changes(scenario, changes);
-    count += add_change(
-        changes, disks_are_held(plan, scenario) && !lab_can_hold_syncs(&(struct error){.text = ""}),
-        "disk.fsync=0s");
+    count += add_change(changes,
+                        must_hold_syncs(plan, scenario) &&
+                            !lab_can_hold_syncs(&(struct error){.text = ""}),
+                        "disk.fsync=0s");
     uint64_t dead_ns = first->host.dead_after_ns;
     count += add_change(changes,
                         dead_ns && dead_ns == preset_dead_after_ns(scenario) &&

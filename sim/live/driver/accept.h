@@ -1,17 +1,18 @@
-/* What of a scenario real processes can do, decided before any of them starts. */
+/* Checks whether a scenario can run on real processes, before any of them starts. */
 #ifndef SIM_LIVE_DRIVER_ACCEPT_H
 #define SIM_LIVE_DRIVER_ACCEPT_H
 
 #include "sim/live/driver/live.h"
 
-/* Of the scenario in `file` with these changes. False: `refusal` points at what cannot be done, and
- * names the --set flags with which all could, if there are such. */
+/* Checks the scenario in `file`, with `settings` applied. Returns false if it cannot run live. Then
+ * `refusal` points at the unsupported setting, and lists the --set flags that would fix it, if any
+ * do. */
 bool live_accepts(const struct live_plan *plan, const char *file, const struct settings *settings,
                   struct text *refusal);
 
-/* Adds the changes, PATH=VALUE and a zero byte each, that make the scenario say what real processes
- * are like in any case: they talk TCP, and their clients wait for answers. The live run and the
- * simulation beside it both get them. Returns how many. */
+/* Appends the settings that make the scenario match how real processes always behave: for example,
+ * they use TCP, and their clients wait for answers. Each is PATH=VALUE and a zero byte. They apply
+ * to both the live run and its simulation. Returns their number. */
 uint32_t live_changes(const struct live_plan *plan, const struct scenario *scenario,
                       struct text *changes);
 

@@ -1,5 +1,5 @@
-/* Commands on their way to real nodes, and their answers. A server's log does not say when its
- * leader commits, so acknowledged writes stand for that. */
+/* Sends clients' commands to real nodes and handles the answers. Most servers do not log when their
+ * leader commits, so commits are inferred from acknowledged writes. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +9,7 @@
 
 #define PROBE_AGAIN_NS (10 * NS_PER_MS)
 
-/* The running leader of the highest term, also if it is paused; 0: none. */
+/* Returns the running or paused leader with the highest term, or 0 if there is none. */
 static uint32_t latest_leader(const struct live *live)
 {
     uint32_t leader = RAFT_NONE;
@@ -55,12 +55,12 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
                                               .index = client,
                                               .value = command});
     } else if (node->running) {
-        mirror_order(live, id,
-                     (struct member_order){.kind = MEMBER_INPUT,
-                                           .input = RAFT_PROPOSE,
-                                           .awaited = true,
-                                           .node = client,
-                                           .value = command});
+        mirror_send_order(live, id,
+                          (struct member_order){.kind = MEMBER_INPUT,
+                                                .input = RAFT_PROPOSE,
+                                                .awaited = true,
+                                                .node = client,
+                                                .value = command});
     } else if (!world->nodes[id].unpowered) {
         call_answered(world, command, CALL_REFUSED);
     }
@@ -80,9 +80,10 @@ void clients_disconnect(struct live *live, uint32_t id)
     }
 }
 
-/* A reply after the client's timeout still shows that the leader commits. Without a leader, clients
- * hang up on time, because the next leader may wait for their open requests. */
-static void set_linger(struct live *live)
+/* Makes clients wait beyond their timeouts while there is a leader, because a late reply still
+ * shows that it commits. Without a leader they disconnect on time, because the next leader may wait
+ * for their open requests. */
+static void update_linger(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
     bool linger = live->has_leader && !server_reports_steps(live->plan.server);
@@ -100,7 +101,7 @@ uint64_t clients_probe(struct live *live)
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct mirror *mirror = &live->mirrors[leader];
-    set_linger(live);
+    update_linger(live);
     if (!leader || !mirror->probe_ns)
         return NS_MAX;
     if (mirror->probe_ns > cluster->now_ns)
@@ -110,8 +111,8 @@ uint64_t clients_probe(struct live *live)
     return NS_MAX;
 }
 
-void clients_see_leader(void *self, const struct cluster_state *cluster,
-                        const struct record *record)
+void clients_observe_leader(void *self, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     struct live *live = self;
     if (record->kind == RECORD_EFFECTIVE)
@@ -128,25 +129,25 @@ static bool shows_leader_works(const struct live *live, struct write write)
            leader->committed_term != write.term;
 }
 
-/* Whichever node acknowledges a write, it was committed by the leader that was the latest both when
- * it was sent and now. */
-static void take_answer(struct live *live, struct write write, enum call_outcome outcome)
+/* Handles the answer to a write. Whichever node acknowledges it, the commit is credited to the
+ * latest leader, provided that the leader has not changed since the write was sent. */
+static void handle_write_answer(struct live *live, struct write write, enum call_outcome outcome)
 {
     struct mirror *leader = &live->mirrors[write.leader];
     bool same =
         write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
-        leader->view.transferee = RAFT_NONE; /* a leader that transfers takes no writes */
+        leader->view.transferee = RAFT_NONE; /* a leader accepts no writes during a transfer */
     leader->sets_up &= !(same && outcome == CALL_OK);
     if (same && outcome == CALL_OK && shows_leader_works(live, write))
-        server_commits(leader, write.index);
+        server_record_commit(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
     if (write.command)
         call_answered(live->world, write.command, outcome);
 }
 
-void clients_take_line(struct live *live, uint32_t client, const char *line)
+void clients_handle_line(struct live *live, uint32_t client, const char *line)
 {
     static const char *const words[] = {
         [CALL_OK] = "ok ", [CALL_REFUSED] = "refused ", [CALL_UNKNOWN] = "unknown "};
@@ -158,7 +159,7 @@ void clients_take_line(struct live *live, uint32_t client, const char *line)
         char *why;
         uint64_t id = strtoull(line + strlen("denied "), &why, 10);
         if (id >= 1 && id <= live->world->state.node_count && *why)
-            members_denied(live, (uint32_t)id, why + 1);
+            members_record_denial(live, (uint32_t)id, why + 1);
     }
     for (enum call_outcome outcome = CALL_OK; outcome <= CALL_UNKNOWN; outcome++) {
         if (!starts_with(line, words[outcome]))
@@ -167,6 +168,6 @@ void clients_take_line(struct live *live, uint32_t client, const char *line)
         if (live->world->state.brokers)
             partitions_answered(live, id, outcome);
         else if (id >= 1 && id <= live->write_count)
-            take_answer(live, live->writes[id - 1], outcome);
+            handle_write_answer(live, live->writes[id - 1], outcome);
     }
 }

@@ -1,19 +1,22 @@
-/* The syncs of real nodes, which wait as long as `disk.fsync` and the running actions want. As in
- * the simulation, a sync keeps the time that it drew when it began, and none ends in a stall. */
+/* Delays the syncs of real nodes according to `disk.fsync` and the active actions. As in the
+ * simulation, a sync's duration is drawn when it begins, and no sync ends while the disk is
+ * stalled. */
 #include "sim/base/rng.h"
 #include "sim/cluster/world/disk.h"
 #include "sim/cluster/world/plan.h"
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
 
-/* With --data a server has the times of that disk. */
+/* Returns true if `disk.fsync` is added to each sync. With --data, a server has the real disk's
+ * times instead. */
 static bool adds_fsync(const struct live_plan *plan)
 {
     return !plan->data || server_reports_steps(plan->server);
 }
 
-/* Built-in nodes can wait for `disk.fsync` by themselves, on any kernel. */
-bool disks_are_held(const struct live_plan *plan, const struct scenario *scenario)
+/* Built-in nodes add the `disk.fsync` delay themselves, on any kernel, so for them only disk faults
+ * need held syncs. */
+bool must_hold_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
     return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
            (!server_reports_steps(plan->server) && !plan->data &&
@@ -30,9 +33,10 @@ static uint64_t draw_sync_ns(struct live *live, uint32_t id)
     return plan_write_ns(world, id, number, usual_ns);
 }
 
-/* No sync waits in the warm-up, where the clock stands, nor while a built-in node reads its file,
- * which a simulated node does without the disk too. */
-void disks_take(struct live *live, const struct lab_event *event)
+/* Queues a sync until it is due. It is released at once during the warm-up, when the clock is
+ * stopped, and while a built-in node reads its file, which takes a simulated node no disk time
+ * either. */
+void disks_handle_sync(struct live *live, const struct lab_event *event)
 {
     struct held_syncs *disk = &live->disks[event->host];
     const struct node_process *process = &live->processes[event->host];
@@ -51,8 +55,9 @@ void disks_take(struct live *live, const struct lab_event *event)
                            .due_ns = now_ns + draw_sync_ns(live, event->host)};
 }
 
-/* Returns when the next one is due. Those that stay keep their order. */
-static uint64_t release_due(struct live *live, uint32_t id)
+/* Releases the node's syncs that are due, and keeps the others in order. Returns when the next one
+ * is due. */
+static uint64_t release_due_syncs(struct live *live, uint32_t id)
 {
     struct held_syncs *disk = &live->disks[id];
     uint64_t next_ns = NS_MAX;
@@ -69,7 +74,7 @@ static uint64_t release_due(struct live *live, uint32_t id)
     return next_ns;
 }
 
-uint64_t disks_follow(struct live *live)
+uint64_t disks_release_due(struct live *live)
 {
     struct world *world = live->world;
     uint64_t next_ns = NS_MAX;
@@ -79,7 +84,7 @@ uint64_t disks_follow(struct live *live)
         if (live->processes[id].killed || live->processes[id].phase == PROCESS_NONE)
             disk->count = 0;
         if (node->state.disk.stalls == 0)
-            next_ns = min_u64(next_ns, release_due(live, id));
+            next_ns = min_u64(next_ns, release_due_syncs(live, id));
         bool waits = disk->count > 0 && node->state.running;
         next_ns =
             min_u64(next_ns, disk_waits(world, node, waits ? disk->items[0].began_ns : NS_MAX));

@@ -1,4 +1,5 @@
-/* What a live run found out beside its records. */
+/* The results of a live run that are not in its records, such as scheduling delays and unexpected
+ * exits. */
 #ifndef SIM_LIVE_DRIVER_FACTS_H
 #define SIM_LIVE_DRIVER_FACTS_H
 
@@ -6,34 +7,35 @@
 #include "sim/live/driver/times.h"
 #include "sim/live/servers/system.h"
 
-/* A member that exited although nobody told it to or that refused an operator, or a dial that a
- * peer refused. */
+/* An unexpected event: a member exited by itself or refused an operator's request, or a peer
+ * refused a connection. */
 struct live_incident {
-    uint64_t at_ns; /* the first of `count` */
+    uint64_t at_ns; /* the time of the first occurrence */
     uint32_t count;
-    uint32_t node, peer; /* peer 0: `words` say what the node did */
+    uint32_t node, peer; /* if `peer` is 0, `words` describes what the node did */
     uint8_t refusal;     /* enum disconnect */
-    char words[240];     /* escaped; of an exit, its status and its last line */
+    char words[240];     /* escaped text; for an exit, the status and the last line of output */
 };
 
 struct live_facts {
     const struct server *server;
-    struct settings changes; /* those of the plan */
-    uint64_t warm_up_ns;     /* from the first process to time 0 */
+    struct settings changes; /* copied from the plan */
+    uint64_t warm_up_ns;     /* from the launch of the first process to time 0 */
     /* How late a sleeping process was woken, or an action was carried out. */
     struct lateness lateness;
     struct machine_stalls stalls;
-    bool spoiled; /* so late that the times of elections cannot be trusted */
+    bool spoiled; /* the machine was so late that election times cannot be trusted */
     struct process_times times;
     struct live_incident *incidents;
     size_t incident_count, incident_room;
-    /* The run could not go on; it has no result. */
+    /* `failed` is set if the run had to be aborted; it then has no result. */
     bool failed;
     struct error failure;
-    struct text last_lines; /* of the process that caused that, escaped */
+    struct text last_lines; /* the escaped last output of the process that caused the failure */
 };
 
-/* raftsim's own nodes report each step; a real server only logs. */
+/* Returns true for raftsim's built-in nodes, which report each step. Other servers only write a
+ * log. */
 static inline bool server_reports_steps(const struct server *server)
 {
     return server->system->read == NULL;

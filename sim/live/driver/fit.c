@@ -23,26 +23,28 @@ static bool is_option(const char *key)
     return false;
 }
 
-/* Timers make sense only together, so one that does not fit takes the others along. */
-static bool goes_with(const char *key, const char *other)
+/* Returns true if `other` must be reset together with `key`. Timers depend on each other, so they
+ * are all reset if one is. */
+static bool is_reset_with(const char *key, const char *other)
 {
     return strcmp(key, other) == 0 || (option_is_timer(key) && option_is_timer(other));
 }
 
-/* A switch of the whole cluster is turned; any other value is removed, so that the preset's holds.
- * An item's "set" must not be left empty. */
-static void take_back(const struct fitting *fitting, const cJSON *options, const char *path)
+/* Adds the changes that undo the unsupported option. A cluster-wide boolean is inverted; any other
+ * value is removed, so that the preset's value applies. An item's "set" that would be left empty is
+ * removed. */
+static void reset_option(const struct fitting *fitting, const cJSON *options, const char *path)
 {
     bool keeps_any = false;
     for (const cJSON *option = options->child; option; option = option->next)
-        keeps_any |= !goes_with(fitting->key, option->string);
+        keeps_any |= !is_reset_with(fitting->key, option->string);
     if (!keeps_any && strcmp(options->string, "set") == 0) {
         fit_add(fitting->changes, path, "", "null");
         return;
     }
     for (const cJSON *option = options->child; option; option = option->next) {
         bool turns = cJSON_IsBool(option) && strcmp(path, "cluster.raft") == 0;
-        if (goes_with(fitting->key, option->string))
+        if (is_reset_with(fitting->key, option->string))
             fit_add(fitting->changes, path, option->string,
                     !turns                 ? "null"
                     : cJSON_IsTrue(option) ? "false"
@@ -60,8 +62,8 @@ static void change_preset(const struct fitting *fitting, const cJSON *options, c
 typedef void options_visitor(const struct fitting *fitting, const cJSON *options, const char *path);
 
 /* Visits the options of single nodes and those that items set. */
-static void visit_exceptions(const struct fitting *fitting, const cJSON *root,
-                             options_visitor *visit)
+static void visit_overrides(const struct fitting *fitting, const cJSON *root,
+                            options_visitor *visit)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     const cJSON *overrides = json_member(json_member(root, "cluster"), "overrides");
@@ -85,7 +87,8 @@ static void visit_exceptions(const struct fitting *fitting, const cJSON *root,
     text_close(&path);
 }
 
-/* The smallest change comes first; the caller checks again, and asks for the next one. */
+/* Tries the smallest change first. The caller checks the scenario again, and calls this for the
+ * next change if needed. */
 void fit_option(const struct server *server, const cJSON *root, const char *key,
                 struct text *changes)
 {
@@ -98,11 +101,11 @@ void fit_option(const struct server *server, const cJSON *root, const char *key,
     if (*server->preset && !preset)
         fit_add(changes, "cluster.raft", "preset", server->preset);
     if (changes->count == before)
-        visit_exceptions(&fitting, root, take_back);
+        visit_overrides(&fitting, root, reset_option);
     if (changes->count == before && raft)
-        take_back(&fitting, raft, "cluster.raft");
+        reset_option(&fitting, raft, "cluster.raft");
     if (changes->count == before && *server->preset) {
         change_preset(&fitting, raft, "cluster.raft");
-        visit_exceptions(&fitting, root, change_preset);
+        visit_overrides(&fitting, root, change_preset);
     }
 }

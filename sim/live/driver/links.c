@@ -1,8 +1,8 @@
-/* The links of the lab, as the scenario and its running actions want them. */
+/* Configures the lab's links according to the scenario and its active actions. */
 #include "sim/live/driver/parts.h"
 
-/* A packet gets through if neither loses it. Shares of 2^64. */
-static uint64_t loss_of_both(uint64_t a, uint64_t b)
+/* Combines two independent loss rates. All rates are fractions of 2^64. */
+static uint64_t combined_loss(uint64_t a, uint64_t b)
 {
     return a == 0 || b == 0 ? a + b : a + ((UINT64_MAX - a) >> 32) * (b >> 32);
 }
@@ -18,8 +18,9 @@ static bool add_delay(struct lab_link *link, const struct distribution *delay)
     return true;
 }
 
-/* Returns what the dialer itself must do wrong: enum disconnect. */
-static uint8_t add_deeds(struct live *live, struct lab_link *link, uint32_t from, uint32_t to)
+/* Applies the active actions to the link. Returns the reason (enum disconnect) for which the sender
+ * must make its own dials fail, if any. */
+static uint8_t apply_deeds(struct live *live, struct lab_link *link, uint32_t from, uint32_t to)
 {
     const struct cluster_state *cluster = &live->world->state;
     uint8_t spoiled = DISCONNECT_NONE;
@@ -28,7 +29,7 @@ static uint8_t add_deeds(struct live *live, struct lab_link *link, uint32_t from
         if (!deed_covers(deed, from, to))
             continue;
         struct link_effect effect = deed->action->link_effect(deed->params);
-        link->loss = loss_of_both(link->loss, effect.loss);
+        link->loss = combined_loss(link->loss, effect.loss);
         if (effect.delay && !add_delay(link, effect.delay)) {
             refuse(&live->facts.failure,
                    "more than %d delays overlap on the link from %s to %s at %s", LINK_DELAYS_MAX,
@@ -46,8 +47,8 @@ static uint8_t add_deeds(struct live *live, struct lab_link *link, uint32_t from
     return spoiled;
 }
 
-static void follow_between_nodes(struct live *live, struct lab_link *link, uint32_t from,
-                                 uint32_t to)
+static void configure_node_link(struct live *live, struct lab_link *link, uint32_t from,
+                                uint32_t to)
 {
     const struct world *world = live->world;
     const struct scenario *scenario = world->state.scenario;
@@ -58,12 +59,13 @@ static void follow_between_nodes(struct live *live, struct lab_link *link, uint3
     link->bandwidth = class->bandwidth;
     if (world->state.cuts[at] > 0)
         link->packets = world->resets[at] == world->state.cuts[at] ? LINK_RESETS : LINK_DROPS;
-    uint8_t spoiled = add_deeds(live, link, from, to);
+    uint8_t spoiled = apply_deeds(live, link, from, to);
     if (spoiled == live->deployment.spoiled[from][to])
         return;
     live->deployment.spoiled[from][to] = spoiled;
-    mirror_order(live, from,
-                 (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = to, .value = spoiled});
+    mirror_send_order(
+        live, from,
+        (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = to, .value = spoiled});
 }
 
 static bool is_unpowered(const struct world *world, uint32_t host)
@@ -73,7 +75,7 @@ static bool is_unpowered(const struct world *world, uint32_t host)
 
 /* The scenario's clients have the network's latency and none of its faults, as in the simulation.
  * raftsim's own client has neither. */
-void links_follow(struct live *live)
+void links_update(struct live *live)
 {
     const struct scenario *scenario = live->world->state.scenario;
     struct lab_link links[(LAB_HOSTS_MAX + 1) * (LAB_HOSTS_MAX + 1)];
@@ -85,7 +87,7 @@ void links_follow(struct live *live)
         if (!from || !to || from == to)
             continue;
         if (last <= scenario->node_count)
-            follow_between_nodes(live, &links[i], from, to);
+            configure_node_link(live, &links[i], from, to);
         else if (last <= scenario->node_count + scenario->client_count)
             add_delay(&links[i], &scenario->classes[0].latency);
         if (is_unpowered(live->world, from) || is_unpowered(live->world, to))

@@ -5,10 +5,10 @@
 #include "sim/base/stopwatch.h"
 #include "sim/live/driver/parts.h"
 
-/* Shares of the shortest election timeout by which the machine may be late: in one wake of a
- * hundred, and once. */
+/* A run is spoiled if the machine is later than the shortest election timeout divided by these: by
+ * OFTEN_LATE at the 99th percentile, or by ONCE_LATE even once. */
 enum { OFTEN_LATE = 50, ONCE_LATE = 4 };
-#define ASK_AGAIN_NS (50 * NS_PER_MS)
+#define GATE_POLL_NS (50 * NS_PER_MS)
 
 struct live *live_new(const struct live_plan *plan)
 {
@@ -25,7 +25,7 @@ struct live *live_new(const struct live_plan *plan)
 
 /* ---- opening ---- */
 
-static uint32_t knowledge_of(const struct server *server)
+static uint32_t observable_flags(const struct server *server)
 {
     uint32_t knows = KNOWS_START | (server->system->shows_grants ? KNOWS_GRANTS : 0) |
                      (server->system->shows_snapshots ? KNOWS_SNAPSHOTS : 0);
@@ -53,7 +53,7 @@ static bool has_delays(const struct scenario *scenario)
     return any;
 }
 
-/* The clock stands at 0 during the warm-up, so an election that begins then cannot be timed. */
+/* The clock stays at 0 during the warm-up, so an election that begins then cannot be timed. */
 static void observe_campaign(void *state, const struct cluster_state *cluster,
                              const struct record *record)
 {
@@ -71,27 +71,27 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
     live->host_count = count_hosts(server, scenario);
     live->backend = mirror_backend(live);
     world->forced_backend = &live->backend;
-    world->state.knows = knowledge_of(server);
+    world->state.knows = observable_flags(server);
     world_open(world, scenario, seed);
     cluster_subscribe(&world->state, KINDS(RECORD_CAMPAIGN),
                       (struct subscription){.observe = observe_campaign, .state = live});
     cluster_subscribe(&world->state, KINDS(RECORD_SERVING, RECORD_EFFECTIVE),
-                      (struct subscription){.observe = clients_see_leader, .state = live});
+                      (struct subscription){.observe = clients_observe_leader, .state = live});
     measure_times(live);
     live->lab = lab_open(&(struct lab_plan){.seed = seed,
                                             .data = live->plan.data,
                                             .host_count = live->host_count,
                                             .delays = has_delays(scenario),
-                                            .holds_syncs = disks_are_held(&live->plan, scenario),
+                                            .holds_syncs = must_hold_syncs(&live->plan, scenario),
                                             .buffer_bytes = scenario->buffer_bytes},
                          &live->facts.failure);
     live->deployment = (struct deployment){.server = server,
                                            .scenario = scenario,
                                            .lab = live->lab,
                                            .seed = seed,
-                                           .holds_syncs = disks_are_held(&live->plan, scenario),
+                                           .holds_syncs = must_hold_syncs(&live->plan, scenario),
                                            .state = allocate(1, server->system->state_size),
-                                           .tell = server_tells,
+                                           .tell = server_apply_record,
                                            .context = live};
     if (!live->lab)
         live_fail(live, 0);
@@ -102,18 +102,20 @@ static void begin_run(void *self)
 {
     struct live *live = self;
     world_begin(live->world);
-    cluster_alarm(&live->world->state, live->world->state.end_ns); /* the queue never runs empty */
+    /* This alarm keeps the event queue from running empty. */
+    cluster_alarm(&live->world->state, live->world->state.end_ns);
     live->opened_ns = wall_ns();
 }
 
 /* ---- steps ---- */
 
-/* Output is still read while the run waits for its turn. */
+/* Starts the clock once plan.may_begin allows it. Until then, keeps reading the output of the
+ * processes. */
 static void begin_when_allowed(struct live *live)
 {
     if (live->plan.may_begin && !live->plan.may_begin(live->plan.gate)) {
-        struct lab_event event = lab_wait(live->lab, wall_ns() + ASK_AGAIN_NS);
-        processes_take(live, &event);
+        struct lab_event event = lab_wait(live->lab, wall_ns() + GATE_POLL_NS);
+        processes_handle_event(live, &event);
         return;
     }
     live->zero_ns = wall_ns();
@@ -122,11 +124,11 @@ static void begin_when_allowed(struct live *live)
     partitions_begin(live);
 }
 
-/* Real servers need seconds to start, which no scenario allows for. So time 0 lasts until every
- * process that starts then is ready. */
+/* Handles one event of the warm-up. Real servers need seconds to start, which no scenario allows
+ * for, so the clock stays at 0 until all initial processes are ready. */
 static void warm_up(struct live *live)
 {
-    uint32_t awaited = processes_awaited(live);
+    uint32_t awaited = processes_next_to_start(live);
     const struct system *system = live->plan.server->system;
     if (!awaited && (!system->is_warm || system->is_warm(&live->deployment))) {
         begin_when_allowed(live);
@@ -140,24 +142,24 @@ static void warm_up(struct live *live)
         live_fail(live, awaited ? awaited : 1);
         return;
     }
-    uint64_t until_ns = min_u64(processes_follow(live), live->opened_ns + limit_ns + 1);
+    uint64_t until_ns = min_u64(processes_update(live), live->opened_ns + limit_ns + 1);
     if (live->facts.failed)
         return;
     struct lab_event event = lab_wait(live->lab, until_ns);
-    processes_take(live, &event);
+    processes_handle_event(live, &event);
 }
 
-/* Actions keep the times that the scenario gives them; how much later they took effect is part of
- * the machine's lateness. */
+/* Runs the world's next event and applies it to links and processes. An action keeps its scheduled
+ * time; if it took effect much later, the delay is recorded as a stall. */
 static enum run_end step_world(struct live *live)
 {
     enum run_end end = world_step(live->world);
     if (end != RUN_GOES_ON)
         return end;
-    links_follow(live);
+    links_update(live);
     if (!live->zero_ns)
         return end;
-    processes_follow(live);
+    processes_update(live);
     struct interval late = {live->world->state.now_ns, wall_ns() - live->zero_ns};
     if (late.to_ns >= late.from_ns + LAB_STALL_NS)
         stalls_add(&live->facts.stalls, late);
@@ -181,14 +183,15 @@ static bool is_action(const struct event *event)
            (event->kind == EVENT_BEGIN || event->kind == EVENT_END || event->kind == EVENT_DEED);
 }
 
-/* When raftsim is late, output keeps the time at which it was written, so overdue events go first.
- * An overdue action is the exception: it has not taken effect, so all output so far precedes it. */
+/* Handles the next event of the world or the lab. When raftsim is late, output keeps the time at
+ * which it was written, so overdue events of the world go first. An overdue action is the
+ * exception: it has not taken effect yet, so all output so far precedes it. */
 static enum run_end step(void *self)
 {
     struct live *live = self;
     struct cluster_state *cluster = &live->world->state;
-    uint64_t again_ns = members_follow(live);
-    again_ns = min_u64(again_ns, disks_follow(live));
+    uint64_t again_ns = members_start_added(live);
+    again_ns = min_u64(again_ns, disks_release_due(live));
     again_ns = min_u64(again_ns, servers_end_transfers(live));
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
@@ -199,7 +202,7 @@ static enum run_end step(void *self)
         return RUN_GOES_ON;
     }
     uint64_t due_ns = min_u64(next_ns, min_u64(again_ns, clients_probe(live)));
-    uint64_t until_ns = min_u64(processes_follow(live), live->zero_ns + due_ns);
+    uint64_t until_ns = min_u64(processes_update(live), live->zero_ns + due_ns);
     bool world_is_next = until_ns == live->zero_ns + next_ns;
     struct lab_event event = world_is_next && is_action(queue_peek(&live->world->queue))
                                  ? lab_wait(live->lab, until_ns)
@@ -208,7 +211,7 @@ static enum run_end step(void *self)
         return step_world(live);
     uint64_t at_ns = event.kind == LAB_TIME ? until_ns : max_u64(event.at_ns, live->zero_ns);
     cluster->now_ns = max_u64(cluster->now_ns, min_u64(at_ns - live->zero_ns, next_ns));
-    processes_take(live, &event);
+    processes_handle_event(live, &event);
     return RUN_GOES_ON;
 }
 

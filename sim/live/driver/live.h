@@ -1,6 +1,6 @@
-/* A scenario on real processes: the second driver beside the simulation. The world still times the
- * scenario's actions and clients, now by the real clock. This folder does to processes and links
- * what the world wants, and turns what the processes report into records. */
+/* Runs a scenario on real processes; this is the second driver, besides the simulation. The world
+ * still schedules the scenario's actions and clients, but by the real clock. This folder applies
+ * the world's state to processes and links, and turns what the processes report into records. */
 #ifndef SIM_LIVE_DRIVER_LIVE_H
 #define SIM_LIVE_DRIVER_LIVE_H
 
@@ -10,10 +10,11 @@
 
 struct live;
 
-/* For one run, and once in a process: it moves the process into namespaces of its own. The scenario
- * must have passed live_accepts and have the changes of live_changes. */
+/* Creates the driver's state for one run. Use it only once per process, because the run moves the
+ * process into new namespaces. The scenario must have passed live_accepts and include the changes
+ * from live_changes. */
 struct live *live_new(const struct live_plan *plan);
-/* If the driver cannot go on, or Ctrl-C is pressed, it ends the run at once. */
+/* Returns the driver. It ends the run at once after an error or Ctrl-C. */
 struct driver live_driver(struct live *live);
 /* Kills all processes. The facts and the driver's state last until live_free. */
 const struct live_facts *live_finish(struct live *live);

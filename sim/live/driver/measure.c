@@ -6,12 +6,12 @@
 #include "sim/cluster/world/net.h"
 #include "sim/live/driver/parts.h"
 
-/* A delay that varies by more would hide the time of a step. */
+/* A network delay that varies by more than this would hide the time of a step. */
 #define JITTER_MAX_NS (2 * NS_PER_MS)
 
 /* ---- steps ---- */
 
-static bool is_steady(const struct world *world, uint32_t from, uint32_t to)
+static bool has_steady_latency(const struct world *world, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = world->state.scenario;
     const struct distribution *latency =
@@ -20,8 +20,8 @@ static bool is_steady(const struct world *world, uint32_t from, uint32_t to)
            distribution_high(latency) - distribution_min(latency) <= JITTER_MAX_NS;
 }
 
-/* Has any fault that could have held up a vote been in effect since `from_ns`? A node that is down
- * or paused throughout just does not vote. */
+/* Returns true if a fault that could delay a vote has been in effect since `from_ns`. A node that
+ * is down or paused the whole time does not count, because it simply does not vote. */
 static bool was_disturbed(const struct cluster_state *cluster, uint64_t from_ns)
 {
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
@@ -35,9 +35,10 @@ static bool was_disturbed(const struct cluster_state *cluster, uint64_t from_ns)
     return false;
 }
 
-/* The round of votes that a leader has just won is a round trip and two steps: the voter's and its
- * own. Syncs would be counted too, so rounds that waited for a disk give no sample. */
-static void time_votes(struct live *live, uint32_t id, uint64_t from_ns)
+/* Samples the step time from the election that `id` has just won. The voting takes one round trip
+ * and two steps, the voter's and the candidate's. Rounds that waited for a disk give no sample,
+ * because syncs would be counted too. */
+static void sample_step_time(struct live *live, uint32_t id, uint64_t from_ns)
 {
     const struct cluster_state *cluster = &live->world->state;
     if (!from_ns || live->plan.data || distribution_high(&cluster->scenario->fsync) > 0 ||
@@ -48,7 +49,8 @@ static void time_votes(struct live *live, uint32_t id, uint64_t from_ns)
     for (uint32_t peer = 0; (peer = raft_set_next(&cluster->members.voters, peer));) {
         if (peer == id || !node_runs(cluster, peer))
             continue;
-        if (!is_steady(live->world, id, peer) || !is_steady(live->world, peer, id))
+        if (!has_steady_latency(live->world, id, peer) ||
+            !has_steady_latency(live->world, peer, id))
             return;
         trips_ns[count++] = round_trip_ns(cluster->scenario, id, peer);
     }
@@ -62,7 +64,7 @@ static void time_votes(struct live *live, uint32_t id, uint64_t from_ns)
 
 /* ---- starts and stops ---- */
 
-static void time_start(struct live *live, uint32_t id)
+static void sample_start_time(struct live *live, uint32_t id)
 {
     const struct node *node = &live->world->nodes[id];
     if (node->state.incarnation > 1)
@@ -72,19 +74,22 @@ static void time_start(struct live *live, uint32_t id)
                   wall_ns() - live->processes[id].launched_ns);
 }
 
-/* The simulation has rules of its own for how long a hand-over takes. It is over when the broker is
- * fenced, and the node that led knows the next leader. */
-static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Takes the time samples from the records. The simulation models a hand-over separately, so a
+ * shutdown is timed from the hand-over's end: when the broker is fenced and the old leader knows
+ * the next one. */
+static void sample_times(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct live *live = state;
     uint32_t id = record->kind == RECORD_BROKER_FENCED ? record->peer : record->node;
     struct node_process *process = &live->processes[id];
-    if (record->kind == RECORD_CAMPAIGN) { /* the last one before a victory asks for votes */
+    /* The last campaign before a victory is the real vote, not the pre-vote. */
+    if (record->kind == RECORD_CAMPAIGN) {
         process->campaigned_ns = cluster->now_ns;
     } else if (record->kind == RECORD_BECAME_LEADER) {
-        time_votes(live, id, process->campaigned_ns);
+        sample_step_time(live, id, process->campaigned_ns);
     } else if (record->kind == RECORD_STARTED) {
-        time_start(live, id);
+        sample_start_time(live, id);
     } else if (record->kind == RECORD_CRASHED) {
         if (process->terminated && !process->killed && !process->stopped)
             times_add(&live->facts.times, TIME_SHUTDOWN, cluster->now_ns - process->closes_ns);
@@ -98,5 +103,5 @@ void measure_times(struct live *live)
     cluster_subscribe(&live->world->state,
                       KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_STARTED, RECORD_CRASHED,
                             RECORD_BROKER_FENCED, RECORD_FOLLOWS),
-                      (struct subscription){.observe = observe, .state = live});
+                      (struct subscription){.observe = sample_times, .state = live});
 }

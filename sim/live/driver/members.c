@@ -1,5 +1,5 @@
-/* Changes of a server's members, and what its operator does around them: a node is first added, and
- * then started with an empty folder. */
+/* Handles membership changes of real servers as an operator would: a node is first added, and then
+ * started with an empty folder. */
 #include <stdio.h>
 #include <string.h>
 
@@ -7,22 +7,23 @@
 #include "sim/cluster/world/node.h"
 #include "sim/live/driver/parts.h"
 
-/* A new member exits if it reaches no peer that knows of it. An init system starts it again. */
+/* A new member exits if it reaches no peer that knows of it. Restart it after this time, as an init
+ * system would. */
 #define JOIN_AGAIN_NS NS_PER_S
 
-bool members_exclude(const struct live *live, uint32_t id)
+bool is_non_member(const struct live *live, uint32_t id)
 {
     return live->plan.server->system->operate && !members_have(&live->world->state.members, id);
 }
 
-bool members_hold_back(const struct live *live, uint32_t id)
+bool must_be_added_first(const struct live *live, uint32_t id)
 {
     const struct node_state *node = &live->world->nodes[id].state;
     return live->mirrors[id].joining == JOIN_ADDED ||
-           (members_exclude(live, id) && (node->incarnation == 0 || node->disk.wiped));
+           (is_non_member(live, id) && (node->incarnation == 0 || node->disk.wiped));
 }
 
-void members_take(struct mirror *mirror, const struct record *record)
+void members_apply_record(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
     const struct raft_members before = live->world->state.members;
@@ -37,14 +38,15 @@ void members_take(struct mirror *mirror, const struct record *record)
     }
     mirror->view.members = &mirror->members;
     mirror->view.configured = record->index;
-    mirror_tell(mirror, NULL, 0);
+    mirror_publish(mirror, NULL, 0);
     for (uint32_t id = 1; id <= live->world->state.node_count; id++)
         if (!members_have(&before, id) && members_have(&live->world->state.members, id))
             live->mirrors[id].joining = JOIN_ADDED;
 }
 
-/* A node that an action keeps down stays down until that ends. */
-static void start_anew(struct live *live, uint32_t id)
+/* Restarts a newly added node with an empty disk. If an action keeps the node down, it stays down
+ * until the action ends. */
+static void restart_with_empty_disk(struct live *live, uint32_t id)
 {
     struct world *world = live->world;
     struct mirror *mirror = &live->mirrors[id];
@@ -55,29 +57,30 @@ static void start_anew(struct live *live, uint32_t id)
     mirror->join_again_ns = world->state.now_ns + JOIN_AGAIN_NS;
     mirror->members = world->state.members;
     mirror->view.members = &mirror->members;
-    mirror->view.configured = world->state.members_from - 1; /* it is still to apply that change */
+    /* The node has not applied the change that added it yet. */
+    mirror->view.configured = world->state.members_from - 1;
     node_let_up(world, id);
 }
 
-uint64_t members_follow(struct live *live)
+uint64_t members_start_added(struct live *live)
 {
     uint64_t again_ns = NS_MAX;
     for (uint32_t id = 1; id <= live->world->state.node_count; id++) {
         struct mirror *mirror = &live->mirrors[id];
         const struct node *node = &live->world->nodes[id];
-        if (mirror->joining == JOIN_STARTS && (node->state.running || members_exclude(live, id)))
+        if (mirror->joining == JOIN_STARTS && (node->state.running || is_non_member(live, id)))
             mirror->joining = JOIN_NONE;
         bool failed = mirror->joining == JOIN_STARTS && node->panicked;
         if (mirror->joining == JOIN_ADDED ||
             (failed && mirror->join_again_ns <= live->world->state.now_ns))
-            start_anew(live, id);
+            restart_with_empty_disk(live, id);
         else if (failed)
             again_ns = min_u64(again_ns, mirror->join_again_ns);
     }
     return again_ns;
 }
 
-void members_denied(struct live *live, uint32_t id, const char *why)
+void members_record_denial(struct live *live, uint32_t id, const char *why)
 {
     struct live_facts *facts = &live->facts;
     struct live_incident denial = {.node = id, .refusal = DISCONNECT_REFUSED};

@@ -1,5 +1,5 @@
-/* The backend that stands for a real node in the world, and the reports of raftsim's own nodes,
- * which keep it current. */
+/* Implements the mirror, a backend that represents a real node in the world, and updates it from
+ * the reports of built-in nodes. */
 #include <inttypes.h>
 
 #include "sim/cluster/calls.h"
@@ -13,7 +13,7 @@ static struct node *node_of(const struct mirror *mirror)
     return &mirror->live->world->nodes[mirror->id];
 }
 
-void mirror_order(struct live *live, uint32_t id, struct member_order order)
+void mirror_send_order(struct live *live, uint32_t id, struct member_order order)
 {
     enum process_phase phase = live->processes[id].phase;
     if (phase == PROCESS_STARTS || phase == PROCESS_RUNS)
@@ -32,7 +32,8 @@ static void *open_mirror(void *memory, const struct raft_config *config,
     return &live->mirrors[config->id];
 }
 
-/* RECEIVE is a step that the process has taken. Inputs of the scenario go on to the process. */
+/* RAFT_RECEIVE stands for a step that the process has already taken, and only outputs its notes.
+ * Inputs from the scenario are forwarded to the process. */
 static void step(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct mirror *mirror = self;
@@ -44,11 +45,11 @@ static void step(void *self, const struct raft_input *input, struct raft_output 
     if (system->operate)
         system->operate(&mirror->live->deployment, mirror->id, input);
     else
-        mirror_order(mirror->live, mirror->id,
-                     (struct member_order){.kind = MEMBER_INPUT,
-                                           .input = (uint8_t)input->kind,
-                                           .node = input->node,
-                                           .value = input->value});
+        mirror_send_order(mirror->live, mirror->id,
+                          (struct member_order){.kind = MEMBER_INPUT,
+                                                .input = (uint8_t)input->kind,
+                                                .node = input->node,
+                                                .value = input->value});
 }
 
 static const struct raft_view *view(const void *self)
@@ -67,7 +68,7 @@ static struct raft_entry entry(const void *self, uint64_t index)
 
 static void close_mirror(void *self)
 {
-    (void)self; /* it is part of its struct live */
+    (void)self; /* the mirror is freed with its struct live */
 }
 
 struct raft_backend mirror_backend(struct live *live)
@@ -85,7 +86,7 @@ struct raft_backend mirror_backend(struct live *live)
                                  .close = close_mirror};
 }
 
-void mirror_tell(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
+void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
 {
     mirror->notes = notes;
     mirror->note_count = count;
@@ -100,7 +101,7 @@ static bool same_entry(struct raft_entry a, struct raft_entry b)
     return a.term == b.term && a.id == b.id;
 }
 
-static void take_entries(struct mirror *mirror, const struct member_entries *entries)
+static void store_entries(struct mirror *mirror, const struct member_entries *entries)
 {
     mirror->log = make_room(mirror->log, &mirror->log_room, (size_t)entries->from + entries->count,
                             sizeof *mirror->log);
@@ -122,24 +123,24 @@ void mirror_forget_writes(struct mirror *mirror)
             mirror->untouched = min_u64(mirror->untouched, disk->queue[disk->head].write.from - 1);
 }
 
-/* The file may hold more than its node had reported durable, but never less. */
-static void check_file(const struct mirror *mirror, const struct raft_view *file)
+/* Checks that the file holds everything that its node had reported as durable. It may hold more. */
+static void check_durability(const struct mirror *mirror, const struct raft_view *file)
 {
     const struct cluster_state *cluster = &mirror->live->world->state;
     const struct raft_durable *durable = &cluster->nodes[mirror->id]->disk.durable;
-    uint64_t owed = min_u64(mirror->untouched, durable->count), held = 0;
-    while (held < min_u64(owed, file->last) &&
-           same_entry(mirror->log[held], durable->entries[held]))
-        held++;
+    uint64_t required = min_u64(mirror->untouched, durable->count), found = 0;
+    while (found < min_u64(required, file->last) &&
+           same_entry(mirror->log[found], durable->entries[found]))
+        found++;
     bool forgot_vote = file->term < durable->term || (file->term == durable->term &&
                                                       durable->vote && file->vote != durable->vote);
-    if (held < owed || forgot_vote)
+    if (found < required || forgot_vote)
         cluster_break(cluster, "durable-before-claimed", mirror->id, 0,
                       "%s had synced term %" PRIu64 ", its vote and %" PRIu64
                       " entries; its file has term %" PRIu64 ", %s vote and %" PRIu64
                       " of those entries",
-                      node_name(cluster, mirror->id), durable->term, owed, file->term,
-                      forgot_vote ? "a different" : "the same", held);
+                      node_name(cluster, mirror->id), durable->term, required, file->term,
+                      forgot_vote ? "a different" : "the same", found);
 }
 
 static void set_view(struct mirror *mirror, const struct raft_view *view)
@@ -150,13 +151,13 @@ static void set_view(struct mirror *mirror, const struct raft_view *view)
     mirror->rewritten_from = 0;
 }
 
-static void take_opened(struct mirror *mirror, const struct raft_view *file)
+static void handle_opened(struct mirror *mirror, const struct raft_view *file)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
     uint64_t lost_from = mirror->rewritten_from           ? mirror->rewritten_from
                          : file->last < mirror->view.last ? file->last + 1
                                                           : 0;
-    check_file(mirror, file);
+    check_durability(mirror, file);
     if (lost_from && !disk->wiped)
         world_emit(mirror->live->world, (struct record){.kind = RECORD_WRITE_LOST,
                                                         .node = mirror->id,
@@ -175,8 +176,8 @@ static void take_opened(struct mirror *mirror, const struct raft_view *file)
 
 /* ---- steps ---- */
 
-/* A node answers the commands that were sent to it. */
-static void answer(const struct mirror *mirror, uint64_t command, enum call_outcome outcome)
+/* Completes the client's request for `command`, if that request was sent to this node. */
+static void answer_command(const struct mirror *mirror, uint64_t command, enum call_outcome outcome)
 {
     struct world *world = mirror->live->world;
     if (world->state.calls && command > 0 && command <= world->state.commands &&
@@ -184,11 +185,11 @@ static void answer(const struct mirror *mirror, uint64_t command, enum call_outc
         call_answered(world, command, outcome);
 }
 
-static void take_step(struct mirror *mirror, const struct member_step *step)
+static void handle_step(struct mirror *mirror, const struct member_step *step)
 {
     struct live *live = mirror->live;
     set_view(mirror, &step->view);
-    mirror_tell(mirror, step->notes, step->note_count);
+    mirror_publish(mirror, step->notes, step->note_count);
     if (step->has_write && !step->panicked) {
         struct raft_write write = step->write;
         write.entries = write.from ? &mirror->log[write.from - 1] : NULL;
@@ -196,7 +197,7 @@ static void take_step(struct mirror *mirror, const struct member_step *step)
     }
 }
 
-static void take_record(struct mirror *mirror, const struct record *record)
+static void handle_record(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
     if (record->kind == RECORD_DURABLE) {
@@ -208,30 +209,30 @@ static void take_record(struct mirror *mirror, const struct record *record)
     world_emit(live->world, *record);
     if (record->kind == RECORD_APPLIED)
         for (uint64_t index = record->value; index < record->index; index++)
-            answer(mirror, mirror->log[index].id, CALL_OK);
+            answer_command(mirror, mirror->log[index].id, CALL_OK);
     else if (record->kind == RECORD_PROPOSAL_DROPPED)
-        answer(mirror, record->value, CALL_REFUSED);
+        answer_command(mirror, record->value, CALL_REFUSED);
     else if (record->kind == RECORD_DISCONNECTED && record->detail >= DISCONNECT_CERTIFICATE)
         live_incident(live, record->node, record->peer, record->detail);
 }
 
-bool mirror_take_report(struct mirror *mirror, const struct member_report *report)
+bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)
 {
     bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;
     if (!starts && !node_of(mirror)->state.running)
         return true;
     switch ((enum member_report_kind)report->kind) {
     case MEMBER_ENTRIES:
-        take_entries(mirror, &report->entries);
+        store_entries(mirror, &report->entries);
         break;
     case MEMBER_OPENED:
-        take_opened(mirror, &report->step.view);
+        handle_opened(mirror, &report->step.view);
         break;
     case MEMBER_STEPPED:
-        take_step(mirror, &report->step);
+        handle_step(mirror, &report->step);
         return !report->step.panicked;
     case MEMBER_RECORD:
-        take_record(mirror, &report->record);
+        handle_record(mirror, &report->record);
         break;
     }
     return true;

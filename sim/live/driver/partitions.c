@@ -1,5 +1,5 @@
-/* The partitions of real brokers and the records of real producers, kept where observers look for
- * the simulated ones. */
+/* Stores the partitions of real brokers and the records of real producers in the simulator's
+ * structures, where the observers read them. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "sim/cluster/brokers/broker.h"
 #include "sim/live/driver/parts.h"
 
-static void set_leads(struct world *world, struct record record)
+static void update_leadership(struct world *world, struct record record)
 {
     struct replica *replica = broker_replica(&world->state, record.node, (uint32_t)record.index);
     bool leads = record.kind == RECORD_PARTITION_LED;
@@ -19,8 +19,9 @@ static void set_leads(struct world *world, struct record record)
     world_emit(world, record);
 }
 
-/* A server names the brokers of an ISR; the metadata has their positions among the replicas. */
-static void change(struct world *world, struct record record)
+/* Applies a RECORD_PARTITION_CHANGED. The record gives the ISR by broker id, but the metadata
+ * stores it by position among the replicas. */
+static void apply_partition_change(struct world *world, struct record record)
 {
     struct brokers *brokers = world->state.brokers;
     uint32_t partition = (uint32_t)record.index;
@@ -39,14 +40,14 @@ static void change(struct world *world, struct record record)
     world_emit(world, record);
 }
 
-void partitions_take(struct live *live, struct record record)
+void partitions_apply_record(struct live *live, struct record record)
 {
     if (!live->world->state.brokers)
         return;
     if (record.kind == RECORD_PARTITION_LED || record.kind == RECORD_PARTITION_LEFT)
-        set_leads(live->world, record);
+        update_leadership(live->world, record);
     else if (record.kind == RECORD_PARTITION_CHANGED)
-        change(live->world, record);
+        apply_partition_change(live->world, record);
     else
         world_emit(live->world, record);
 }
@@ -78,7 +79,7 @@ void partitions_consumed(struct live *live, const char *words)
                    (struct record){.kind = RECORD_CONSUMED, .index = client, .value = number});
 }
 
-static bool tell_clients(struct live *live, const char *line)
+static bool send_to_clients(struct live *live, const char *line)
 {
     return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
 }
@@ -86,12 +87,12 @@ static bool tell_clients(struct live *live, const char *line)
 void partitions_begin(struct live *live)
 {
     if (live->world->state.brokers)
-        tell_clients(live, "begin\n");
+        send_to_clients(live, "begin\n");
 }
 
 /* ---- hooks ---- */
 
-/* A producer's next record is due. It takes the partitions of its topic in turn. */
+/* Sends a producer's next record. The producer cycles through the partitions of its topic. */
 static void produce(struct world *world, struct event *event)
 {
     struct live *live = world->processes->self;
@@ -100,7 +101,7 @@ static void produce(struct world *world, struct event *event)
              sequence = (uint32_t)world->clients[client - 1].ticks;
     const struct client_plan *plan = &world->state.scenario->clients[client - 1];
     if (plan->kind != CLIENT_PRODUCES)
-        return; /* A real consumer keeps its own time. */
+        return; /* a real consumer polls by itself */
     const struct metadata_topic *topic = &brokers->layout->topics[plan->topic];
     uint32_t partition = topic->first + sequence % topic->count;
     uint32_t number = produced_add(
@@ -121,45 +122,46 @@ static void produce(struct world *world, struct event *event)
     char line[80];
     snprintf(line, sizeof line, "write %u %u %" PRIu64 " %u\n", number, partition, plan->bytes,
              client);
-    if (!tell_clients(live, line))
+    if (!send_to_clients(live, line))
         partitions_answered(live, number, CALL_REFUSED);
 }
 
-static void start(struct world *world, struct node *node)
+static void start_broker(struct world *world, struct node *node)
 {
     struct brokers *brokers = world->state.brokers;
     metadata_open(&brokers->items[node->state.id].metadata, brokers->layout);
 }
 
-static void stop(struct world *world, struct node *node)
+static void stop_broker(struct world *world, struct node *node)
 {
     const struct replica_list *held = &world->state.brokers->items[node->state.id].held;
     for (size_t i = 0; i < held->count; i++)
-        set_leads(world, (struct record){.kind = RECORD_PARTITION_LEFT,
-                                         .node = node->state.id,
-                                         .index = held->items[i]->partition});
+        update_leadership(world, (struct record){.kind = RECORD_PARTITION_LEFT,
+                                                 .node = node->state.id,
+                                                 .index = held->items[i]->partition});
 }
 
-static void leave_to_broker(struct world *world, struct node *node)
+static void ignore_node_event(struct world *world, struct node *node)
 {
     (void)world, (void)node;
 }
 
-static void leave_wipe_to_broker(struct world *world, uint32_t id)
+static void ignore_wipe(struct world *world, uint32_t id)
 {
     (void)world, (void)id;
 }
 
-/* The other hooks are called only for what live_accepts refuses, or by simulated nodes. */
+/* The hooks that are left NULL are called only by simulated nodes, or for scenarios that
+ * live_accepts refuses. */
 struct broker_hooks partitions_hooks(void)
 {
     return (struct broker_hooks){.open = broker_hooks.open,
                                  .close = broker_hooks.close,
                                  .partition_leader = broker_hooks.partition_leader,
-                                 .start = start,
-                                 .stop = stop,
+                                 .start = start_broker,
+                                 .stop = stop_broker,
                                  .event = produce,
-                                 .role = leave_to_broker,
-                                 .stays = leave_to_broker,
-                                 .wipe = leave_wipe_to_broker};
+                                 .role = ignore_node_event,
+                                 .stays = ignore_node_event,
+                                 .wipe = ignore_wipe};
 }

@@ -1,4 +1,5 @@
-/* The parts of the driver. Each calls only those that are listed after it, and state.h. */
+/* Declares the functions that the driver's files share. Each file calls only the files that are
+ * listed after it, and state.h. */
 #ifndef SIM_LIVE_DRIVER_PARTS_H
 #define SIM_LIVE_DRIVER_PARTS_H
 
@@ -6,91 +7,96 @@
 
 /* ---- process.c ---- */
 
-/* Starts, stops and continues processes as the world wants. Returns when it wants to be called
- * again, by wall_ns; NS_MAX: only after a change. */
-uint64_t processes_follow(struct live *live);
-/* Of the hosts that are still to start, the one whose turn is first; 0: none. */
-uint32_t processes_awaited(const struct live *live);
+/* Starts, stops and resumes processes to match the world. Returns when to call it again, by
+ * wall_ns, or NS_MAX if that is needed only after a change. */
+uint64_t processes_update(struct live *live);
+/* Returns the first host in start order that has not started yet, or 0 if all have. */
+uint32_t processes_next_to_start(const struct live *live);
 void process_kill(void *live, uint32_t id);
-/* Takes the output or the exit of a process, or Ctrl-C. */
-void processes_take(struct live *live, const struct lab_event *event);
-/* "n1", "client 2" */
+/* Handles an event of the lab: a process's output, sync or exit, or Ctrl-C. */
+void processes_handle_event(struct live *live, const struct lab_event *event);
+/* Returns a name for messages, such as "n1" or "client 2". */
 struct short_text process_name(const struct live *live, uint32_t host);
 
 /* ---- measure.c ---- */
 
-/* Fills facts.times from the records of the run. */
+/* Subscribes an observer that fills facts.times from the records of the run. */
 void measure_times(struct live *live);
 
 /* ---- links.c ---- */
 
-/* Gives all links the delays and faults that the world has for them. */
-void links_follow(struct live *live);
+/* Applies the world's current delays and faults to all links of the lab. */
+void links_update(struct live *live);
 
 /* ---- disks.c ---- */
 
-/* Do the nodes' syncs have to wait for the driver in this scenario? */
-bool disks_are_held(const struct live_plan *plan, const struct scenario *scenario);
-void disks_take(struct live *live, const struct lab_event *event);
+/* Returns true if the driver must intercept and delay the nodes' syncs in this scenario. */
+bool must_hold_syncs(const struct live_plan *plan, const struct scenario *scenario);
+void disks_handle_sync(struct live *live, const struct lab_event *event);
 /* Releases the syncs that are due. Returns when to be called again, in the run's time. */
-uint64_t disks_follow(struct live *live);
+uint64_t disks_release_due(struct live *live);
 
 /* ---- clients.c ---- */
 
-/* hooks.propose */
+/* Sends a client's command to node `id`. Implements hooks.propose. */
 void clients_propose(void *live, uint32_t id, uint32_t client, uint64_t command);
-void clients_take_line(struct live *live, uint32_t client, const char *line);
-/* One of raftsim's own nodes is gone, and will not answer what it was sent. */
+void clients_handle_line(struct live *live, uint32_t client, const char *line);
+/* Ends the open requests to a built-in node that has exited; their outcome is unknown. */
 void clients_disconnect(struct live *live, uint32_t id);
-/* Observes RECORD_SERVING and RECORD_EFFECTIVE. */
-void clients_see_leader(void *self, const struct cluster_state *cluster,
-                        const struct record *record);
-/* Writes to new leaders. Returns when to be called again, in the run's time; NS_MAX: not. */
+/* Tracks whether there is a working leader, from RECORD_SERVING and RECORD_EFFECTIVE. */
+void clients_observe_leader(void *self, const struct cluster_state *cluster,
+                            const struct record *record);
+/* Sends a probe write to a new leader. Returns when to call it again, in run time, or NS_MAX. */
 uint64_t clients_probe(struct live *live);
 
 /* ---- server.c ---- */
 
-/* deployment.tell */
-void server_tells(void *live, struct record record);
-/* A leader gives up a transfer after an election timeout, and etcd does not log that.
- * Returns when to be called again, in the run's time. */
+/* Applies a record that was parsed from a server's log. Implements deployment.emit. */
+void server_apply_record(void *live, struct record record);
+/* Ends the leadership transfers that have lasted an election timeout: a leader gives up then, but
+ * etcd does not log it. Returns when to call it again, in run time. */
 uint64_t servers_end_transfers(struct live *live);
-/* The leader has committed in its term, as far as `index`. */
-void server_commits(struct mirror *leader, uint64_t index);
+/* Records that the leader has committed in its term, at least up to `index`. */
+void server_record_commit(struct mirror *leader, uint64_t index);
 
 /* ---- members.c ---- */
 
-/* The node is no member of a cluster whose members can change. */
-bool members_exclude(const struct live *live, uint32_t id);
-/* Its process cannot start yet, because it has to be added first. */
-bool members_hold_back(const struct live *live, uint32_t id);
-/* The server's RECORD_MEMBERS. */
-void members_take(struct mirror *mirror, const struct record *record);
-/* Starts the nodes that were added. Returns when to be called again, in the run's time. */
-uint64_t members_follow(struct live *live);
-/* The node has refused a request of the operator. */
-void members_denied(struct live *live, uint32_t id, const char *why);
+/* Returns true if the server supports membership changes and the node is currently not a member. */
+bool is_non_member(const struct live *live, uint32_t id);
+/* Returns true if the node's process must not start until the node has been added to the
+ * cluster. */
+bool must_be_added_first(const struct live *live, uint32_t id);
+/* Applies a RECORD_MEMBERS from a server's log to its mirror. */
+void members_apply_record(struct mirror *mirror, const struct record *record);
+/* Starts the nodes that were added. Returns when to call it again, in run time. */
+uint64_t members_start_added(struct live *live);
+/* Records an incident: the node has refused an operator's request. */
+void members_record_denial(struct live *live, uint32_t id, const char *why);
 
 /* ---- mirror.c ---- */
 
 struct raft_backend mirror_backend(struct live *live);
-/* The mirror's view has changed, with these notes: the world makes the records. */
-void mirror_tell(struct mirror *mirror, const struct raft_note *notes, uint32_t count);
-void mirror_order(struct live *live, uint32_t id, struct member_order order);
-/* False: the node's Raft has panicked, and its process must be killed. */
-bool mirror_take_report(struct mirror *mirror, const struct member_report *report);
-/* The process is gone. Its file will show what became of its last writes. */
+/* Passes the mirror's changed view and these notes to the world, which emits the records. */
+void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count);
+void mirror_send_order(struct live *live, uint32_t id, struct member_order order);
+/* Applies a built-in node's report. Returns false if its Raft has panicked; the caller must then
+ * kill the process. */
+bool mirror_apply_report(struct mirror *mirror, const struct member_report *report);
+/* Drops the pending writes of a process that has ended. At the next start, its file will show which
+ * of them became durable. */
 void mirror_forget_writes(struct mirror *mirror);
 
 /* ---- partitions.c ---- */
 
-/* The simulator's brokers keep the state; none of them acts. */
+/* Returns the broker hooks for a live run, in which the simulated brokers only store state and
+ * never act. */
 struct broker_hooks partitions_hooks(void);
-/* `words` are the record and the client of a "consumed" line. */
+/* Emits RECORD_CONSUMED. `words` is the rest of a "consumed" line: the record number and the
+ * client. */
 void partitions_consumed(struct live *live, const char *words);
-/* Tells the clients that it is time 0. */
+/* Notifies the Kafka clients that the run has reached time 0. */
 void partitions_begin(struct live *live);
-void partitions_take(struct live *live, struct record record);
+void partitions_apply_record(struct live *live, struct record record);
 void partitions_answered(struct live *live, uint64_t number, enum call_outcome outcome);
 
 #endif

@@ -1,4 +1,4 @@
-/* What a live run is given. */
+/* The parameters of a live run, apart from the scenario and the seed. */
 #ifndef SIM_LIVE_DRIVER_PLAN_H
 #define SIM_LIVE_DRIVER_PLAN_H
 
@@ -6,12 +6,12 @@
 
 struct live_plan {
     const struct server *server;
-    const char *data;        /* see struct lab_plan */
-    struct settings changes; /* that live made to the scenario; see live_changes */
-    /* Gets each line that a node prints; or NULL. */
+    const char *data;        /* the folder for the nodes' files; see struct lab_plan */
+    struct settings changes; /* the changes made to the scenario; see live_changes */
+    /* If not NULL, this is called with each line that a node prints. */
     void (*line)(void *context, uint32_t id, const char *line);
     void *context;
-    /* Once the cluster is warm, time 0 waits until this returns true; or NULL. */
+    /* If not NULL, the run waits after the warm-up until this returns true. */
     bool (*may_begin)(void *gate);
     void *gate;
 };

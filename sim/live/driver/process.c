@@ -1,4 +1,5 @@
-/* The processes of nodes and clients: started, signalled, listened to, and buried. */
+/* Starts and signals the processes of nodes and clients, and handles their output and their
+ * exits. */
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -27,26 +28,29 @@ struct short_text process_name(const struct live *live, uint32_t host)
     return name;
 }
 
-/* ---- what the world wants ---- */
+/* ---- starting and signalling ---- */
 
-static bool is_to_start(const struct live *live, uint32_t host)
+static bool needs_start(const struct live *live, uint32_t host)
 {
-    return is_node(live, host) ? live->world->nodes[host].starting && !members_hold_back(live, host)
-                               : live->processes[host].phase != PROCESS_RUNS;
+    return is_node(live, host)
+               ? live->world->nodes[host].starting && !must_be_added_first(live, host)
+               : live->processes[host].phase != PROCESS_RUNS;
 }
 
-/* The node that starts first leads first more often than the others, so the seed decides which. */
-static uint64_t turn_of(const struct live *live, uint32_t host)
+/* Returns the host's sort key in the start order. The node that starts first is more likely to
+ * become the first leader, so the order is drawn from the seed. Clients come last. */
+static uint64_t start_order(const struct live *live, uint32_t host)
 {
     uint64_t key = rng_key(live->world->seed, RNG_START_ORDER, host, 0);
     return is_node(live, host) ? chance_draw(key, 0) : UINT64_MAX;
 }
 
-uint32_t processes_awaited(const struct live *live)
+uint32_t processes_next_to_start(const struct live *live)
 {
     uint32_t first = 0;
     for (uint32_t host = 1; host <= live->host_count; host++)
-        if (is_to_start(live, host) && (!first || turn_of(live, host) < turn_of(live, first)))
+        if (needs_start(live, host) &&
+            (!first || start_order(live, host) < start_order(live, first)))
             first = host;
     return first;
 }
@@ -71,13 +75,14 @@ static void launch(struct live *live, uint32_t host)
     if (is_node(live, host) ? launch_node(live, &live->world->nodes[host])
                             : live->plan.server->system->start_client(
                                   &live->deployment, host - nodes, &live->facts.failure))
-        links_follow(live);
+        links_update(live);
     else
         live_fail(live, 0);
 }
 
-/* Servers that start together tick together, and would split votes more often than those of a real
- * cluster. So each first waits for the phase that the simulation draws. */
+/* Launches the host if its time has come; otherwise returns that time. Servers that start together
+ * tick together, and would split votes more often than in a real cluster. So each first waits for
+ * the tick phase that the simulation draws. */
 static uint64_t launch_when_due(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -106,18 +111,19 @@ static void signal_node(struct live *live, uint32_t id)
     }
 }
 
-/* In the warm-up most servers start in turn: new etcd members that start together wait a second for
- * each other. Clients start once all nodes run. */
-uint64_t processes_follow(struct live *live)
+/* In the warm-up most servers start one after another, because new etcd members that start together
+ * wait a second for each other. Clients start once all nodes run. */
+uint64_t processes_update(struct live *live)
 {
     const struct server *server = live->plan.server;
-    uint32_t first = live->zero_ns || server_reports_steps(server) ? 0 : processes_awaited(live);
+    uint32_t first =
+        live->zero_ns || server_reports_steps(server) ? 0 : processes_next_to_start(live);
     uint64_t again_ns = NS_MAX;
     for (uint32_t host = 1; host <= live->host_count && !live->facts.failed; host++) {
         enum process_phase phase = live->processes[host].phase;
         bool its_turn = !first || host == first || !is_node(live, first) ||
                         (server->system->starts_together && is_node(live, host));
-        if (phase == PROCESS_NONE && its_turn && is_to_start(live, host))
+        if (phase == PROCESS_NONE && its_turn && needs_start(live, host))
             again_ns = min_u64(again_ns, launch_when_due(live, host));
         else if (phase == PROCESS_RUNS && is_node(live, host))
             signal_node(live, host);
@@ -125,15 +131,15 @@ uint64_t processes_follow(struct live *live)
     return again_ns;
 }
 
-/* ---- what processes do ---- */
+/* ---- output and exits ---- */
 
-static void take_line(struct live *live, uint32_t host)
+static void handle_line(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
     const char *line = text_of(&process->line);
     snprintf(process->last_lines[process->line_count++ % LAST_LINES], LAST_LINE_SIZE, "%s", line);
     if (!is_node(live, host)) {
-        clients_take_line(live, host - live->world->state.node_count, line);
+        clients_handle_line(live, host - live->world->state.node_count, line);
     } else {
         if (live->plan.line)
             live->plan.line(live->plan.context, host, line);
@@ -143,13 +149,13 @@ static void take_line(struct live *live, uint32_t host)
     text_clear(&process->line);
 }
 
-static void process_printed(struct live *live, const struct lab_event *event)
+static void handle_output(struct live *live, const struct lab_event *event)
 {
     const char *at = event->bytes, *end = at + event->size;
     struct text *line = &live->processes[event->host].line;
     if (at < end && *at == '\0' && server_reports_steps(live->plan.server)) {
         const uint32_t id = event->host;
-        if (!mirror_take_report(&live->mirrors[id], event->bytes)) {
+        if (!mirror_apply_report(&live->mirrors[id], event->bytes)) {
             process_kill(live, id);
             node_panic(live->world, id, CRASH_PANIC);
         }
@@ -160,12 +166,12 @@ static void process_printed(struct live *live, const struct lab_event *event)
         if (line->count < LAB_MESSAGE_MAX)
             text_bytes(line, at, (size_t)((newline ? newline : end) - at));
         if (newline)
-            take_line(live, event->host);
+            handle_line(live, event->host);
         at = newline ? newline + 1 : end;
     }
 }
 
-static struct short_text exit_words(int status)
+static struct short_text describe_exit(int status)
 {
     struct short_text words;
     if (WIFSIGNALED(status))
@@ -175,7 +181,8 @@ static struct short_text exit_words(int status)
     return words;
 }
 
-/* The `stop` may have ended before the process did: then the node starts again at once. */
+/* Marks the node as down after SIGTERM has ended its process. If the `stop` action is already over,
+ * the node restarts at once. */
 static void finish_stop(struct live *live, struct node *node)
 {
     bool returns = node->stops == 0;
@@ -185,20 +192,20 @@ static void finish_stop(struct live *live, struct node *node)
         node_let_up(live->world, node->state.id);
 }
 
-/* A server may have its reasons, as etcd has after a wipe. raftsim's own node has none but those
- * that it reports. */
-static void note_exit(struct live *live, const struct lab_event *event)
+/* Records an exit that raftsim did not request. A server may exit for good reason, as etcd does
+ * after a wipe. For a built-in node, an exit without a reported panic fails the run. */
+static void record_unexpected_exit(struct live *live, const struct lab_event *event)
 {
     const struct node_process *process = &live->processes[event->host];
     struct text words = {0};
-    text_add(&words, "%s", exit_words(event->status).text);
+    text_add(&words, "%s", describe_exit(event->status).text);
     if (process->line_count > 0) {
         text_add(&words, ": ");
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
     struct live_incident *incident = live_incident(live, event->host, 0, DISCONNECT_NONE);
     size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
-    while ((words.data[size] & 0xc0) == 0x80) /* not within a character */
+    while ((words.data[size] & 0xc0) == 0x80) /* do not cut within a UTF-8 character */
         size--;
     snprintf(incident->words, sizeof incident->words, "%.*s%s", (int)size, words.data,
              size < words.count ? ".." : "");
@@ -209,18 +216,18 @@ static void note_exit(struct live *live, const struct lab_event *event)
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 
-static void process_exited(struct live *live, const struct lab_event *event)
+static void handle_exit(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
     struct node_process *process = &live->processes[host];
     if (process->line.count > 0)
-        take_line(live, host);
+        handle_line(live, host);
     process->phase = PROCESS_NONE;
     if (process->killed || live->facts.failed)
         return;
     if (!is_node(live, host) || !live->zero_ns) {
         refuse(&live->facts.failure, "%s %s%s", process_name(live, host).text,
-               exit_words(event->status).text, live->zero_ns ? "" : " before the run began");
+               describe_exit(event->status).text, live->zero_ns ? "" : " before the run began");
         live_fail(live, host);
         return;
     }
@@ -228,36 +235,36 @@ static void process_exited(struct live *live, const struct lab_event *event)
     clients_disconnect(live, host);
     if (process->terminated)
         finish_stop(live, &live->world->nodes[host]);
-    else if (!members_exclude(live, host))
-        note_exit(live, event);
+    else if (!is_non_member(live, host))
+        record_unexpected_exit(live, event);
     else if (live->world->nodes[host].state.running)
         node_exit(live->world, host);
     else
         node_panic(live->world, host, CRASH_EXITED);
 }
 
-void processes_take(struct live *live, const struct lab_event *event)
+void processes_handle_event(struct live *live, const struct lab_event *event)
 {
     if (event->kind == LAB_OUTPUT) {
-        process_printed(live, event);
+        handle_output(live, event);
     } else if (event->kind == LAB_SYNC) {
-        disks_take(live, event);
+        disks_handle_sync(live, event);
     } else if (event->kind == LAB_EXIT) {
-        process_exited(live, event);
+        handle_exit(live, event);
     } else if (event->kind == LAB_INTERRUPT) {
         refuse(&live->facts.failure, "interrupted");
         live_fail(live, 0);
     }
 }
 
-/* Takes all that the processes have printed so far, at the present instant of the run. */
-static void catch_up(struct live *live)
+/* Handles all output that the processes have printed so far, without advancing the run's clock. */
+static void drain_output(struct live *live)
 {
     uint64_t until_ns = wall_ns();
     struct lab_event event;
     do {
         event = lab_wait(live->lab, until_ns);
-        processes_take(live, &event);
+        processes_handle_event(live, &event);
     } while (event.kind != LAB_TIME && !live->facts.failed);
 }
 
@@ -267,10 +274,10 @@ void process_kill(void *self, uint32_t id)
     struct node_process *process = &live->processes[id];
     if (process->phase == PROCESS_NONE || process->killed)
         return;
-    links_follow(live); /* a machine without power sends no resets */
+    links_update(live); /* cut the links first: a machine without power sends no resets */
     lab_signal(live->lab, id, SIGKILL);
     process->killed = true;
-    catch_up(live);
+    drain_output(live);
     if (process->phase != PROCESS_NONE)
         process->phase = PROCESS_DIES;
     mirror_forget_writes(&live->mirrors[id]);

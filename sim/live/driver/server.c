@@ -1,4 +1,4 @@
-/* What the lines of a real server say of it, carried into its mirror. */
+/* Updates a real server's mirror from the records that were parsed from its log. */
 #include "sim/live/driver/parts.h"
 
 static void enter_term(struct raft_view *view, uint64_t term)
@@ -11,8 +11,9 @@ static void enter_term(struct raft_view *view, uint64_t term)
     view->transferee = RAFT_NONE;
 }
 
-/* A server that does not log its term has the one of its last process, unless that was wiped. */
-static void start(struct mirror *mirror, uint64_t term)
+/* Resets the mirror when the server has started. If the server does not log its term, it keeps the
+ * term of its last process, unless its disk was wiped. */
+static void handle_started(struct mirror *mirror, uint64_t term)
 {
     struct live *live = mirror->live;
     if (live->processes[mirror->id].phase != PROCESS_STARTS)
@@ -28,7 +29,7 @@ static void start(struct mirror *mirror, uint64_t term)
     live_host_started(live, mirror->id);
 }
 
-static void campaign(struct mirror *mirror, const struct record *record)
+static void become_candidate(struct mirror *mirror, const struct record *record)
 {
     struct raft_view *view = &mirror->view;
     bool prevote = record->kind == RECORD_BECAME_PRECANDIDATE;
@@ -45,7 +46,7 @@ static void campaign(struct mirror *mirror, const struct record *record)
     view->vote = prevote ? view->vote : mirror->id;
     view->lead = view->transferee = RAFT_NONE;
     note.term = view->term + prevote;
-    mirror_tell(mirror, &note, 1);
+    mirror_publish(mirror, &note, 1);
 }
 
 static void lead(struct mirror *mirror, uint64_t term)
@@ -60,10 +61,10 @@ static void lead(struct mirror *mirror, uint64_t term)
     mirror->sets_up = false;
     if (!live->plan.server->system->shows_commits)
         mirror->probe_ns = max_u64(live->world->state.now_ns, 1);
-    mirror_tell(mirror, NULL, 0);
+    mirror_publish(mirror, NULL, 0);
 }
 
-static void follow(struct mirror *mirror, const struct record *record)
+static void become_follower(struct mirror *mirror, const struct record *record)
 {
     struct raft_view *view = &mirror->view;
     enter_term(view, record->term);
@@ -73,17 +74,17 @@ static void follow(struct mirror *mirror, const struct record *record)
     }
     if (record->kind == RECORD_FOLLOWS ? view->role != RAFT_LEADER : view->lead == mirror->id)
         view->lead = record->kind == RECORD_FOLLOWS ? record->peer : RAFT_NONE;
-    mirror_tell(mirror, NULL, 0);
+    mirror_publish(mirror, NULL, 0);
 }
 
-void server_commits(struct mirror *leader, uint64_t index)
+void server_record_commit(struct mirror *leader, uint64_t index)
 {
     struct raft_view *view = &leader->view;
     view->commit = max_u64(view->commit + 1, index);
     view->last = max_u64(view->last, view->commit);
     leader->committed_term = view->term;
     leader->probe_ns = 0;
-    mirror_tell(leader, NULL, 0);
+    mirror_publish(leader, NULL, 0);
 }
 
 uint64_t servers_end_transfers(struct live *live)
@@ -102,13 +103,13 @@ uint64_t servers_end_transfers(struct live *live)
             continue;
         }
         mirror->view.transferee = RAFT_NONE;
-        mirror_tell(mirror, NULL, 0);
+        mirror_publish(mirror, NULL, 0);
     }
     return next_ns;
 }
 
-/* Records that say nothing of the node's role. */
-static void take_other(struct mirror *mirror, struct record record)
+/* Applies the records that do not announce a start or a new role. */
+static void apply_other_record(struct mirror *mirror, struct record record)
 {
     struct raft_view *view = &mirror->view;
     struct raft_note note = {.kind = record.detail,
@@ -125,47 +126,47 @@ static void take_other(struct mirror *mirror, struct record record)
                    record.kind)) {
         world_emit(mirror->live->world, record);
     } else if (record.kind == RECORD_REFUSED) {
-        mirror_tell(mirror, &note, 1);
+        mirror_publish(mirror, &note, 1);
     } else if (record.kind == RECORD_STEPPED_DOWN && leads) {
         note.kind = RAFT_NOTE_QUORUM_LOST;
-        mirror_tell(mirror, &note, 1);
+        mirror_publish(mirror, &note, 1);
     } else if (record.kind == RECORD_VOTED && current) {
         enter_term(view, record.term);
         view->vote = record.peer;
-        mirror_tell(mirror, NULL, 0);
+        mirror_publish(mirror, NULL, 0);
     } else if (record.kind == RECORD_FOLLOWS && current && record.peer != mirror->id) {
-        follow(mirror, &record);
+        become_follower(mirror, &record);
     } else if (record.kind == RECORD_TRANSFERRING && leads) {
         view->transferee = record.peer;
         mirror->transfer_ns = mirror->live->world->state.now_ns;
-        mirror_tell(mirror, NULL, 0);
+        mirror_publish(mirror, NULL, 0);
     } else if (record.kind == RECORD_COMMITTED && leads) {
         mirror->sets_up = !mirror->live->plan.server->system->shows_commits &&
                           mirror->committed_term != view->term;
-        server_commits(mirror, mirror->sets_up ? view->last : 0);
+        server_record_commit(mirror, mirror->sets_up ? view->last : 0);
     }
 }
 
-/* A node's role is taken with whatever term its line has, so that the rules see a term that goes
- * back. Other lines may come from its peers and be out of date. */
-void server_tells(void *self, struct record record)
+/* A role change is applied whatever its term is, so that the safety rules can see a term that goes
+ * backwards. Other records may come from a peer's log and be out of date. */
+void server_apply_record(void *self, struct record record)
 {
     struct live *live = self;
     struct mirror *mirror = &live->mirrors[record.node];
     if (record.kind == RECORD_STARTED)
-        start(mirror, record.term);
+        handle_started(mirror, record.term);
     else if (!live->world->nodes[record.node].state.running)
         return;
     else if (record.kind >= RECORD_PARTITION_DECIDED && record.kind <= RECORD_PARTITION_LEFT)
-        partitions_take(live, record);
+        partitions_apply_record(live, record);
     else if (record.kind == RECORD_MEMBERS)
-        members_take(mirror, &record);
+        members_apply_record(mirror, &record);
     else if (record.kind == RECORD_BECAME_FOLLOWER)
-        follow(mirror, &record);
+        become_follower(mirror, &record);
     else if (record.kind == RECORD_BECAME_PRECANDIDATE || record.kind == RECORD_BECAME_CANDIDATE)
-        campaign(mirror, &record);
+        become_candidate(mirror, &record);
     else if (record.kind == RECORD_BECAME_LEADER)
         lead(mirror, record.term);
     else
-        take_other(mirror, record);
+        apply_other_record(mirror, record);
 }

@@ -1,19 +1,21 @@
-/* The times in a live run at which the machine kept raftsim's own processes waiting. */
+/* Tracks stalls: the periods of a live run in which the machine kept raftsim's own processes
+ * waiting. */
 #ifndef SIM_LIVE_DRIVER_STALLS_H
 #define SIM_LIVE_DRIVER_STALLS_H
 
 #include "sim/base/interval.h"
 
-/* In run time, ascending and without overlaps. {0} is empty; the owner frees `items`. */
+/* A sorted list of disjoint intervals in run time. A zeroed struct is empty. The owner frees
+ * `items`. */
 struct machine_stalls {
     struct interval *items;
     size_t count, room;
 };
 
-/* Stalls may be added in any order. Those that overlap become one. */
+/* Adds a stall and merges it with those that it overlaps. Stalls may be added in any order. */
 void stalls_add(struct machine_stalls *stalls, struct interval stall);
-/* The total length of the stalls that touch the interval. Each counts in full: a stall that began
- * earlier may have moved the beginning of what was measured. */
+/* Returns the total length of the stalls that touch the interval. Each counts in full, because a
+ * stall that began earlier may have delayed the start of the interval. */
 uint64_t stalls_during_ns(const struct machine_stalls *stalls, struct interval during);
 uint64_t stalls_longest_ns(const struct machine_stalls *stalls);
 

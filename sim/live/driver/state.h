@@ -13,61 +13,64 @@ enum { LAST_LINES = 8, LAST_LINE_SIZE = 400 };
 /* The process of a node or client. */
 struct node_process {
     enum process_phase phase;
-    bool killed, terminated, stopped; /* it got SIGKILL; SIGTERM; SIGSTOP */
-    uint64_t launch_ns;               /* by wall_ns; 0: no launch is planned */
-    uint64_t launched_ns;             /* by wall_ns */
-    uint64_t campaigned_ns,
-        closes_ns;    /* its last candidacy; SIGTERM, or the end of its hand-over */
-    struct text line; /* printed so far */
+    bool killed, terminated, stopped; /* whether it was sent SIGKILL, SIGTERM, SIGSTOP */
+    uint64_t launch_ns;               /* when to launch it, by wall_ns; 0 if no launch is planned */
+    uint64_t launched_ns;             /* when it was launched, by wall_ns */
+    /* When it last campaigned, and when it got SIGTERM or finished its hand-over. */
+    uint64_t campaigned_ns, closes_ns;
+    struct text line; /* the incomplete last line of its output */
     char last_lines[LAST_LINES][LAST_LINE_SIZE];
     uint64_t line_count;
 };
 
-/* A node that was added to a running cluster is started anew, until its Raft runs. */
+/* The progress of a node that was added to a running cluster. It is restarted until its Raft
+ * runs. */
 enum joining { JOIN_NONE, JOIN_ADDED, JOIN_STARTS };
 
-/* A node's Raft as far as its process has told it. The world takes it for a backend. */
+/* The Raft state of a node, as far as its process has reported it. The world uses it as a
+ * backend. */
 struct mirror {
     struct live *live;
     uint32_t id;
     struct raft_view view;
-    const struct raft_note *notes; /* of the step being told */
+    const struct raft_note *notes; /* the notes of the step that is being passed to the world */
     uint32_t note_count;
-    /* Of a node that reports its steps: */
+    /* The next fields are for built-in nodes, which report their steps. */
     struct raft_entry *log;
     size_t log_room;
-    uint64_t rewritten_from; /* least index that differs from the log of `view`; 0: none */
-    uint64_t untouched;      /* its file must still hold what was durable up to this index */
-    /* Of a server. Its log is not seen, so `view` counts the writes that were sent to it. */
-    uint64_t committed_term; /* the last in which it committed as the leader */
-    uint64_t probe_ns;       /* when to write to it, to see whether it commits; 0: not */
+    uint64_t rewritten_from; /* the lowest index that differs from the log of `view`, or 0 */
+    uint64_t untouched; /* the node's file must still hold the durable entries up to this index */
+    /* The next fields are for other servers. Their log entries are not visible, so `view` counts
+     * the writes that were sent to them. */
+    uint64_t committed_term; /* the last term in which it committed as the leader */
+    uint64_t probe_ns;       /* when to send a write to see whether it commits; 0 for never */
     uint64_t transfer_ns;    /* when its latest transfer began */
-    bool sets_up;    /* a leader that has committed, and has acknowledged no write yet (Vault) */
-    bool takes_over; /* a leader has asked it to */
-    struct raft_members members; /* of `view`, once it has applied a change */
+    bool sets_up;    /* it leads and has committed, but has acknowledged no write yet (Vault) */
+    bool takes_over; /* a leader has asked it to take over the leadership */
+    struct raft_members members; /* what `view.members` points to after a membership change */
     enum joining joining;
     uint64_t join_again_ns;
 };
 
 struct held_sync {
-    uint64_t sync; /* as the lab names it */
+    uint64_t sync; /* the lab's id for the sync */
     uint64_t began_ns, due_ns;
 };
 
-/* The syncs of a node that wait, oldest first. */
+/* The waiting syncs of a node, oldest first. */
 struct held_syncs {
     struct held_sync *items;
     size_t count, room;
-    uint64_t syncs; /* that it has begun, in all its processes */
+    uint64_t syncs; /* how many syncs the node has begun, over all its restarts */
 };
 
 /* A write to a server. */
 struct write {
-    uint64_t command; /* 0: a probe */
-    uint64_t term;    /* of the leader when it was sent */
-    uint64_t index;   /* what the acknowledgement shows that leader to have committed */
+    uint64_t command; /* 0 for a probe */
+    uint64_t term;    /* the leader's term when the write was sent */
+    uint64_t index;   /* an acknowledgement proves that the leader has committed this index */
     uint64_t sent_ns;
-    uint32_t leader; /* 0: there was none */
+    uint32_t leader; /* the leader when the write was sent, or 0 */
 };
 
 struct live {
@@ -80,27 +83,31 @@ struct live {
     struct deployment deployment;
     struct lab *lab;
     uint32_t host_count;
-    uint64_t opened_ns, zero_ns; /* by wall_ns; zero_ns 0: the cluster still warms up */
-    uint64_t outage_ns; /* since when no leader has worked; 0: one does, or none ever has */
+    /* When the warm-up began and ended, by wall_ns. zero_ns is 0 until it has ended. */
+    uint64_t opened_ns, zero_ns;
+    uint64_t outage_ns; /* when the current outage began; 0 if a leader works or none ever has */
     struct node_process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
     struct held_syncs disks[LAB_HOSTS_MAX + 1];
     bool has_leader;      /* a leader runs and reaches a quorum */
-    bool clients_linger;  /* they wait for replies beyond their timeouts */
-    struct write *writes; /* [id - 1] */
+    bool clients_linger;  /* clients wait for replies beyond their timeouts */
+    struct write *writes; /* indexed by the write's id - 1 */
     size_t write_count, write_room;
 };
 
-/* Ends the run; the reason stands in facts.failure. `host`: whose last lines show why, or 0. */
+/* Aborts the run; the caller has put the reason in facts.failure. The last output of `host` is
+ * saved with it, unless `host` is 0. */
 void live_fail(struct live *live, uint32_t host);
-/* The incident of this node, peer and refusal, counted once more. */
+/* Counts an occurrence of the incident with this node, peer and refusal, and returns it. Adds the
+ * incident if it is new. */
 struct live_incident *live_incident(struct live *live, uint32_t node, uint32_t peer,
                                     uint8_t refusal);
-/* Adds one that happens now for the first time. */
+/* Adds an incident whose first occurrence is now. */
 struct live_incident *live_add_incident(struct live *live, const struct live_incident *incident);
-/* The node's Raft runs, or the client is ready. */
+/* Records that a node's Raft is running, or that a client is ready. */
 void live_host_started(struct live *live, uint32_t id);
-/* Sends "write ID TARGET BYTES" to a client's process. False: it did not take the line. */
+/* Sends "write ID TARGET BYTES" to a client's process. Returns false if the line could not be
+ * sent. */
 bool live_send_write(struct live *live, uint32_t client, uint64_t id, uint32_t target);
 
 #endif

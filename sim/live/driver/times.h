@@ -5,15 +5,16 @@
 #include "sim/base/base.h"
 
 enum process_time {
-    TIME_STEP,        /* half of a round of votes, less the network's delay */
-    TIME_FIRST_START, /* from the launch until its Raft runs */
-    TIME_RESTART,     /* the same, from when the scenario let it start again */
-    TIME_SHUTDOWN,    /* from SIGTERM, or the end of its hand-over, until it has exited */
+    TIME_STEP,        /* half of a round of voting, minus the network delay */
+    TIME_FIRST_START, /* from the launch of a node until its Raft runs */
+    TIME_RESTART,     /* from when the scenario lets a node restart until its Raft runs */
+    TIME_SHUTDOWN,    /* from SIGTERM, or the end of the hand-over, until the exit */
     PROCESS_TIMES
 };
 enum { TIME_SAMPLES_MAX = 512 };
 
-/* A plain value, so that a pipe can carry it. It keeps the first samples of each kind. */
+/* The first TIME_SAMPLES_MAX samples of each kind. It has no pointers, so it can be sent through a
+ * pipe. */
 struct process_times {
     struct time_samples {
         uint32_t count;
