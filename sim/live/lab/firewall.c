@@ -20,7 +20,8 @@
 #include "sim/live/lab/netlink.h"
 #include "sim/live/lab/network.h"
 
-/* The rules go by netlink because nft(8) takes 0.3 ms to parse each, and faults are timed. */
+/* The rules are sent by netlink, because nft(8) takes 0.3 ms to parse each one and faults must be
+ * on time. */
 
 #define TABLE "raftsim"
 #define CHAIN "links"
@@ -30,14 +31,15 @@ enum { TCP_FLAGS_OFFSET = 13, BATCH_MAX = 1 << 20 };
 struct firewall {
     int kernel;
     uint32_t host_count;
-    struct text in_force; /* the batch that made the present rules */
+    struct text in_force; /* the batch that created the current rules */
 };
 
-/* The packets from one host to another that meet all conditions, and what happens to them. */
+/* A firewall rule: the verdict applies to the packets from one host to another that meet all
+ * conditions. */
 struct rule {
     uint32_t from, to;
-    uint8_t flag_mask, flags; /* a mask: only TCP segments with these flags */
-    uint32_t share;           /* not 0: only this share of 2^32, at random */
+    uint8_t flag_mask, flags; /* with a mask, match only TCP segments that have these flags */
+    uint32_t share;           /* if not 0, match packets at random with probability share / 2^32 */
     enum link_block verdict;
 };
 
@@ -97,7 +99,7 @@ static void load_random(struct netlink *batch)
     end_expression(batch);
 }
 
-static void keep_bits(struct netlink *batch, uint8_t mask)
+static void apply_mask(struct netlink *batch, uint8_t mask)
 {
     begin_expression(batch, "bitwise");
     put_number(batch, NFTA_BITWISE_SREG, NFT_REG_1);
@@ -108,7 +110,7 @@ static void keep_bits(struct netlink *batch, uint8_t mask)
     end_expression(batch);
 }
 
-static void require(struct netlink *batch, uint32_t relation, const void *bytes, size_t size)
+static void add_comparison(struct netlink *batch, uint32_t relation, const void *bytes, size_t size)
 {
     begin_expression(batch, "cmp");
     put_number(batch, NFTA_CMP_SREG, NFT_REG_1);
@@ -117,9 +119,9 @@ static void require(struct netlink *batch, uint32_t relation, const void *bytes,
     end_expression(batch);
 }
 
-static void decide(struct netlink *batch, enum link_block verdict)
+static void add_verdict(struct netlink *batch, enum link_block verdict)
 {
-    if (verdict == LINK_RESETS) { /* drops what is not TCP */
+    if (verdict == LINK_RESETS) { /* packets other than TCP are just dropped */
         begin_expression(batch, "reject");
         put_number(batch, NFTA_REJECT_TYPE, NFT_REJECT_TCP_RST);
     } else {
@@ -147,19 +149,19 @@ static void add_rule(struct netlink *batch, struct rule rule)
     begin_rule(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
     netlink_begin(batch, NFTA_RULE_EXPRESSIONS);
     load_header(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, saddr), sizeof addresses);
-    require(batch, NFT_CMP_EQ, addresses, sizeof addresses);
+    add_comparison(batch, NFT_CMP_EQ, addresses, sizeof addresses);
     if (rule.flag_mask) {
         load_header(batch, NFT_PAYLOAD_NETWORK_HEADER, offsetof(struct iphdr, protocol), 1);
-        require(batch, NFT_CMP_EQ, &(uint8_t){IPPROTO_TCP}, 1);
+        add_comparison(batch, NFT_CMP_EQ, &(uint8_t){IPPROTO_TCP}, 1);
         load_header(batch, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS_OFFSET, 1);
-        keep_bits(batch, rule.flag_mask);
-        require(batch, NFT_CMP_EQ, &rule.flags, 1);
+        apply_mask(batch, rule.flag_mask);
+        add_comparison(batch, NFT_CMP_EQ, &rule.flags, 1);
     }
     if (rule.share) {
         load_random(batch);
-        require(batch, NFT_CMP_LTE, &(uint32_t){htonl(rule.share)}, sizeof rule.share);
+        add_comparison(batch, NFT_CMP_LTE, &(uint32_t){htonl(rule.share)}, sizeof rule.share);
     }
-    decide(batch, rule.verdict);
+    add_verdict(batch, rule.verdict);
     netlink_end(batch);
 }
 
@@ -167,7 +169,7 @@ static void add_link(struct netlink *batch, uint32_t from, uint32_t to, const st
                      const struct lab_link *back)
 {
     uint32_t loss = (uint32_t)(link->loss >> 32);
-    /* The resets that answer the other direction travel on this link, also when it is cut. */
+    /* Let the resets that reject the opposite direction pass, even if this link is cut. */
     if (back->packets == LINK_RESETS || back->dials == LINK_RESETS)
         add_rule(batch, (struct rule){from, to, TH_RST, TH_RST, 0, LINK_PASSES});
     if (link->packets != LINK_PASSES) {
@@ -180,7 +182,7 @@ static void add_link(struct netlink *batch, uint32_t from, uint32_t to, const st
         add_rule(batch, (struct rule){from, to, TH_SYN | TH_ACK, TH_SYN, 0, link->dials});
 }
 
-static bool refuse_rules(struct error *error)
+static bool firewall_error(struct error *error)
 {
     return refuse(error, "cannot configure the private network's firewall (%s): %s",
                   strerror(errno),
@@ -193,7 +195,7 @@ bool firewall_set(struct firewall *firewall, const struct lab_link *links, struc
     struct netlink batch = {0};
     uint32_t width = firewall->host_count + 1;
     mark_batch(&batch, NFNL_MSG_BATCH_BEGIN);
-    begin_rule(&batch, NFT_MSG_DELRULE, 0); /* all of the chain */
+    begin_rule(&batch, NFT_MSG_DELRULE, 0); /* deletes all rules of the chain */
     for (uint32_t from = 1; from < width; from++)
         for (uint32_t to = 1; to < width; to++)
             if (from != to)
@@ -203,7 +205,7 @@ bool firewall_set(struct firewall *firewall, const struct lab_link *links, struc
     bool same = batch.bytes.count == firewall->in_force.count &&
                 !memcmp(batch.bytes.data, firewall->in_force.data, batch.bytes.count);
     if (!same && !netlink_send(&batch, firewall->kernel)) {
-        refuse_rules(error);
+        firewall_error(error);
         text_close(&batch.bytes);
         return false;
     }
@@ -237,16 +239,16 @@ struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER), size = BATCH_MAX;
     if (kernel < 0) {
-        refuse_rules(error);
+        firewall_error(error);
         return NULL;
     }
     setsockopt(kernel, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
     struct firewall *firewall = allocate(1, sizeof *firewall);
     *firewall = (struct firewall){.kernel = kernel, .host_count = plan->host_count};
-    /* What the relay sends is the hub's own output. */
+    /* Packets from the relay count as the hub's own output, not as forwarded. */
     if (add_chain(kernel, plan->delays ? NF_INET_LOCAL_OUT : NF_INET_FORWARD))
         return firewall;
-    refuse_rules(error);
+    firewall_error(error);
     firewall_close(firewall);
     return NULL;
 }

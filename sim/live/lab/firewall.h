@@ -1,5 +1,6 @@
-/* Cuts, resets and loss: one nftables chain in the hub. A packet meets it after its delay, as it
- * leaves for its receiver, so the sender's TCP learns nothing of a drop. */
+/* Implements cuts, resets and packet loss with one nftables chain in the hub. A packet passes the
+ * chain after its delay, as it leaves for its receiver, so the sender's TCP is not notified of a
+ * drop. */
 #ifndef SIM_LIVE_LAB_FIREWALL_H
 #define SIM_LIVE_LAB_FIREWALL_H
 
@@ -7,9 +8,9 @@
 
 struct firewall;
 
-/* The caller must be in the hub. */
+/* Creates the empty chain, or returns NULL. The caller must be in the hub's network namespace. */
 struct firewall *firewall_open(const struct lab_plan *plan, struct error *error);
-/* Replaces all rules in one transaction, unless they are the same. */
+/* Replaces all rules in one transaction. Does nothing if the rules are unchanged. */
 bool firewall_set(struct firewall *firewall, const struct lab_link *links, struct error *error);
 void firewall_close(struct firewall *firewall);
 

@@ -13,12 +13,14 @@
 #include "sim/base/file.h"
 #include "sim/base/text.h"
 
-/* A mount point made for the purpose would outlast SIGKILL, and a mount on /tmp would hide the
- * user's files. This folder is on every Linux, and holds nothing that a server reads. */
+/* The ramfs is mounted here because this folder exists on every Linux and holds nothing that a
+ * server reads. A new mount point would be left behind after SIGKILL, and a mount on /tmp would
+ * hide the user's files. */
 #define MOUNT_POINT "/proc/fs"
 
-/* Not a tmpfs: there fallocate takes memory, and etcd asks for 128 MB a member. */
-static char *mount_memory(struct error *error)
+/* Mounts a ramfs. On a tmpfs, fallocate would use up memory, and etcd allocates 128 MB per
+ * member. */
+static char *mount_ramfs(struct error *error)
 {
     /* Without MS_PRIVATE the mount would spread to the machine's namespace. */
     if (!mount("none", "/proc", NULL, MS_REC | MS_PRIVATE, NULL) &&
@@ -32,7 +34,7 @@ static char *mount_memory(struct error *error)
 char *folders_open(const char *data, struct error *error)
 {
     if (!data)
-        return mount_memory(error);
+        return mount_ramfs(error);
     if (!directories_make(data, error))
         return NULL;
     struct text root = {0};
@@ -56,7 +58,7 @@ void folders_close(char *root)
     free(root);
 }
 
-bool folder_renew(const char *path, struct error *error)
+bool folder_recreate(const char *path, struct error *error)
 {
     if (!directory_remove(path) || mkdir(path, 0700))
         return refuse(error, "cannot create the empty folder %s: %s", path, strerror(errno));

@@ -1,16 +1,16 @@
-/* The folder that holds a folder for each host. */
+/* Creates and removes the root folder of a lab, which contains one folder per host. */
 #ifndef SIM_LIVE_LAB_FOLDERS_H
 #define SIM_LIVE_LAB_FOLDERS_H
 
 #include "sim/base/base.h"
 
-/* Makes a new folder in `data`; NULL: mounts a ramfs, for which the caller must have a mount
- * namespace of its own. Returns the absolute path, or NULL. */
+/* Creates a new folder in `data`. If `data` is NULL, mounts a ramfs instead; the caller must then
+ * have its own mount namespace. Returns the absolute path, or NULL on failure. */
 char *folders_open(const char *data, struct error *error);
-/* Removes the folder with all in it, and frees the path. */
+/* Removes the folder with its contents, and frees the path. */
 void folders_close(char *root);
 
-/* Makes an empty folder, in place of the one that may be there. */
-bool folder_renew(const char *path, struct error *error);
+/* Creates an empty folder, replacing any existing one. */
+bool folder_recreate(const char *path, struct error *error);
 
 #endif

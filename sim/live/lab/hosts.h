@@ -1,4 +1,5 @@
-/* The hosts of a lab as plain values: their links, their processes and what those do. */
+/* The plain data types of a lab: its plan, the links between its hosts, their processes and their
+ * events. */
 #ifndef SIM_LIVE_LAB_HOSTS_H
 #define SIM_LIVE_LAB_HOSTS_H
 
@@ -9,32 +10,33 @@
 enum { LAB_HOSTS_MAX = 32, LINK_DELAYS_MAX = 4, LAB_MESSAGE_MAX = 65536 };
 
 struct lab_plan {
-    uint64_t seed;         /* of the delays */
-    const char *data;      /* folder on a real disk for the hosts' files; NULL: in memory */
+    uint64_t seed;    /* the random seed for the delays */
+    const char *data; /* a folder on a real disk for the hosts' files; NULL keeps them in memory */
     uint32_t host_count;   /* hosts are 1 .. host_count */
     bool delays;           /* some link will have a delay or a limited bandwidth */
     bool holds_syncs;      /* each fsync and fdatasync waits for lab_release_sync */
-    uint64_t buffer_bytes; /* that may queue for the bandwidth of a link; more are dropped */
+    uint64_t buffer_bytes; /* how many bytes may queue for a link's bandwidth; more are dropped */
 };
 
 enum link_block { LINK_PASSES, LINK_DROPS, LINK_RESETS };
 
-/* What happens to the packets from one host to another. {0}: nothing. */
+/* What happens to the packets from one host to another. A zeroed struct lets them pass at once. */
 struct lab_link {
-    /* They add up; NULL ends the list. They must exist from before lab_open until lab_close. */
+    /* The delays are summed; NULL ends the list. They must exist from before lab_open until
+     * lab_close. */
     const struct distribution *delays[LINK_DELAYS_MAX];
-    uint64_t bandwidth;      /* bits a second; 0: no limit. It needs a lab with delays */
-    uint64_t loss;           /* share of 2^64 */
-    enum link_block packets; /* all of them */
-    enum link_block dials;   /* those that open a connection */
+    uint64_t bandwidth;      /* bits per second, or 0 for no limit; needs lab_plan.delays */
+    uint64_t loss;           /* the loss rate, as a fraction of 2^64 */
+    enum link_block packets; /* applies to all packets */
+    enum link_block dials;   /* applies to the packets that open a connection */
 };
 
-/* A program, or a function that runs in a copy of the caller and returns the exit status. Its
- * standard input, output and error are a socket that keeps the bounds of each write: a read that is
- * too short for one loses the rest. */
+/* A program to run, or a function that runs in a fork of the caller and returns the exit status.
+ * Its standard input, output and error are one socket that preserves message boundaries: a read
+ * that is too short for a message loses the rest. */
 struct lab_process {
     char *const *argv;
-    char *const *environment; /* NAME=VALUE beside PATH and HOME; nothing else is inherited */
+    char *const *environment; /* NAME=VALUE entries; only PATH and HOME are set besides these */
     int (*function)(void *context, uint32_t host);
     void *context;
 };
@@ -42,16 +44,16 @@ struct lab_process {
 enum lab_event_kind { LAB_TIME, LAB_OUTPUT, LAB_SYNC, LAB_EXIT, LAB_INTERRUPT };
 
 struct lab_event {
-    uint64_t at_ns;    /* by wall_ns; of output: when it was written, not when it was read */
-    const void *bytes; /* one write, 8-byte aligned; good until the next event */
+    uint64_t at_ns;    /* by wall_ns; for output, when it was written, not when it was read */
+    const void *bytes; /* the data of one write, 8-byte aligned; valid until the next event */
     size_t size;       /* a write of more than LAB_MESSAGE_MAX comes in pieces */
-    uint64_t sync;     /* LAB_SYNC: the one that waits */
+    uint64_t sync;     /* for LAB_SYNC: the id of the waiting sync */
     enum lab_event_kind kind;
     uint32_t host;
-    int status; /* LAB_EXIT: as waitpid gives it */
+    int status; /* for LAB_EXIT: the status from waitpid */
 };
 
-/* A process that is late by this much has met a stall. Less is ordinary scheduling. */
+/* A scheduling delay of at least this length counts as a stall. Shorter ones are normal. */
 #define LAB_STALL_NS (5 * NS_PER_MS)
 
 /* How late the machine woke a process that slept for a few milliseconds at a time. */

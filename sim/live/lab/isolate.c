@@ -16,7 +16,8 @@
 
 #include "sim/base/system.h"
 
-/* After unshare(CLONE_NEWPID) and fork, all later children of the caller would be in there too. */
+/* Forks into a new PID namespace. This uses clone, because unshare(CLONE_NEWPID) would put all
+ * later children of the caller there too. */
 static pid_t fork_into_namespace(void)
 {
     long flags = CLONE_NEWPID | SIGCHLD;
@@ -61,7 +62,8 @@ pid_t isolate_fork(const int *descriptors, int count, struct error *error)
         close(ends[0]);
         system_die_with_parent();
         setsid();
-        /* The parent may have died before that took effect. Its answer shows that it has not. */
+        /* The parent may have died before system_die_with_parent took effect. Its answer proves
+         * that it has not. */
         if (send(ends[1], &byte, 1, MSG_NOSIGNAL) != 1 || read(ends[1], &byte, 1) != 1)
             _exit(0);
         reset_signals();
@@ -79,7 +81,7 @@ pid_t isolate_fork(const int *descriptors, int count, struct error *error)
     return child;
 }
 
-void isolate_end(pid_t child)
+void isolate_kill(pid_t child)
 {
     if (child <= 0)
         return;
@@ -88,7 +90,7 @@ void isolate_end(pid_t child)
         continue;
 }
 
-void *isolate_share(size_t size)
+void *isolate_shared_memory(size_t size)
 {
     void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(memory != MAP_FAILED);

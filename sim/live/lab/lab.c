@@ -40,17 +40,17 @@ struct lab {
     int networks[LAB_HOSTS_MAX + 1];
     struct text folders[LAB_HOSTS_MAX + 1];
     struct child_process processes[LAB_HOSTS_MAX + 1];
-    char *root; /* of the folders */
+    char *root; /* the parent of the hosts' folders */
     struct firewall *firewall;
     struct relay *relay; /* NULL without delays */
     struct sleeper *sleeper;
     int timer;
-    uint64_t offset_ns; /* of stamp_to_wall */
-    uint64_t last_ns;   /* of the last event */
-    uint64_t due_ns;    /* when lab_wait saw that its time had come; 0 once it has said so */
+    uint64_t offset_ns; /* the state of stamp_to_wall */
+    uint64_t last_ns;   /* the time of the last event */
+    uint64_t due_ns;    /* when lab_wait found its deadline passed; 0 once it returned LAB_TIME */
 };
 
-static bool build(struct lab *lab, const struct lab_plan *plan, struct error *error)
+static bool set_up_lab(struct lab *lab, const struct lab_plan *plan, struct error *error)
 {
     if (lab->timer < 0)
         return refuse(error, "cannot create a timer: %s", strerror(errno));
@@ -90,7 +90,7 @@ struct lab *lab_open(const struct lab_plan *plan, struct error *error)
     for (uint32_t host = 1; host <= lab->host_count; host++)
         lab->networks[host] = -1;
     lab->timer = alarm_open();
-    if (build(lab, plan, error))
+    if (set_up_lab(lab, plan, error))
         return lab;
     lab_close(lab);
     return NULL;
@@ -101,7 +101,7 @@ void lab_close(struct lab *lab)
     if (!lab)
         return;
     for (uint32_t host = 1; host <= lab->host_count; host++)
-        lab_signal(lab, host, SIGKILL); /* they die side by side */
+        lab_signal(lab, host, SIGKILL); /* kill all first, so that they exit in parallel */
     for (uint32_t host = 1; host <= lab->host_count; host++) {
         process_close(&lab->processes[host]);
         text_close(&lab->folders[host]);
@@ -134,7 +134,7 @@ bool lab_empty_folder(struct lab *lab, uint32_t host, struct error *error)
     struct child_process *process = process_of(lab, host);
     if (!process->open)
         process_close(process); /* a killed process may still be writing */
-    return folder_renew(lab_folder(lab, host), error);
+    return folder_recreate(lab_folder(lab, host), error);
 }
 
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
@@ -181,8 +181,8 @@ void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
         syncs_release(process->syncs, sync);
 }
 
-/* Fills sockets[1 .. host_count] with those whose next event is not known, and as many after them
- * with their listeners for syncs. */
+/* Fills sockets[1 .. host_count] with the hosts' output sockets, and the next host_count entries
+ * with their sync listeners. A host that already has an event pending gets -1. */
 static void list_sockets(const struct lab *lab, struct pollfd *sockets)
 {
     for (uint32_t host = 1; host <= lab->host_count; host++) {
@@ -194,7 +194,7 @@ static void list_sockets(const struct lab *lab, struct pollfd *sockets)
     }
 }
 
-/* Looks at every socket. Returns the host with the earliest event, or 0. */
+/* Polls every socket without waiting. Returns the host with the earliest event, or 0. */
 static uint32_t read_events(struct lab *lab)
 {
     struct pollfd sockets[2 * LAB_HOSTS_MAX + 1];
@@ -217,7 +217,7 @@ static void sleep_until(const struct lab *lab, uint64_t until_ns)
     struct pollfd awaited[2 * LAB_HOSTS_MAX + 1] = {{.fd = lab->timer, .events = POLLIN}};
     list_sockets(lab, awaited);
     alarm_set(lab->timer, until_ns);
-    /* A signal between the test and the sleep must end the sleep too. */
+    /* Block signals, so that one that arrives between the check and ppoll still ends the sleep. */
     sigset_t all, before;
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &before);
@@ -226,21 +226,23 @@ static void sleep_until(const struct lab *lab, uint64_t until_ns)
     sigprocmask(SIG_SETMASK, &before, NULL);
 }
 
-/* Events after `latest_ns` are left for a later call. */
+/* Waits for the next event, or until `until_ns`. Events after `latest_ns` are left for a later
+ * call. */
 static struct lab_event next_event(struct lab *lab, uint64_t until_ns, uint64_t latest_ns)
 {
     while (!interrupt_signal()) {
         uint64_t now_ns = wall_ns();
-        /* Later output waits, or a process that writes without end would hold the time up. */
+        /* Remember when the deadline was seen to pass. Later output must wait, or a process that
+         * writes endlessly would hold back LAB_TIME. */
         if (lab->due_ns < max_u64(until_ns, 1))
             lab->due_ns = now_ns >= until_ns ? now_ns : 0;
-        /* Every write that ended before now is seen by the look that follows. A later write may
-         * have its cause in a socket that was looked at too early, and waits for the next look. */
+        /* The poll below sees every write that ended before now. A later write waits for the next
+         * poll, because the write that caused it may be in a socket that was polled too early. */
         uint64_t known_ns = min_u64(lab->due_ns ? lab->due_ns : now_ns, latest_ns);
         uint32_t host = read_events(lab);
         const struct lab_event *next = &lab->processes[host].next;
         if (host && next->at_ns <= (next->kind == LAB_EXIT ? latest_ns : known_ns)) {
-            struct lab_event event = process_take(&lab->processes[host]);
+            struct lab_event event = process_pop_event(&lab->processes[host]);
             event.host = host;
             event.at_ns = min_u64(event.at_ns, known_ns);
             return event;
@@ -255,7 +257,8 @@ static struct lab_event next_event(struct lab *lab, uint64_t until_ns, uint64_t 
     return (struct lab_event){.kind = LAB_INTERRUPT, .at_ns = wall_ns()};
 }
 
-/* A write is stamped a moment before it can be read, and the machine's date can be set. */
+/* Keeps event times from going backwards. They could, because a write is stamped a moment before it
+ * can be read, and the machine's date can be set. */
 static struct lab_event keep_in_order(struct lab *lab, struct lab_event event)
 {
     lab->last_ns = event.at_ns = max_u64(event.at_ns, lab->last_ns);
@@ -279,6 +282,6 @@ bool lab_next_stall(struct lab *lab, struct interval *stall)
 
 struct lateness lab_lateness(struct lab *lab)
 {
-    return sleeper_take(lab->sleeper);
+    return sleeper_read_lateness(lab->sleeper);
 }
 #endif

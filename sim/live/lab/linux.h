@@ -1,4 +1,5 @@
-/* The first include of each file here. Without LAB_LINUX, only unsupported.c has any code. */
+/* Defines LAB_LINUX if this build can have a lab. Each C file in this folder includes it first.
+ * Without LAB_LINUX, the stubs in unsupported.c are compiled instead. */
 #ifndef SIM_LIVE_LAB_LINUX_H
 #define SIM_LIVE_LAB_LINUX_H
 

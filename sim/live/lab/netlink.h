@@ -1,10 +1,10 @@
-/* Requests to the kernel's network configuration, as ip(8) and nft(8) send them. */
+/* Builds and sends netlink requests that configure the kernel's network, as ip(8) and nft(8) do. */
 #ifndef SIM_LIVE_LAB_NETLINK_H
 #define SIM_LIVE_LAB_NETLINK_H
 
 #include "sim/base/text.h"
 
-/* Messages that are sent together. {0} has none. */
+/* A batch of messages that are sent together. A zeroed struct is empty. */
 struct netlink {
     struct text bytes;
     size_t message;  /* where the last message begins */
@@ -18,11 +18,12 @@ void netlink_bytes(struct netlink *request, const void *bytes, size_t size);
 void netlink_put(struct netlink *request, int type, const void *value, size_t size);
 void netlink_u32(struct netlink *request, int type, uint32_t value);
 void netlink_string(struct netlink *request, int type, const char *value);
-/* An attribute whose value is all that is added until netlink_end. */
+/* Begins a nested attribute, which contains everything that is added until netlink_end. */
 void netlink_begin(struct netlink *request, int type);
 void netlink_end(struct netlink *request);
 
-/* The kernel has carried the messages out when this returns. False: errno has its first error. */
+/* Sends the messages; the kernel has executed them when this returns. On failure, returns false
+ * with the first error in errno. */
 bool netlink_send(const struct netlink *request, int descriptor);
 
 #endif

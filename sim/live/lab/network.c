@@ -22,7 +22,7 @@
 
 enum { LOOPBACK = 1, HOST_PORT = 2, GATEWAY = LAB_SUBNET + 254, CREATE = NLM_F_CREATE };
 
-/* All veths have this address: each is alone with its peer. */
+/* All veths can share this MAC address, because each is connected only to its peer. */
 static const uint8_t hardware_address[6] = {2, 0, 0, 0, 0, 1};
 
 static bool write_setting(const char *path, const char *value)
@@ -35,7 +35,7 @@ static bool write_setting(const char *path, const char *value)
     return written;
 }
 
-static bool refuse_namespaces(struct error *error)
+static bool namespace_error(struct error *error)
 {
     static const struct {
         const char *path, *forbids, *remedy;
@@ -62,7 +62,8 @@ static bool refuse_namespaces(struct error *error)
                         "profile that allows namespaces, as with --privileged");
 }
 
-/* Files still belong to the same user, who is called root in the new namespace. */
+/* Enters a new user namespace in which the current user is root. Files still belong to the same
+ * user. */
 static bool enter_user_namespace(void)
 {
     char user[32], group[32];
@@ -72,12 +73,12 @@ static bool enter_user_namespace(void)
            write_setting("/proc/self/uid_map", user) && write_setting("/proc/self/gid_map", group);
 }
 
-/* Returns a descriptor of the new namespace, or -1. */
+/* Enters a new network namespace. Returns its descriptor, or -1. */
 static int enter_new_network(void)
 {
     if (unshare(CLONE_NEWNET))
         return -1;
-    /* The file is missing where the kernel has no IPv6. */
+    /* Ignore a failure: the file is missing if the kernel has no IPv6. */
     write_setting("/proc/sys/net/ipv6/conf/default/disable_ipv6", "1");
     return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
 }
@@ -94,7 +95,8 @@ static void add_veth(struct netlink *request, uint32_t host, int hub)
     netlink_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
     netlink_string(request, IFLA_IFNAME, "eth0");
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
-    netlink_u32(request, IFLA_GSO_MAX_SEGS, 1); /* loss is drawn for each segment */
+    /* One segment per packet, so that each is lost independently. */
+    netlink_u32(request, IFLA_GSO_MAX_SEGS, 1);
     netlink_begin(request, IFLA_LINKINFO);
     netlink_string(request, IFLA_INFO_KIND, "veth");
     netlink_begin(request, IFLA_INFO_DATA);
@@ -114,7 +116,7 @@ static void add_address(struct netlink *request, uint32_t address)
     netlink_u32(request, IFA_LOCAL, htonl(address));
 }
 
-/* A permanent neighbour needs no ARP, which would add delays of its own. */
+/* Adds a permanent neighbour entry, to avoid ARP and the delays that it would add. */
 static void add_neighbour(struct netlink *request, int device, uint32_t address)
 {
     struct ndmsg header = {
@@ -124,7 +126,7 @@ static void add_neighbour(struct netlink *request, int device, uint32_t address)
     netlink_put(request, NDA_LLADDR, hardware_address, sizeof hardware_address);
 }
 
-/* To one host, or to LAB_SUBNET by the gateway. */
+/* Adds a direct route to one host, or a route through the gateway if `address` is LAB_SUBNET. */
 static void add_route(struct netlink *request, int device, uint32_t address)
 {
     bool direct = address != LAB_SUBNET;
@@ -141,14 +143,15 @@ static void add_route(struct netlink *request, int device, uint32_t address)
     if (direct)
         return;
     netlink_u32(request, RTA_GATEWAY, htonl(GATEWAY));
-    /* Recovery from loss must not depend on the machine's default. */
+    /* Fix the congestion control, so that recovery from loss does not depend on the machine's
+     * default. */
     netlink_begin(request, RTA_METRICS);
     netlink_string(request, RTAX_CC_ALGO, "cubic");
     netlink_end(request);
 }
 
 /* Carries out the request in the caller's present namespace, and frees it. */
-static bool configure(struct netlink *request)
+static bool send_request(struct netlink *request)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
     bool done = kernel >= 0 && netlink_send(request, kernel);
@@ -167,7 +170,7 @@ static bool configure_host(uint32_t host, int hub)
     add_address(&request, LAB_SUBNET + host);
     add_neighbour(&request, HOST_PORT, GATEWAY);
     add_route(&request, HOST_PORT, LAB_SUBNET);
-    return configure(&request);
+    return send_request(&request);
 }
 
 static bool configure_hub(const struct lab_plan *plan)
@@ -181,22 +184,23 @@ static bool configure_hub(const struct lab_plan *plan)
         /* The relay reads the loopback too, so it delays the firewall's resets like any answer. */
         add_route(&request, plan->delays ? LOOPBACK : port, LAB_SUBNET + host);
     }
-    return configure(&request);
+    return send_request(&request);
 }
 
-static bool build(const struct lab_plan *plan, int hub, int *namespaces, struct error *error)
+static bool connect_hosts(const struct lab_plan *plan, int hub, int *namespaces,
+                          struct error *error)
 {
-    /* A new namespace inherits this setting from the machine. */
+    /* Always set ip_forward, because a new namespace inherits it from the machine. */
     if (!write_setting("/proc/sys/net/ipv4/ip_forward", plan->delays ? "0" : "1"))
-        return refuse_namespaces(error);
+        return namespace_error(error);
     for (uint32_t host = 1; host <= plan->host_count; host++) {
         namespaces[host] = enter_new_network();
         if (namespaces[host] < 0)
-            return refuse_namespaces(error);
+            return namespace_error(error);
         if (configure_host(host, hub))
             continue;
         if (errno == EPERM)
-            return refuse_namespaces(error);
+            return namespace_error(error);
         return refuse(error, "cannot connect a host (%s): the kernel needs veth and tcp_cubic",
                       strerror(errno));
     }
@@ -208,11 +212,11 @@ static bool build(const struct lab_plan *plan, int hub, int *namespaces, struct 
 bool network_open(const struct lab_plan *plan, int *namespaces, struct error *error)
 {
     if (unshare(CLONE_NEWNS) && (!enter_user_namespace() || unshare(CLONE_NEWNS)))
-        return refuse_namespaces(error);
+        return namespace_error(error);
     int hub = enter_new_network();
     if (hub < 0)
-        return refuse_namespaces(error);
-    bool built = build(plan, hub, namespaces, error);
+        return namespace_error(error);
+    bool built = connect_hosts(plan, hub, namespaces, error);
     close(hub);
     return built;
 }

@@ -26,7 +26,7 @@ enum { REPORT = 3, NETWORK };
 /* The size of a socket's buffer, which no write can exceed. net.core.wmem_max may allow less. */
 enum { WRITE_MAX = 2 << 20 };
 
-/* `descriptor` goes with the number, unless it is -1. */
+/* Sends `number` from the keeper to the lab, together with `descriptor` unless that is -1. */
 static void report(int number, int descriptor)
 {
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof descriptor)] = "";
@@ -44,7 +44,7 @@ static void report(int number, int descriptor)
         _exit(MUST_STATUS);
 }
 
-/* Waits for the first report. Returns its errno. */
+/* Waits for the keeper's first report. Returns the errno of the start, or 0 on success. */
 static int await_start(struct child_process *process)
 {
     int failure = ECHILD;
@@ -79,12 +79,13 @@ static void set_environment(char *const *settings, const char *folder)
         putenv(*settings);
 }
 
-/* `started` is closed when the program or the function begins. */
-static _Noreturn void run(const struct lab_process *what, struct process_place place, int started)
+/* Runs the host's program or function in the keeper's child. `started` is closed when it begins. */
+static _Noreturn void run_child(const struct lab_process *what, struct process_place place,
+                                int started)
 {
     set_environment(what->environment, place.folder);
     if (what->function) {
-        __fpurge(stdout); /* the caller's unwritten output is not this host's */
+        __fpurge(stdout); /* discard the buffered output inherited from the caller */
         system_close_from(REPORT);
         int status = what->function(what->context, place.host);
         fflush(stdout);
@@ -95,7 +96,7 @@ static _Noreturn void run(const struct lab_process *what, struct process_place p
     fail_to_start();
 }
 
-static _Noreturn void keep(const struct lab_process *what, struct process_place place)
+static _Noreturn void run_keeper(const struct lab_process *what, struct process_place place)
 {
     int started[2], failure = 0, status = 0;
     if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
@@ -109,16 +110,16 @@ static _Noreturn void keep(const struct lab_process *what, struct process_place 
     if (child < 0)
         fail_to_start();
     if (child == 0)
-        run(what, place, started[1]);
+        run_child(what, place, started[1]);
     close(started[1]);
     report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
-    for (pid_t ended = 0; ended != child && ended >= 0;) /* orphans end here too */
+    for (pid_t ended = 0; ended != child && ended >= 0;) /* this also reaps orphans */
         ended = wait(&status);
     report(status, -1);
     _exit(0);
 }
 
-static void enlarge(int socket)
+static void enlarge_send_buffer(int socket)
 {
     int size = WRITE_MAX / 2; /* the kernel doubles it */
     if (setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof size))
@@ -138,15 +139,15 @@ bool process_start(struct child_process *process, const struct lab_process *what
         close(ends[1]);
         return refuse(error, "cannot start a process: %s", strerror(errno));
     }
-    enlarge(ends[0]);
-    enlarge(ends[1]);
+    enlarge_send_buffer(ends[0]);
+    enlarge_send_buffer(ends[1]);
     must(!setsockopt(ends[0], SOL_SOCKET, SO_TIMESTAMPNS, &(int){1}, sizeof(int)));
 
     int descriptors[] = {ends[1], ends[1],
                          ends[1], [REPORT] = reports[1], [NETWORK] = place.network};
     pid_t keeper = isolate_fork(descriptors, countof(descriptors), error);
     if (keeper == 0)
-        keep(what, place);
+        run_keeper(what, place);
     close(ends[1]);
     close(reports[1]);
     *process = (struct child_process){.keeper = keeper,
@@ -172,7 +173,8 @@ void process_signal(struct child_process *process, int signal)
     if (!process->open)
         return;
     kill(-process->keeper, signal);
-    /* A large process takes a while to die. Its output ends now, and so its exit can follow. */
+    /* A large process takes a while to die. End its output now, so that its exit can be reported at
+     * once. */
     if (signal == SIGKILL)
         shutdown(process->socket, SHUT_RD);
 }
@@ -180,9 +182,9 @@ void process_signal(struct child_process *process, int signal)
 static struct lab_event exit_event(const struct child_process *process)
 {
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
-    /* A keeper reports the status unless it was killed, and its process with it. */
+    /* The keeper reports the status, unless it was killed together with its process. */
     if (read(process->report, &event.status, sizeof event.status) != sizeof event.status)
-        event.status = SIGKILL; /* the status of a process that a signal ended is its number */
+        event.status = SIGKILL; /* the wait status after a fatal signal is the signal's number */
     kill(process->keeper, SIGKILL);
     return event;
 }
@@ -206,7 +208,7 @@ void process_read(struct child_process *process, uint64_t *offset_ns)
                                  .msg_controllen = sizeof control};
         ssize_t size = recvmsg(process->socket, &message, MSG_DONTWAIT);
         if (size < 0 && errno == ECONNRESET)
-            continue; /* it ended with unread input; its output is still to come */
+            continue; /* the process ended with unread input; its output can still be read */
         if (size < 0) {
             read_sync(process);
             return;
@@ -234,7 +236,7 @@ static void close_descriptors(struct child_process *process)
     process->open = false;
 }
 
-struct lab_event process_take(struct child_process *process)
+struct lab_event process_pop_event(struct child_process *process)
 {
     struct lab_event event = process->next;
     if (event.size > LAB_MESSAGE_MAX) {
@@ -251,7 +253,7 @@ struct lab_event process_take(struct child_process *process)
 
 void process_close(struct child_process *process)
 {
-    isolate_end(process->keeper);
+    isolate_kill(process->keeper);
     if (process->open)
         close_descriptors(process);
     free(process->buffer);

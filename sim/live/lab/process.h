@@ -1,5 +1,6 @@
-/* The process of one host, and its output. It runs below a keeper, the first process of its PID
- * namespace: that one ignores signals without a handler, so a server must not be the first. */
+/* Runs the process of one host and reads its output. The process is the child of a keeper, the
+ * first process of its PID namespace. A server must not be that first process, because the kernel
+ * would drop the signals that it has no handler for. */
 #ifndef SIM_LIVE_LAB_PROCESS_H
 #define SIM_LIVE_LAB_PROCESS_H
 
@@ -10,19 +11,20 @@
 /* Where a process runs. */
 struct process_place {
     uint32_t host;
-    int network; /* descriptor of the namespace */
+    int network; /* a descriptor of the network namespace */
     const char *folder;
     bool holds_syncs;
 };
 
-/* {0} has not been started. */
+/* A host's process. A zeroed struct stands for one that has not been started. */
 struct child_process {
-    pid_t keeper;  /* not 0 until it is reaped */
-    bool open;     /* from the start until the exit is taken */
-    int socket;    /* its standard input, output and error */
-    int report;    /* socket: the errno of its start with `syncs`, then its exit status */
-    int syncs;     /* the listener of syncs.h, or -1 */
-    bool has_next; /* `next` is read and not yet taken */
+    pid_t keeper; /* the keeper's pid; 0 once it is reaped */
+    bool open;    /* true from the start until LAB_EXIT is returned */
+    int socket;   /* its standard input, output and error */
+    /* A socket on which the keeper sends the start's errno with `syncs`, then the exit status. */
+    int report;
+    int syncs;     /* the seccomp listener (see syncs.h), or -1 */
+    bool has_next; /* `next` holds an event that has not been returned yet */
     struct lab_event next;
     char *buffer;
 };
@@ -30,10 +32,12 @@ struct child_process {
 bool process_start(struct child_process *process, const struct lab_process *what,
                    struct process_place place, struct error *error);
 void process_signal(struct child_process *process, int signal);
-/* Reads the next event if there is one, without waiting. `offset_ns`: of stamp_to_wall. */
+/* Reads the next event into `next` if there is one, without waiting. `offset_ns` is passed to
+ * stamp_to_wall. */
 void process_read(struct child_process *process, uint64_t *offset_ns);
-/* Returns `next`; of a write that is larger than LAB_MESSAGE_MAX, the next piece. */
-struct lab_event process_take(struct child_process *process);
+/* Removes and returns the event in `next`. A write larger than LAB_MESSAGE_MAX is returned in
+ * pieces. */
+struct lab_event process_pop_event(struct child_process *process);
 /* Kills what still runs, and waits until its files and ports are free. */
 void process_close(struct child_process *process);
 

@@ -27,12 +27,13 @@
 
 /* Packets wait in a ring until the relay runs: an ordinary user's socket buffer holds too few. */
 enum { FRAME_SIZE = 2048, FRAMES = 4096, BLOCK_SIZE = 65536, RING_SIZE = FRAMES * FRAME_SIZE };
-/* A link drops what would make it hold more bytes, as a router does. */
+/* A link queues at most this many bytes and drops further packets, as a router does. */
 enum { QUEUE_MAX = 8 << 20 };
 /* The descriptors of the relay's process. */
 enum { ARRIVALS, DEPARTURES, ERRORS, TIMER, DESCRIPTORS };
 
-/* Shared with the relay's process. The distributions are in its copy of the caller's memory. */
+/* This struct is shared with the relay's process. The `delays` pointers are valid there too,
+ * because it is a fork of the caller. */
 struct relay {
     pid_t process;
     uint32_t host_count;
@@ -52,7 +53,7 @@ struct queue {
     struct packet *first, *last;
     size_t size;
     uint64_t draws;
-    uint64_t idle_ns; /* from then on the bandwidth of the link is free */
+    uint64_t idle_ns; /* when the link finishes transmitting its queued packets */
 };
 
 static uint32_t link_index(const struct relay *relay, uint32_t from, uint32_t to)
@@ -60,24 +61,26 @@ static uint32_t link_index(const struct relay *relay, uint32_t from, uint32_t to
     return (from - 1) * relay->host_count + to - 1;
 }
 
-/* The sender has summed the addresses only, and left the rest to a network card (RFC 1071). */
+/* Completes a TCP or UDP checksum (RFC 1071). The sender has summed only the addresses, and left
+ * the rest to a network card. */
 static void finish_checksum(struct packet *packet, const struct iphdr *header)
 {
-    size_t start = header->ihl * sizeof(uint32_t);
-    size_t field = start + (header->protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
-                                                            : offsetof(struct udphdr, check));
+    size_t start_relay = header->ihl * sizeof(uint32_t);
+    size_t field = start_relay + (header->protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
+                                                                  : offsetof(struct udphdr, check));
     if (field + sizeof(uint16_t) > packet->size)
         return;
     uint32_t sum = 0;
-    for (size_t i = start; i < packet->size; i++)
+    for (size_t i = start_relay; i < packet->size; i++)
         sum += (uint32_t)packet->bytes[i] << (i % 2 ? 0 : 8);
     uint16_t checksum = htons((uint16_t)(0xffff - sum % 0xffff));
     memcpy(packet->bytes + field, &checksum, sizeof checksum);
 }
 
-/* Moves `at_ns` to when the packet's last bit has left. False: the link's buffer is full. */
-static bool take_bandwidth(const struct relay *relay, struct queue *queue, uint64_t rate,
-                           uint64_t size, uint64_t *at_ns)
+/* Reserves bandwidth for a packet, and advances `*at_ns` to when its last bit has left. Returns
+ * false if the link's buffer is full. */
+static bool reserve_bandwidth(const struct relay *relay, struct queue *queue, uint64_t rate,
+                              uint64_t size, uint64_t *at_ns)
 {
     uint64_t start_ns = max_u64(queue->idle_ns, *at_ns);
     if (start_ns - *at_ns > relay->buffer_bytes * 8 * NS_PER_S / rate)
@@ -101,7 +104,7 @@ static void enqueue(struct relay *relay, struct queue *queues, const struct tpac
     struct queue *queue = &queues[link];
     uint64_t rate = relay->bandwidths[link];
     if (queue->size + frame->tp_snaplen > QUEUE_MAX ||
-        (rate && !take_bandwidth(relay, queue, rate, frame->tp_snaplen, &sent_ns)))
+        (rate && !reserve_bandwidth(relay, queue, rate, frame->tp_snaplen, &sent_ns)))
         return;
 
     struct packet *packet = allocate(1, sizeof *packet + frame->tp_snaplen);
@@ -121,8 +124,8 @@ static void enqueue(struct relay *relay, struct queue *queues, const struct tpac
     queue->size += packet->size;
 }
 
-/* The hub's routes lead back to the relay, so the packet names its device. A failure is a drop by
- * the firewall. */
+/* Sends the packet through the host's veth, named explicitly because the hub's routes lead back to
+ * the relay. An error only means that the firewall dropped the packet. */
 static void send_to_host(struct packet *packet, uint32_t to)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(LAB_SUBNET + to)};
@@ -161,7 +164,7 @@ static uint64_t send_next(const struct relay *relay, struct queue *queues)
     return 0;
 }
 
-static _Noreturn void run(struct relay *relay, void *ring)
+static _Noreturn void run_relay(struct relay *relay, void *ring)
 {
     struct queue *queues = allocate(countof(relay->delays), sizeof *queues);
     uint64_t offset_ns = 0, timer_ns = NS_MAX;
@@ -199,7 +202,7 @@ static void *map_ring(int arrivals)
     return mmap(NULL, RING_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, arrivals, 0);
 }
 
-static bool start(struct relay *relay, const int *descriptors, struct error *error)
+static bool start_relay(struct relay *relay, const int *descriptors, struct error *error)
 {
     bool opened =
         descriptors[ARRIVALS] >= 0 && descriptors[DEPARTURES] >= 0 && descriptors[TIMER] >= 0;
@@ -209,7 +212,7 @@ static bool start(struct relay *relay, const int *descriptors, struct error *err
                       strerror(errno));
     pid_t process = isolate_fork(descriptors, DESCRIPTORS, error);
     if (process == 0)
-        run(relay, ring);
+        run_relay(relay, ring);
     munmap(ring, RING_SIZE);
     relay->process = process;
     return process > 0;
@@ -217,7 +220,7 @@ static bool start(struct relay *relay, const int *descriptors, struct error *err
 
 struct relay *relay_open(const struct lab_plan *plan, struct error *error)
 {
-    struct relay *relay = isolate_share(sizeof *relay);
+    struct relay *relay = isolate_shared_memory(sizeof *relay);
     relay->host_count = plan->host_count;
     relay->seed = plan->seed;
     relay->buffer_bytes = plan->buffer_bytes;
@@ -225,7 +228,7 @@ struct relay *relay_open(const struct lab_plan *plan, struct error *error)
                                     [DEPARTURES] = socket(AF_INET, SOCK_RAW, IPPROTO_RAW),
                                     [ERRORS] = dup(STDERR_FILENO),
                                     [TIMER] = alarm_open()};
-    bool started = start(relay, descriptors, error);
+    bool started = start_relay(relay, descriptors, error);
     for (size_t i = 0; i < DESCRIPTORS; i++)
         if (descriptors[i] >= 0)
             close(descriptors[i]);
@@ -250,7 +253,7 @@ void relay_close(struct relay *relay)
 {
     if (!relay)
         return;
-    isolate_end(relay->process);
+    isolate_kill(relay->process);
     munmap(relay, sizeof *relay);
 }
 #endif

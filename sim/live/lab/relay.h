@@ -1,5 +1,5 @@
-/* Delays without netem, which many kernels lack: a process in the hub takes each packet that
- * arrives there, and sends it on when its delay is over. A link keeps the order of its packets. */
+/* Delays packets without netem, which many kernels lack. A process in the hub receives each packet,
+ * and forwards it when its delay is over. Each link keeps its packets in order. */
 #ifndef SIM_LIVE_LAB_RELAY_H
 #define SIM_LIVE_LAB_RELAY_H
 
@@ -7,9 +7,10 @@
 
 struct relay;
 
-/* The caller must be in the hub. */
+/* Starts the relay's process, or returns NULL. The caller must be in the hub's network
+ * namespace. */
 struct relay *relay_open(const struct lab_plan *plan, struct error *error);
-/* For the packets that are sent from now on. */
+/* Sets the delays and bandwidths for the packets that are sent from now on. */
 void relay_set(struct relay *relay, const struct lab_link *links);
 void relay_close(struct relay *relay);
 

@@ -14,12 +14,12 @@
 
 enum { SLEEP_NS = 5000000, FIRST_BOUND_NS = 1000, BUCKETS = 320, STALLS = 4096 };
 
-/* Shared with the process. */
+/* This struct is shared with the sleeping process. */
 struct sleeper {
     pid_t process;
     _Atomic uint64_t max_ns;
-    _Atomic uint32_t wakes[BUCKETS]; /* by lateness, from 1 us to 4 minutes */
-    struct interval stalls[STALLS];  /* a ring */
+    _Atomic uint32_t wakes[BUCKETS]; /* a histogram of lateness, from 1 us to 4 minutes */
+    struct interval stalls[STALLS];  /* a ring buffer */
     _Atomic uint64_t stalls_added, stalls_taken;
 };
 
@@ -28,7 +28,7 @@ static uint64_t next_bound(uint64_t bound_ns)
     return bound_ns + bound_ns / 16;
 }
 
-static _Noreturn void run(struct sleeper *sleeper)
+static _Noreturn void run_sleeper(struct sleeper *sleeper)
 {
     prctl(PR_SET_TIMERSLACK, 1UL);
     uint64_t woke_ns = wall_ns(), stalled_ns = 0;
@@ -39,7 +39,7 @@ static _Noreturn void run(struct sleeper *sleeper)
         uint64_t late_ns = woke_ns - due_ns;
         if (late_ns >= LAB_STALL_NS && !stalled_ns)
             stalled_ns = due_ns;
-        /* While the ring is full, the stall counts as going on. */
+        /* If the ring is full, the stall is extended until there is room to store it. */
         if (stalled_ns && sleeper->stalls_added - sleeper->stalls_taken < STALLS) {
             sleeper->stalls[sleeper->stalls_added % STALLS] =
                 (struct interval){stalled_ns, woke_ns};
@@ -58,10 +58,10 @@ static _Noreturn void run(struct sleeper *sleeper)
 
 struct sleeper *sleeper_open(struct error *error)
 {
-    struct sleeper *sleeper = isolate_share(sizeof *sleeper);
+    struct sleeper *sleeper = isolate_shared_memory(sizeof *sleeper);
     pid_t process = isolate_fork(NULL, 0, error);
     if (process == 0)
-        run(sleeper);
+        run_sleeper(sleeper);
     sleeper->process = process;
     if (process > 0)
         return sleeper;
@@ -69,7 +69,7 @@ struct sleeper *sleeper_open(struct error *error)
     return NULL;
 }
 
-struct lateness sleeper_take(struct sleeper *sleeper)
+struct lateness sleeper_read_lateness(struct sleeper *sleeper)
 {
     struct lateness lateness = {0};
     uint32_t wakes[BUCKETS];
@@ -100,7 +100,7 @@ void sleeper_close(struct sleeper *sleeper)
 {
     if (!sleeper)
         return;
-    isolate_end(sleeper->process);
+    isolate_kill(sleeper->process);
     munmap(sleeper, sizeof *sleeper);
 }
 #endif

@@ -1,4 +1,5 @@
-/* A process that only sleeps and counts how late it wakes. It is scheduled as the hosts are. */
+/* Measures the machine's scheduling delays with a process that only sleeps and records how late it
+ * wakes. It is scheduled like the hosts' processes. */
 #ifndef SIM_LIVE_LAB_SLEEPER_H
 #define SIM_LIVE_LAB_SLEEPER_H
 
@@ -8,9 +9,10 @@
 struct sleeper;
 
 struct sleeper *sleeper_open(struct error *error);
-/* Since the last call. The 99th percentile is rounded up, by a sixteenth at most. */
-struct lateness sleeper_take(struct sleeper *sleeper);
-/* The oldest stall that was not taken yet, in the time of wall_ns. False: there is none. */
+/* Returns the lateness since the last call. The 99th percentile is rounded up by at most a
+ * sixteenth. */
+struct lateness sleeper_read_lateness(struct sleeper *sleeper);
+/* Pops the oldest stall, timed by wall_ns. Returns false if there is none. */
 bool sleeper_next_stall(struct sleeper *sleeper, struct interval *stall);
 void sleeper_close(struct sleeper *sleeper);
 

@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 #ifdef SECCOMP_USER_NOTIF_FLAG_CONTINUE
-/* SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, which headers before Linux 5.19 lack. Without it, each
- * signal would begin the sync anew. */
+/* This is SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, which headers before Linux 5.19 lack. Without it,
+ * each signal would restart the sync. */
 enum { ONLY_KILLS_INTERRUPT = 1 << 5 };
 
 int syncs_intercept(void)
@@ -36,7 +36,8 @@ int syncs_intercept(void)
                         SECCOMP_FILTER_FLAG_NEW_LISTENER | ONLY_KILLS_INTERRUPT, &filter);
 }
 
-/* Not by ioctl(): musl declares its request as an int, which these numbers overflow. */
+/* Uses syscall() rather than ioctl(), because musl declares the request as an int, which these
+ * request numbers overflow. */
 bool syncs_receive(int listener, uint64_t *sync)
 {
     struct pollfd waiting = {.fd = listener, .events = POLLIN};
@@ -74,7 +75,7 @@ void syncs_release(int listener, uint64_t sync)
 }
 #endif
 
-/* A filter cannot be taken off again, so a child tries it. */
+/* A filter cannot be removed, so try it in a child process. */
 bool syncs_can_be_intercepted(struct error *error)
 {
     int status = 0;

@@ -21,7 +21,7 @@ uint64_t stamp_to_wall(uint64_t *offset_ns, struct timespec stamp)
         uint64_t after = wall_ns(), now = to_ns(date) - *offset_ns;
         if (now + 20 * NS_PER_US >= before && now <= after + 20 * NS_PER_US)
             return min_u64(to_ns(stamp) - *offset_ns, after);
-        if (after - before <= 20 * NS_PER_US) /* otherwise this process was interrupted */
+        if (after - before <= 20 * NS_PER_US) /* otherwise we were preempted, so measure again */
             *offset_ns = to_ns(date) - after;
     }
 }
@@ -33,7 +33,7 @@ int alarm_open(void)
 
 void alarm_set(int timer, uint64_t at_ns)
 {
-    at_ns = max_u64(at_ns, 1); /* 0 would disarm it */
+    at_ns = max_u64(at_ns, 1); /* a time of 0 would disarm the timer */
     struct itimerspec when = {.it_value = {.tv_sec = (time_t)min_u64(at_ns / NS_PER_S, INT32_MAX),
                                            .tv_nsec = (long)(at_ns % NS_PER_S)}};
     must(!timerfd_settime(timer, TFD_TIMER_ABSTIME, &when, NULL));

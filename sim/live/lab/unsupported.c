@@ -1,4 +1,4 @@
-/* lab.h on a system without Linux's namespaces: no lab can be opened. */
+/* Stubs for lab.h on systems without Linux namespaces, where no lab can be opened. */
 #include "sim/live/lab/linux.h"
 
 #include "sim/live/lab/lab.h"
