@@ -8,7 +8,8 @@ enum { FIELDS = 52, WORD = sizeof(uint64_t), FLAG_REJECT = 1, FLAG_TRANSFER = 2 
 _Static_assert(FIELDS + CODEC_ENTRIES_MAX * sizeof(struct raft_entry) + WORD <= FRAME_PAYLOAD_MAX,
                "the longest append fits into a frame");
 
-/* The bodies of these kinds consist of 64-bit numbers. Live nodes neither compact nor read. */
+/* The kinds of message that live nodes send; their bodies consist of 64-bit numbers. Live nodes
+ * send no snapshots and serve no reads. */
 static const uint64_t known_kinds = RAFT_MSG_BIT(APPEND) | RAFT_MSG_BIT(APPEND_REPLY) |
                                     RAFT_MSG_BIT(HEARTBEAT) | RAFT_MSG_BIT(HEARTBEAT_REPLY) |
                                     RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
@@ -32,8 +33,9 @@ void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *mes
         put_u64(out, words[i]);
 }
 
-/* The core trusts a body to hold what the fields announce. It would also take node ids from an
- * entry that changes the members, which a live cluster never does. */
+/* Checks that the body holds what the fields announce, because the core relies on that. Also
+ * rejects membership changes: the core would trust their node ids, and a live cluster never makes
+ * one. */
 static bool is_body_complete(const struct raft_message *message, const uint64_t *body, size_t words)
 {
     if (message->kind == RAFT_MSG_PROPOSE)
@@ -65,14 +67,14 @@ bool codec_decode(const uint8_t *bytes, size_t size, struct letter *letter)
                                      .bytes = (uint32_t)size,
                                      .body_size = (uint32_t)(size - FIELDS)};
     message->entry_count = take_u32(&at);
-    letter->id = take_u64(&at);
-    message->term = take_u64(&at);
-    message->index = take_u64(&at);
-    message->log_term = take_u64(&at);
-    message->commit = take_u64(&at);
+    letter->id = read_be64(&at);
+    message->term = read_be64(&at);
+    message->index = read_be64(&at);
+    message->log_term = read_be64(&at);
+    message->commit = read_be64(&at);
     size_t words = message->body_size / WORD;
     letter->body = make_room(letter->body, &letter->body_room, words, WORD);
     for (size_t i = 0; i < words; i++)
-        letter->body[i] = take_u64(&at);
+        letter->body[i] = read_be64(&at);
     return is_body_complete(message, letter->body, words);
 }

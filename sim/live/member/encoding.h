@@ -1,5 +1,5 @@
-/* Numbers as bytes, the most significant first, so that every machine reads what another wrote.
- * take_* moves `*at` past the number; the caller has checked that the bytes are there. */
+/* Encodes numbers as big-endian bytes, so that every machine can read what another wrote. The
+ * readers advance `*at` past the number; the caller must check that the bytes are there. */
 #ifndef SIM_LIVE_MEMBER_ENCODING_H
 #define SIM_LIVE_MEMBER_ENCODING_H
 
@@ -27,13 +27,13 @@ static inline uint32_t take_u32(const uint8_t **at)
     return (uint32_t)bytes[0] << 24 | (uint32_t)bytes[1] << 16 | (uint32_t)bytes[2] << 8 | bytes[3];
 }
 
-static inline uint64_t take_u64(const uint8_t **at)
+static inline uint64_t read_be64(const uint8_t **at)
 {
     uint64_t high = take_u32(at);
     return high << 32 | take_u32(at);
 }
 
-/* CRC-32: it finds every change within four adjacent bytes. */
+/* Returns the CRC-32, which detects every change within four adjacent bytes. */
 static inline uint32_t checksum(const uint8_t *bytes, size_t size)
 {
     return (uint32_t)crc32_z(0, bytes, size);
@@ -45,8 +45,8 @@ static inline void put_checksum(struct bytes *out, size_t from)
     put_u32(out, checksum(out->data + from, out->size - from));
 }
 
-/* Are these `size` bytes followed by their checksum? */
-static inline bool checksum_holds(const uint8_t *bytes, size_t size)
+/* Returns true if these `size` bytes are followed by their checksum. */
+static inline bool checksum_matches(const uint8_t *bytes, size_t size)
 {
     const uint8_t *at = bytes + size;
     return take_u32(&at) == checksum(bytes, size);

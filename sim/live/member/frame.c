@@ -2,7 +2,8 @@
 
 #include "sim/live/member/encoding.h"
 
-/* "RAFT". Every version begins with the magic number and the version. */
+/* MAGIC is "RAFT". The preamble, the magic number and the version, is the same in every version of
+ * the format. */
 enum { MAGIC = 0x52414654, PREAMBLE = 8 };
 
 void frame_encode(struct bytes *out, const struct frame *frame)
@@ -33,16 +34,16 @@ enum frame_status frame_decode(const uint8_t *bytes, size_t size, uint32_t versi
         return FRAME_OTHER_VERSION;
     if (size < FRAME_HEADER)
         return FRAME_INCOMPLETE;
-    frame->cluster = take_u64(&at);
+    frame->cluster = read_be64(&at);
     frame->from = take_u32(&at);
     frame->to = take_u32(&at);
     frame->size = take_u32(&at);
     frame->payload = bytes + FRAME_HEADER;
     /* The header has its own checksum, or a damaged length would make the reader wait for bytes
      * that never come. */
-    if (!checksum_holds(bytes, (size_t)(at - bytes)) || frame->size > FRAME_PAYLOAD_MAX)
+    if (!checksum_matches(bytes, (size_t)(at - bytes)) || frame->size > FRAME_PAYLOAD_MAX)
         return FRAME_DAMAGED;
     if (size < frame_length(frame))
         return FRAME_INCOMPLETE;
-    return checksum_holds(frame->payload, frame->size) ? FRAME_WHOLE : FRAME_DAMAGED;
+    return checksum_matches(frame->payload, frame->size) ? FRAME_WHOLE : FRAME_DAMAGED;
 }

@@ -1,4 +1,4 @@
-/* Frames cut a stream of bytes into messages. No I/O here. Numbers are big-endian, and checksums
+/* Splits a stream of bytes into frames, without doing I/O. Numbers are big-endian, and checksums
  * are CRC-32.
  *
  *   bytes   field
@@ -21,7 +21,7 @@
 enum {
     FRAME_VERSION = 1,
     FRAME_HEADER = 32, /* bytes before the payload */
-    FRAME_TRAILER = 4, /* and after it */
+    FRAME_TRAILER = 4, /* bytes after the payload */
     FRAME_PAYLOAD_MAX = 2 << 20,
 };
 
@@ -29,19 +29,19 @@ struct frame {
     uint32_t version;
     uint64_t cluster;
     uint32_t from, to;
-    const uint8_t *payload; /* a loan */
-    size_t size;            /* of the payload */
+    const uint8_t *payload; /* borrowed, not owned */
+    size_t size;            /* the payload's size in bytes */
 };
 
 enum frame_status {
     FRAME_WHOLE,
-    FRAME_INCOMPLETE,    /* no fault so far: read more */
-    FRAME_OTHER_VERSION, /* its layout is unknown, so the rest was not looked at */
+    FRAME_INCOMPLETE,    /* valid so far, but more bytes are needed */
+    FRAME_OTHER_VERSION, /* another version, whose layout is unknown; the rest is unchecked */
     FRAME_DAMAGED,       /* not a frame, a wrong checksum, or too long */
 };
 
 void frame_encode(struct bytes *out, const struct frame *frame);
-/* Decodes the first frame of the bytes; `frame` is set if it is WHOLE. */
+/* Decodes the first frame in the bytes. `frame` is valid only if the result is FRAME_WHOLE. */
 enum frame_status frame_decode(const uint8_t *bytes, size_t size, uint32_t version,
                                struct frame *frame);
 

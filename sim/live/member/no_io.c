@@ -1,4 +1,4 @@
-/* Takes the place of io/ in a build without its libraries. */
+/* Stubs for member.h that replace io/ in a build without libuv and OpenSSL. */
 #include "sim/live/member/member.h"
 
 bool member_is_built(struct error *error)

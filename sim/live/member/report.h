@@ -1,8 +1,8 @@
-/* What a live node with the built-in core and raftsim tell each other: one struct a write. Both are
- * the same program, so the structs need no encoding.
+/* The messages between a built-in live node and raftsim: reports from the node, and orders to it.
+ * Each write carries one struct. Both ends are the same program, so the structs need no encoding.
  *
- * A node reports before it acts. So whatever a peer or the disk has seen of a killed node, raftsim
- * has seen too. */
+ * A node reports before it acts. So raftsim knows of everything that a killed node has sent to a
+ * peer or written to disk. */
 #ifndef SIM_LIVE_MEMBER_REPORT_H
 #define SIM_LIVE_MEMBER_REPORT_H
 
@@ -10,16 +10,22 @@
 #include "sim/record.h"
 
 enum member_report_kind {
-    /* The log from `from` on is now these entries. Any number precede an OPENED or a STEPPED. */
+    /* These entries replace the log from index `from` on. Any number of these reports may precede
+     * an OPENED or a STEPPED. */
     MEMBER_ENTRIES,
     /* The core was opened with what the file holds, and has not stepped yet. */
     MEMBER_OPENED,
     /* A step changed the view, made a note or asked for a write. */
     MEMBER_STEPPED,
-    /* SENT, DELIVERED, LOST, PROPOSED, APPLIED, CONNECTED or DISCONNECTED, with the fields that the
-     * simulator gives them; or DURABLE, with only `value`: all writes up to this ticket are; or
-     * PROPOSAL_DROPPED without a PROPOSED: a follower refused an awaited command, and names its
-     * leader in `peer`. Ids of messages are unique in the run, and below 2^53. */
+    /* A record of one of these kinds:
+     *
+     * SENT, DELIVERED, LOST, PROPOSED, APPLIED, CONNECTED and DISCONNECTED have the same fields as
+     * in the simulator. Message ids are unique in the run, and below 2^53.
+     *
+     * DURABLE has only `value`: all writes up to this ticket are durable.
+     *
+     * PROPOSAL_DROPPED comes without a PROPOSED: a follower refused a command that a client awaits.
+     * `peer` is its leader. */
     MEMBER_RECORD,
 };
 
@@ -31,18 +37,18 @@ struct member_entries {
     struct raft_entry items[MEMBER_ENTRIES_MAX]; /* only `count` of them are sent */
 };
 
-/* Pointers in `view` and `write` mean nothing to the receiver. */
+/* The result of one step. The pointers in `view` and `write` are invalid in the receiver. */
 struct member_step {
     struct raft_view view;
     struct raft_write write;
     bool has_write;
-    bool panicked; /* the node exits */
+    bool panicked; /* the node is about to exit */
     uint32_t note_count;
     struct raft_note notes[MEMBER_NOTES_MAX];
 };
 
 struct member_report {
-    uint8_t zero; /* tells a report from an error message, which is text */
+    uint8_t zero; /* always 0, to distinguish a report from an error message, which is text */
     uint8_t kind; /* enum member_report_kind */
     union {
         struct record record;
@@ -52,18 +58,19 @@ struct member_report {
 };
 
 enum member_order_kind {
-    /* PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as raft_input has them.
-     * The `node` of PROPOSE is the number of the client, or 0. */
+    /* An input for the core: PROPOSE, CAMPAIGN, TRANSFER or SET_TIMEOUT, with `node` and `value` as
+     * in raft_input. For PROPOSE, `node` is the number of the client, or 0. */
     MEMBER_INPUT,
-    /* From now on the node dials `node` with a certificate of another authority, or another cluster
-     * id or version. `value`: DISCONNECT_CERTIFICATE, _CLUSTER, _VERSION; _NONE: as it should. */
+    /* Makes later dials to `node` fail, by presenting a foreign certificate, or a wrong cluster id
+     * or version. `value` is DISCONNECT_CERTIFICATE, _CLUSTER or _VERSION; _NONE restores normal
+     * dials. */
     MEMBER_SPOIL_DIALS,
 };
 
 struct member_order {
     uint8_t kind;  /* enum member_order_kind */
     uint8_t input; /* enum raft_input_kind */
-    bool awaited;  /* PROPOSE: the client listens for the answer */
+    bool awaited;  /* for PROPOSE: the client waits for the answer */
     uint32_t node;
     uint64_t value;
 };

@@ -5,7 +5,7 @@
 
 #include "sim/base/base.h"
 
-/* Sends the report up to `end`. */
+/* Sends the bytes of reporter->report that lie before `end`. */
 static void send_report(struct reporter *reporter, enum member_report_kind kind, const void *end)
 {
     struct member_report *report = &reporter->report;
@@ -15,7 +15,8 @@ static void send_report(struct reporter *reporter, enum member_report_kind kind,
             _exit(1);
 }
 
-/* At least one report, for a log that was cut may have no new entries. */
+/* Reports the log from index `from` on. Sends at least one report, because a truncated log may have
+ * no new entries. */
 static void report_entries(struct reporter *reporter, uint64_t from)
 {
     struct member_entries *entries = &reporter->report.entries;
@@ -33,8 +34,8 @@ static void report_view(struct reporter *reporter, enum member_report_kind kind,
 {
     reporter->report.step = *step;
     send_report(reporter, kind, &reporter->report.step + 1);
-    reporter->told = step->view;
-    reporter->told.changed_from = 0;
+    reporter->reported = step->view;
+    reporter->reported.changed_from = 0;
 }
 
 void reporter_open(struct reporter *reporter, const void *core)
@@ -55,8 +56,9 @@ static bool is_same_view(const struct raft_view *a, const struct raft_view *b)
 void reporter_step(struct reporter *reporter, const struct raft_output *output)
 {
     const struct raft_view *view = raft_core.view(reporter->core);
-    struct member_step step = {.view = reporter->told};
-    /* A burst of ticks can make more notes than a report holds. They go ahead with the old view. */
+    struct member_step step = {.view = reporter->reported};
+    /* A burst of ticks can produce more notes than one report holds. Send the excess first, with
+     * the old view. */
     for (uint32_t i = 0; i < output->note_count; i++) {
         if (step.note_count == MEMBER_NOTES_MAX) {
             report_view(reporter, MEMBER_STEPPED, &step);
@@ -71,7 +73,8 @@ void reporter_step(struct reporter *reporter, const struct raft_output *output)
         step.write = output->write;
     if (view->changed_from)
         report_entries(reporter, view->changed_from);
-    if (step.note_count || step.panicked || step.has_write || !is_same_view(view, &reporter->told))
+    if (step.note_count || step.panicked || step.has_write ||
+        !is_same_view(view, &reporter->reported))
         report_view(reporter, MEMBER_STEPPED, &step);
 }
 

@@ -1,13 +1,13 @@
-/* A live node's end of report.h. Reports block while raftsim is behind, and the node exits when
- * raftsim is gone. */
+/* Sends a live node's reports (see report.h) to raftsim. Sending blocks while raftsim is behind,
+ * and the node exits if raftsim is gone. */
 #ifndef SIM_LIVE_MEMBER_REPORTER_H
 #define SIM_LIVE_MEMBER_REPORTER_H
 
 #include "sim/live/member/report.h"
 
 struct reporter {
-    const void *core;      /* an instance of raft_core */
-    struct raft_view told; /* the last view that was reported */
+    const void *core;          /* an instance of raft_core */
+    struct raft_view reported; /* the last view that was reported */
     struct member_report report;
 };
 

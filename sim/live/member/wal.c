@@ -32,7 +32,7 @@ void wal_encode(struct bytes *out, const struct raft_write *write)
     bytes_add(out, &(uint8_t){END_MARK}, 1);
 }
 
-static void replay(struct wal *wal, const struct raft_write *write, const uint8_t *entries)
+static void replay_write(struct wal *wal, const struct raft_write *write, const uint8_t *entries)
 {
     struct raft_durable *durable = &wal->durable;
     durable->term = write->term;
@@ -43,14 +43,15 @@ static void replay(struct wal *wal, const struct raft_write *write, const uint8_
     size_t kept = (size_t)write->from - 1, count = kept + write->entry_count;
     wal->entries = make_room(wal->entries, &wal->entry_room, count, sizeof *wal->entries);
     for (size_t i = kept; i < count; i++) {
-        wal->entries[i].term = take_u64(&entries);
-        wal->entries[i].id = take_u64(&entries);
+        wal->entries[i].term = read_be64(&entries);
+        wal->entries[i].id = read_be64(&entries);
     }
     durable->entries = wal->entries;
     durable->count = count;
 }
 
-/* `size`: the bytes from the record to the end of the file. */
+/* Decodes one record and applies it to `wal`. `size` is the number of bytes from the record to the
+ * end of the file. */
 static enum wal_status decode_record(const uint8_t *record, size_t size, struct wal *wal)
 {
     const uint8_t *at = record;
@@ -59,12 +60,12 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
         return WAL_TORN;
     /* The fields have their own checksum, or a damaged count could reach beyond the end of the
      * file, and all later records would be cut as a torn one. */
-    if (!checksum_holds(record, FIELDS))
+    if (!checksum_matches(record, FIELDS))
         return WAL_DAMAGED;
-    write.term = take_u64(&at);
+    write.term = read_be64(&at);
     write.vote = take_u32(&at);
-    write.commit = take_u64(&at);
-    write.from = take_u64(&at);
+    write.commit = read_be64(&at);
+    write.from = read_be64(&at);
     write.entry_count = take_u32(&at);
     if (write.from > wal->durable.count + 1 || (write.from == 0 && write.entry_count > 0))
         return WAL_DAMAGED;
@@ -72,10 +73,10 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
     if (size < length)
         return WAL_TORN;
     const uint8_t *entries = at + CHECKSUM;
-    if (!checksum_holds(entries, (size_t)write.entry_count * ENTRY) ||
+    if (!checksum_matches(entries, (size_t)write.entry_count * ENTRY) ||
         record[length - 1] != END_MARK)
         return WAL_DAMAGED;
-    replay(wal, &write, entries);
+    replay_write(wal, &write, entries);
     wal->sound += (size_t)length;
     return WAL_WHOLE;
 }

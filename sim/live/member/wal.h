@@ -1,5 +1,5 @@
 /* The write-ahead log: term, vote, commit index and entries as records that are only ever appended.
- * No I/O here. The file begins with "raftwal1", and each write of the core adds one record:
+ * This does no I/O. The file begins with "raftwal1", and each write of the core adds one record:
  *
  *   bytes    field
  *   8, 4, 8  term, vote, commit index
@@ -22,21 +22,21 @@
 #include "raft/raft.h"
 #include "sim/base/workers.h"
 
-/* What the records add up to. The owner frees `entries`. */
+/* The state that results from replaying the records. The owner frees `entries`. */
 struct wal {
-    struct raft_durable durable; /* its entries are those below */
+    struct raft_durable durable; /* its `entries` points to the array below */
     struct raft_entry *entries;
     size_t entry_room;
-    size_t sound; /* bytes up to the end of the last good record; 0: not even the file's header */
+    size_t sound; /* bytes up to the end of the last valid record; 0 without a valid header */
 };
 
 enum wal_status {
     WAL_WHOLE,
-    WAL_TORN,    /* a crash interrupted the last write: cut the file to `sound` bytes */
-    WAL_DAMAGED, /* what begins at `sound` was written whole, and has changed since */
+    WAL_TORN,    /* a crash interrupted the last write: truncate the file to `valid_size` */
+    WAL_DAMAGED, /* the record at `valid_size` was written completely, but has changed since */
 };
 
-/* A file begins with this. */
+/* Appends the header with which every log file begins. */
 void wal_encode_header(struct bytes *out);
 void wal_encode(struct bytes *out, const struct raft_write *write);
 enum wal_status wal_decode(const uint8_t *bytes, size_t size, struct wal *wal);

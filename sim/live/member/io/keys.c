@@ -9,7 +9,7 @@ struct member_keys {
     uint32_t node_count;
     struct {
         struct credentials *good, *foreign;
-    } nodes[]; /* [1 .. node_count] */
+    } nodes[]; /* indexed by node id, 1 .. node_count */
 };
 
 struct member_keys *member_keys_new(uint32_t node_count)

@@ -1,13 +1,13 @@
-/* The identities of the nodes of one cluster: certificates (P-256) with common names such as
- * "node 3". The authority and the keys are made for each run, and exist only in memory. */
+/* Provides the identities of a cluster's nodes: P-256 certificates with common names such as "node
+ * 3". The authority and the keys are generated for each run, and exist only in memory. */
 #ifndef SIM_LIVE_MEMBER_IO_KEYS_H
 #define SIM_LIVE_MEMBER_IO_KEYS_H
 
 #include "sim/live/member/io/stream.h"
 #include "sim/live/member/member.h"
 
-/* The node's own for DISCONNECT_NONE; else one that its peers refuse for this reason: CERTIFICATE,
- * CLUSTER or VERSION. */
+/* Returns the node's true identity if `flaw` is DISCONNECT_NONE. For DISCONNECT_CERTIFICATE,
+ * _CLUSTER or _VERSION, returns one that its peers refuse for that reason. */
 struct identity keys_identity(const struct member_keys *keys, uint32_t id, enum disconnect flaw);
 
 #endif

@@ -1,6 +1,6 @@
-/* The loop around the core: messages, orders, deadlines and finished syncs become inputs, and
- * outputs go to the log file and the mesh. A node only ever ends by exiting on the spot, so a stop
- * and a crash leave the same behind, and nothing here is freed. */
+/* The event loop around the core. Messages, orders, deadlines and finished syncs become inputs, and
+ * outputs go to the log file and the mesh. A node always ends by exiting immediately, so a stop and
+ * a crash leave the same state behind, and nothing here is freed. */
 #include "sim/live/member/member.h"
 
 #include <errno.h>
@@ -22,7 +22,7 @@
 #include "sim/live/member/reporter.h"
 #include "sim/live/member/ticker.h"
 
-/* A message that waits for a write, or for a blocked loop. */
+/* An outgoing message that waits for a write to become durable, or for the loop to be unblocked. */
 struct held {
     struct held *next;
     struct raft_message message;
@@ -41,18 +41,19 @@ struct member {
     uint64_t apply_to;
 
     struct ticker ticker;
-    uint64_t deadline_ns; /* by the core's time */
+    uint64_t deadline_ns; /* in the core's time */
     int alarm;            /* a timerfd: libuv's timers count whole milliseconds */
     uv_poll_t alarm_poll, order_poll;
 
     struct storage storage;
-    struct raft_write *writes; /* those after `persisted`, in their order */
+    struct raft_write *writes; /* the writes after `persisted`, oldest first */
     size_t write_count, write_room;
-    uint64_t durable, persisted; /* tickets: the disk has it; the core knows that */
-    bool blocked;                /* a sync stops the core's time, its sending and its applying */
+    /* The last ticket that is on disk, and the last that was passed to the core. */
+    uint64_t durable, persisted;
+    bool blocked; /* a sync is blocking the core's clock, sending and applying */
 
     struct mesh *mesh;
-    uint32_t channel; /* of Raft's messages, as the simulation numbers it */
+    uint32_t channel; /* the simulation's number for the channel of Raft messages */
     struct held *held, **held_end;
     uint64_t message_count;
     struct bytes encoded;
@@ -61,12 +62,12 @@ struct member {
     uv_poll_t sigterm_poll;
     uv_timer_t dial_timer, start_timer, stop_timer;
     uint64_t started_ns, stop_by_ns;
-    uint64_t *acknowledged; /* [1 .. node_count]: how long each peer's log was when it last said */
+    uint64_t *acknowledged; /* for each peer id, the last log index that it acknowledged */
 };
 
-static _Noreturn void fail(const char *sentence)
+static _Noreturn void fail(const char *message)
 {
-    dprintf(STDERR_FILENO, "%s\n", sentence);
+    dprintf(STDERR_FILENO, "%s\n", message);
     _exit(1);
 }
 
@@ -83,8 +84,8 @@ static void report(struct member *member, struct record record)
 
 /* ---- sending ---- */
 
-static struct record record_of(enum record_kind kind, const struct raft_message *message,
-                               uint32_t peer, uint64_t id)
+static struct record message_record(enum record_kind kind, const struct raft_message *message,
+                                    uint32_t peer, uint64_t id)
 {
     return (struct record){.kind = (uint8_t)kind,
                            .peer = peer,
@@ -95,7 +96,7 @@ static struct record record_of(enum record_kind kind, const struct raft_message 
                            .value = id};
 }
 
-/* No other node, and no other start of this one, makes the same. */
+/* Returns a message id that is unique across all nodes and restarts. */
 static uint64_t new_message_id(struct member *member)
 {
     const struct member_plan *plan = member->plan;
@@ -106,7 +107,7 @@ static uint64_t new_message_id(struct member *member)
 static void report_loss(struct member *member, const struct raft_message *message, uint64_t id,
                         enum loss_reason why)
 {
-    struct record lost = record_of(RECORD_LOST, message, message->to, id);
+    struct record lost = message_record(RECORD_LOST, message, message->to, id);
     lost.detail = (uint8_t)why;
     report(member, lost);
 }
@@ -115,19 +116,20 @@ static void transmit(struct member *member, const struct raft_message *message, 
 {
     struct bytes *encoded = &member->encoded;
     uint64_t id = new_message_id(member);
-    report(member, record_of(RECORD_SENT, message, message->to, id));
+    report(member, message_record(RECORD_SENT, message, message->to, id));
     encoded->size = 0;
     codec_encode(encoded, id, message, body);
     mesh_send(member->mesh, &(struct mesh_message){message->to, encoded->data, encoded->size});
 }
 
 /* A vote or an acknowledgement must not leave before what it promises is durable. */
-static bool may_leave(const struct member *member, const struct raft_message *message)
+static bool may_send(const struct member *member, const struct raft_message *message)
 {
     return message->wait <= member->persisted && !member->blocked;
 }
 
-static void hold(struct member *member, const struct raft_message *message, const void *body)
+static void hold_message(struct member *member, const struct raft_message *message,
+                         const void *body)
 {
     struct held *held = allocate(1, sizeof *held + message->body_size);
     held->message = *message;
@@ -142,7 +144,7 @@ static void release_held(struct member *member)
     struct held **at = &member->held;
     while (*at) {
         struct held *held = *at;
-        if (!may_leave(member, &held->message)) {
+        if (!may_send(member, &held->message)) {
             at = &held->next;
             continue;
         }
@@ -163,10 +165,10 @@ static void send_output(struct member *member)
             report_loss(member, message, new_message_id(member), LOSS_DISCARDED);
         else if (has_fault(member, HOST_NO_TRANSPORT))
             report_loss(member, message, new_message_id(member), LOSS_NO_TRANSPORT);
-        else if (may_leave(member, message))
+        else if (may_send(member, message))
             transmit(member, message, body);
         else
-            hold(member, message, body);
+            hold_message(member, message, body);
     }
 }
 
@@ -204,7 +206,8 @@ static void step(struct member *member, struct raft_input input)
     member->deadline_ns = output->deadline_ns;
 }
 
-/* The commands are numbers, and no state machine takes them: to apply them is to report it. */
+/* Applies the committed entries. There is no state machine, so this only reports them and notifies
+ * the core. */
 static void apply(struct member *member)
 {
     if (member->apply_to <= member->view->applied || member->blocked)
@@ -219,7 +222,7 @@ static void apply(struct member *member)
 static void set_alarm(struct member *member)
 {
     uint64_t at_ns = ticker_next(&member->ticker, member->deadline_ns);
-    struct itimerspec when = {0}; /* never */
+    struct itimerspec when = {0}; /* zero disarms the timer */
     if (at_ns != UINT64_MAX && !member->blocked)
         when.it_value = (struct timespec){.tv_sec = (time_t)(at_ns / NS_PER_S),
                                           .tv_nsec = (long)(at_ns % NS_PER_S)};
@@ -234,8 +237,9 @@ static uint64_t draw_sync_ns(const struct member *member)
     return plan->syncs_are_held ? 0 : distribution_sample(&plan->scenario->fsync, bits);
 }
 
-/* Ends the handling of each event. */
-static void settle(struct member *member)
+/* Applies committed entries, starts a sync if needed, and sets the alarm. Every event handler ends
+ * with this. */
+static void finish_event(struct member *member)
 {
     enum sync_blocks blocks = sync_blocks_of(member->plan->scenario, member->host);
     apply(member);
@@ -252,22 +256,24 @@ static void settle(struct member *member)
 static void on_synced(void *context, uint64_t ticket, const struct error *error)
 {
     struct member *member = context;
-    size_t told = 0;
+    size_t consumed = 0;
     if (error)
         fail(error->text);
     report(member, (struct record){.kind = RECORD_DURABLE, .value = ticket});
     member->durable = ticket;
     member->blocked = false;
     while (member->persisted < member->durable) {
-        struct raft_write write = member->writes[told++]; /* a step may move the array */
+        /* Copy it: a step may move the array. */
+        struct raft_write write = member->writes[consumed++];
         member->persisted = write.ticket;
         release_held(member);
         step(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
         apply(member);
     }
-    member->write_count -= told;
-    memmove(member->writes, member->writes + told, member->write_count * sizeof *member->writes);
-    settle(member);
+    member->write_count -= consumed;
+    memmove(member->writes, member->writes + consumed,
+            member->write_count * sizeof *member->writes);
+    finish_event(member);
 }
 
 static bool on_received(void *context, const struct mesh_message *received)
@@ -281,10 +287,10 @@ static bool on_received(void *context, const struct mesh_message *received)
     message->to = member->plan->id;
     if (message->kind == RAFT_MSG_APPEND_REPLY && !message->reject)
         member->acknowledged[message->from] = message->index;
-    report(member, record_of(RECORD_DELIVERED, message, message->from, letter->id));
+    report(member, message_record(RECORD_DELIVERED, message, message->from, letter->id));
     step(member,
          (struct raft_input){.kind = RAFT_RECEIVE, .message = message, .body = letter->body});
-    settle(member);
+    finish_event(member);
     return true;
 }
 
@@ -306,7 +312,7 @@ static void on_connection_changed(void *context, uint32_t peer, enum disconnect 
                                    .detail = (uint8_t)why});
 }
 
-/* Setting the alarm also clears it, so it need not be read. */
+/* Handles the timer. It need not be read, because setting it again also clears it. */
 static void on_alarm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
@@ -314,7 +320,7 @@ static void on_alarm(uv_poll_t *poll, int status, int events)
     must(status == 0);
     if (core_time(member) >= member->deadline_ns)
         step(member, (struct raft_input){.kind = RAFT_TIMEOUT});
-    settle(member);
+    finish_event(member);
 }
 
 static void propose(struct member *member, const struct member_order *order)
@@ -332,7 +338,7 @@ static void propose(struct member *member, const struct member_order *order)
     step(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
 }
 
-static void spoil_dials(struct member *member, uint32_t peer, enum disconnect why)
+static void set_dial_fault(struct member *member, uint32_t peer, enum disconnect why)
 {
     struct identity shown = keys_identity(member->plan->keys, member->plan->id, why);
     mesh_dial_as(member->mesh, peer, &shown);
@@ -350,21 +356,22 @@ static void on_order(uv_poll_t *poll, int status, int events)
         _exit(0);
     must(size == sizeof order);
     if (order.kind == MEMBER_SPOIL_DIALS) {
-        spoil_dials(member, order.node, (enum disconnect)order.value);
+        set_dial_fault(member, order.node, (enum disconnect)order.value);
     } else if (order.input == RAFT_PROPOSE) {
         propose(member, &order);
     } else {
         step(member,
              (struct raft_input){.kind = order.input, .node = order.node, .value = order.value});
     }
-    settle(member);
+    finish_event(member);
 }
 
 enum { DIAL_AHEAD_MS = 100 };
 
-/* Followers send each other nothing until their leader is lost. Without this, the first request for
- * a vote and the vote would each wait for a handshake, in which time a rival may time out. Measured
- * over 310 failovers, the pre-vote then took 22 ms instead of 2.5, and 3 % of the votes split. */
+/* Connects to all members in advance, because followers send each other nothing until their leader
+ * is lost. Otherwise the first vote request and its reply would each wait for a handshake, during
+ * which a rival may time out. Without this, over 310 failovers, the pre-vote took 22 ms instead of
+ * 2.5, and 3 % of the votes split. */
 static void dial_all(uv_timer_t *timer)
 {
     const struct member *member = timer->loop->data;
@@ -375,16 +382,17 @@ static void dial_all(uv_timer_t *timer)
 
 /* ---- what etcd does at a start and at a stop ---- */
 
-static void skip_ticks_but(struct member *member, uint64_t left)
+static void skip_ticks_leaving(struct member *member, uint64_t left)
 {
     const struct raft_options *options = &member->plan->options->raft;
     if (options->election_base > left)
         ticker_advance(&member->ticker, (options->election_base - left) * options->tick_ns);
-    settle(member);
+    finish_event(member);
 }
 
-/* skip_first_ticks: once two peers are connected, if that is within five seconds. */
-static void look_for_peers(uv_timer_t *timer)
+/* For skip_first_ticks: dials the peers, and skips the ticks once two are connected. Gives up after
+ * five seconds. */
+static void skip_ticks_when_connected(uv_timer_t *timer)
 {
     struct member *member = timer->loop->data;
     uint32_t connected = 0;
@@ -396,21 +404,21 @@ static void look_for_peers(uv_timer_t *timer)
     if (connected >= 2 || wall_ns() - member->started_ns >= 5 * NS_PER_S)
         uv_timer_stop(timer);
     if (connected >= 2)
-        skip_ticks_but(member, 2);
+        skip_ticks_leaving(member, 2);
 }
 
 static void skip_first_ticks(struct member *member)
 {
-    enum { LOOK_MS = 50 };
+    enum { POLL_MS = 50 };
     const struct raft_members *members = member->view->members;
     if (raft_set_count(&members->voters) + raft_set_count(&members->learners) == 1)
-        skip_ticks_but(member, 1);
+        skip_ticks_leaving(member, 1);
     else
-        uv_timer_start(&member->start_timer, look_for_peers, 0, LOOK_MS);
+        uv_timer_start(&member->start_timer, skip_ticks_when_connected, 0, POLL_MS);
 }
 
-/* The connected voter with the longest log, or none. */
-static uint32_t successor(const struct member *member)
+/* Returns the connected voter with the longest log, or RAFT_NONE. */
+static uint32_t choose_successor(const struct member *member)
 {
     uint32_t best = RAFT_NONE;
     for (uint32_t id = 1; id <= member->plan->scenario->node_count; id++)
@@ -429,7 +437,8 @@ static void exit_if_replaced(uv_timer_t *timer)
         _exit(0);
 }
 
-/* stop_hands_over: a leader tries for as long as a request may take, or two election timeouts. */
+/* Exits on SIGTERM. With stop_hands_over, a leader first tries to transfer its leadership, for the
+ * request timeout or two election timeouts, whichever is longer. */
 static void on_sigterm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
@@ -438,7 +447,7 @@ static void on_sigterm(uv_poll_t *poll, int status, int events)
     (void)events;
     must(status == 0);
     uv_poll_stop(poll);
-    uint32_t to = successor(member);
+    uint32_t to = choose_successor(member);
     if (!member->host->hands_over || member->view->role != RAFT_LEADER || !to)
         _exit(0);
     member->stop_by_ns = wall_ns() + max_u64(request_limit_ns(member->host, options),
@@ -446,7 +455,7 @@ static void on_sigterm(uv_poll_t *poll, int status, int events)
     uint64_t beat_ms = max_u64(options->heartbeat * unit_ns / NS_PER_MS, 1);
     uv_timer_start(&member->stop_timer, exit_if_replaced, beat_ms, beat_ms);
     step(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
-    settle(member);
+    finish_event(member);
 }
 
 /* ---- starting ---- */
@@ -504,8 +513,8 @@ static void open_core(struct member *member, const struct raft_durable *durable)
                                      .behind_ns = behind_ns};
 }
 
-/* Those of the simulation's plain connections, as the scenario changes them. */
-static struct mesh_limits limits_of(const struct member_plan *plan)
+/* Returns the limits of the simulation's `plain` connections, with the scenario's overrides. */
+static struct mesh_limits connection_limits(const struct member_plan *plan)
 {
     const struct channel_rule *plain = connection_style_of(NULL)->channels;
     const struct connections *given = &plan->scenario->connections;
@@ -524,7 +533,7 @@ static void open_mesh(struct member *member)
 {
     const struct member_plan *plan = member->plan;
     const struct mesh_plan mesh = {.self = keys_identity(plan->keys, plan->id, DISCONNECT_NONE),
-                                   .limits = limits_of(plan),
+                                   .limits = connection_limits(plan),
                                    .addresses = plan->addresses,
                                    .node_count = plan->scenario->node_count,
                                    .listener = plan->listener,
@@ -538,17 +547,17 @@ static void open_mesh(struct member *member)
     if (!member->mesh)
         fail(error.text);
     for (uint32_t peer = 1; peer <= mesh.node_count; peer++)
-        spoil_dials(member, peer, plan->spoiled[peer]);
+        set_dial_fault(member, peer, plan->spoiled[peer]);
 }
 
-static bool watch(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_poll_cb on_readable)
+static bool watch_readable(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_poll_cb on_readable)
 {
     return descriptor >= 0 && uv_poll_init(loop, poll, descriptor) == 0 &&
            uv_poll_start(poll, UV_READABLE, on_readable) == 0;
 }
 
-/* Not uv_signal_t: it relies on a pipe of the whole process, which may have been closed after the
- * fork that made this one. */
+/* Returns a signalfd for SIGTERM. uv_signal_t is unsuitable: it relies on a process-wide pipe,
+ * which may have been closed after the fork that created this process. */
 static int open_sigterm(void)
 {
     sigset_t set;
@@ -563,16 +572,17 @@ static void open_loop(struct member *member)
     uv_loop_t *loop = &member->loop;
     int flags = fcntl(STDIN_FILENO, F_GETFL);
     member->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
-    if (uv_loop_init(loop) != 0 || !watch(loop, &member->alarm_poll, member->alarm, on_alarm) ||
-        !watch(loop, &member->order_poll, STDIN_FILENO, on_order) ||
-        !watch(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
+    if (uv_loop_init(loop) != 0 ||
+        !watch_readable(loop, &member->alarm_poll, member->alarm, on_alarm) ||
+        !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_order) ||
+        !watch_readable(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
         fail("cannot open an event loop: raise the limit of open files (ulimit -n)");
     uv_timer_init(loop, &member->dial_timer);
     uv_timer_init(loop, &member->start_timer);
     uv_timer_init(loop, &member->stop_timer);
     loop->data = member;
     /* libuv has made standard input non-blocking, and with it the output, which is the same socket.
-     * Reports must wait for room. */
+     * Undo that, because reports must block when the buffer is full. */
     fcntl(STDIN_FILENO, F_SETFL, flags);
 }
 
@@ -593,7 +603,7 @@ void member_run(const struct member_plan *plan)
     free(wal.entries);
     reporter_open(&member->reporter, member->core);
     step(member, (struct raft_input){.kind = RAFT_START});
-    settle(member);
+    finish_event(member);
     if (member->plan->scenario->connections.dial_ahead)
         uv_timer_start(&member->dial_timer, dial_all, DIAL_AHEAD_MS, DIAL_AHEAD_MS);
     if (member->host->skip_first_ticks)

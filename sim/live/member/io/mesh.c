@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Connections that were accepted and have not shown a certificate yet. One more closes the oldest,
- * so that silent ones can neither use up the descriptors nor keep peers out. */
-enum { STRANGERS_MAX = 64, BACKLOG = 128 };
+/* At most UNVERIFIED_MAX accepted connections may still lack a certificate. A further one closes
+ * the oldest, so that silent connections can neither use up the descriptors nor keep peers out. */
+enum { UNVERIFIED_MAX = 64, BACKLOG = 128 };
 
-struct parcel {
-    struct parcel *next;
+struct queued_message {
+    struct queued_message *next;
     size_t size;
     uint8_t bytes[];
 };
@@ -16,13 +16,13 @@ struct parcel {
 struct peer {
     struct mesh *mesh;
     uint32_t id;
-    struct identity shown;   /* in dials */
-    struct stream *out, *in; /* dialed and accepted; or NULL */
-    bool connected;          /* `out` was greeted */
-    enum disconnect failure; /* the last one, until a dial succeeds */
-    uv_timer_t backoff;      /* no dial while it runs */
-    uint64_t backoff_ns;     /* its last length; 0 after a success */
-    struct parcel *first, **end;
+    struct identity shown;   /* the identity presented when dialing this peer */
+    struct stream *out, *in; /* the dialed and the accepted connection; each may be NULL */
+    bool connected;          /* `out` has received the greeting */
+    enum disconnect failure; /* the last failure, until a dial succeeds */
+    uv_timer_t backoff;      /* no dial starts while this timer runs */
+    uint64_t backoff_ns;     /* the length of the last back-off; 0 after a success */
+    struct queued_message *first, **end;
     size_t queued_count, queued_bytes;
 };
 
@@ -31,8 +31,8 @@ struct mesh {
     uv_tcp_t listener;
     uint32_t open_handles;
     uint64_t accepts;
-    struct stream *strangers[STRANGERS_MAX]; /* accept n has place n % STRANGERS_MAX */
-    struct peer peers[];                     /* [1 .. node_count] */
+    struct stream *unverified[UNVERIFIED_MAX]; /* the n-th accept uses slot n % UNVERIFIED_MAX */
+    struct peer peers[];                       /* indexed by node id, 1 .. node_count */
 };
 
 static struct stream_plan stream_plan(const struct mesh *mesh, const struct identity *self,
@@ -54,25 +54,25 @@ static void close_stream(struct stream **stream)
 
 /* ---- sending ---- */
 
-/* The caller frees it. */
-static struct parcel *dequeue(struct peer *peer)
+/* Removes and returns the peer's oldest queued message. The caller frees it. */
+static struct queued_message *dequeue(struct peer *peer)
 {
-    struct parcel *parcel = peer->first;
-    peer->first = parcel->next;
+    struct queued_message *queued = peer->first;
+    peer->first = queued->next;
     if (!peer->first)
         peer->end = &peer->first;
     peer->queued_count--;
-    peer->queued_bytes -= parcel->size;
-    return parcel;
+    peer->queued_bytes -= queued->size;
+    return queued;
 }
 
 static void send_queued(void *owner, struct stream *stream)
 {
     struct peer *peer = owner;
     while (peer->first && stream_is_writable(stream)) {
-        struct parcel *parcel = dequeue(peer);
-        stream_send(stream, parcel->bytes, parcel->size);
-        free(parcel);
+        struct queued_message *queued = dequeue(peer);
+        stream_send(stream, queued->bytes, queued->size);
+        free(queued);
     }
 }
 
@@ -101,7 +101,8 @@ static void on_backoff_over(uv_timer_t *timer)
         mesh_dial(peer->mesh, peer->id);
 }
 
-/* What waited is dropped: a peer that returns should not get a backlog of stale messages first. */
+/* Drops the queued messages and backs off: a peer that comes back should not first get a backlog of
+ * stale messages. */
 static void on_dialed_failed(void *owner, struct stream *stream, enum disconnect why)
 {
     struct peer *peer = owner;
@@ -113,10 +114,10 @@ static void on_dialed_failed(void *owner, struct stream *stream, enum disconnect
     if (idle) /* no message waited for this dial, so none should wait for a back-off */
         return;
     while (peer->first) {
-        struct parcel *parcel = dequeue(peer);
-        plan->lost(plan->context, &(struct mesh_message){peer->id, parcel->bytes, parcel->size},
+        struct queued_message *queued = dequeue(peer);
+        plan->lost(plan->context, &(struct mesh_message){peer->id, queued->bytes, queued->size},
                    LOSS_CONNECTION);
-        free(parcel);
+        free(queued);
     }
     peer->backoff_ns = max_u64(plan->limits.retry_min_ns,
                                min_u64(2 * peer->backoff_ns, plan->limits.retry_max_ns));
@@ -144,13 +145,13 @@ void mesh_send(struct mesh *mesh, const struct mesh_message *message)
         plan->lost(plan->context, message, LOSS_QUEUE);
         return;
     }
-    struct parcel *parcel = allocate(1, sizeof *parcel + message->size);
-    parcel->size = message->size;
-    memcpy(parcel->bytes, message->bytes, message->size);
-    *peer->end = parcel;
-    peer->end = &parcel->next;
+    struct queued_message *queued = allocate(1, sizeof *queued + message->size);
+    queued->size = message->size;
+    memcpy(queued->bytes, message->bytes, message->size);
+    *peer->end = queued;
+    peer->end = &queued->next;
     peer->queued_count++;
-    peer->queued_bytes += parcel->size;
+    peer->queued_bytes += queued->size;
     if (peer->out)
         send_queued(peer, peer->out);
     else
@@ -171,15 +172,16 @@ void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *ident
 
 static void forget_accepted(struct mesh *mesh, const struct stream *stream)
 {
-    for (size_t i = 0; i < STRANGERS_MAX; i++)
-        if (mesh->strangers[i] == stream)
-            mesh->strangers[i] = NULL;
+    for (size_t i = 0; i < UNVERIFIED_MAX; i++)
+        if (mesh->unverified[i] == stream)
+            mesh->unverified[i] = NULL;
     for (uint32_t id = 1; id <= mesh->plan.node_count; id++)
         if (mesh->peers[id].in == stream)
             mesh->peers[id].in = NULL;
 }
 
-/* A peer dials again only after it gave up its last connection, which this end may never notice. */
+/* Replaces the peer's previous incoming connection. A peer dials again only after giving that one
+ * up, which this end may never notice. */
 static void on_verified(void *owner, struct stream *stream)
 {
     struct mesh *mesh = owner;
@@ -212,7 +214,7 @@ static void on_connection(uv_stream_t *listener, int status)
     struct mesh *mesh = listener->data;
     if (status < 0)
         return;
-    struct stream **place = &mesh->strangers[mesh->accepts++ % STRANGERS_MAX];
+    struct stream **place = &mesh->unverified[mesh->accepts++ % UNVERIFIED_MAX];
     struct stream_plan plan = stream_plan(mesh, &mesh->plan.self, &handlers, mesh);
     close_stream(place);
     *place = stream_accept(&mesh->listener, &plan);
@@ -252,8 +254,8 @@ static void on_handle_closed(uv_handle_t *handle)
 
 void mesh_close(struct mesh *mesh)
 {
-    for (size_t i = 0; i < STRANGERS_MAX; i++)
-        close_stream(&mesh->strangers[i]);
+    for (size_t i = 0; i < UNVERIFIED_MAX; i++)
+        close_stream(&mesh->unverified[i]);
     for (uint32_t id = 1; id <= mesh->plan.node_count; id++) {
         struct peer *peer = &mesh->peers[id];
         close_stream(&peer->out);

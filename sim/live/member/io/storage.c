@@ -10,7 +10,7 @@
 
 #include "sim/base/stopwatch.h"
 
-/* These three return false with errno set. */
+/* This function and the next two return false with errno set on failure. */
 
 static bool read_all(int file, struct bytes *into)
 {
@@ -45,13 +45,14 @@ static bool sync_folder_of(const char *path)
     return synced;
 }
 
-static bool cannot(struct error *error, const char *verb, const char *path, int reason)
+static bool file_error(struct error *error, const char *verb, const char *path, int reason)
 {
     return refuse(error, "cannot %s %s: %s", verb, path, strerror(reason));
 }
 
-/* The sync is needed even if nothing is cut or added: what a killed process wrote may be only in
- * the page cache, and the node is about to vouch for it. */
+/* Decodes the file, cuts off a torn tail, and initialises a new file. It syncs even if nothing
+ * changed: what a killed process wrote may be only in the page cache, and the node is about to
+ * treat it as durable. */
 static bool recover(struct storage *storage, struct bytes *contents, const struct raft_write *first,
                     struct wal *wal, struct error *error)
 {
@@ -61,7 +62,7 @@ static bool recover(struct storage *storage, struct bytes *contents, const struc
                       storage->path, wal->sound);
     bool is_new = wal->sound == 0;
     if (ftruncate(storage->file, (off_t)wal->sound) < 0)
-        return cannot(error, "cut", storage->path, errno);
+        return file_error(error, "cut", storage->path, errno);
     if (is_new) {
         contents->size = 0;
         wal_encode_header(contents);
@@ -70,7 +71,7 @@ static bool recover(struct storage *storage, struct bytes *contents, const struc
     }
     return (append_durably(storage->file, is_new ? contents : &nothing) &&
             sync_folder_of(storage->path)) ||
-           cannot(error, "write", storage->path, errno);
+           file_error(error, "write", storage->path, errno);
 }
 
 bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
@@ -80,7 +81,7 @@ bool storage_open(struct storage *storage, const struct raft_write *first, struc
     storage->file = open(storage->path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     bool opened = storage->file >= 0 && read_all(storage->file, &contents)
                       ? recover(storage, &contents, first, wal, error)
-                      : cannot(error, "read", storage->path, errno);
+                      : file_error(error, "read", storage->path, errno);
     free(contents.data);
     return opened;
 }
@@ -113,7 +114,7 @@ static void on_batch_synced(uv_work_t *work, int status)
     must(status == 0);
     storage->syncing = false;
     if (storage->failure)
-        cannot(&error, "write", storage->path, storage->failure);
+        file_error(&error, "write", storage->path, storage->failure);
     storage->synced(storage->context, storage->batch_ticket, storage->failure ? &error : NULL);
 }
 

@@ -1,5 +1,5 @@
-/* The file of a node's write-ahead log. Writes collect in memory; one sync then makes them all
- * durable (group commit). */
+/* Manages the file of a node's write-ahead log. Writes collect in memory; one sync then makes them
+ * all durable (group commit). */
 #ifndef SIM_LIVE_MEMBER_IO_STORAGE_H
 #define SIM_LIVE_MEMBER_IO_STORAGE_H
 
@@ -10,15 +10,16 @@
 struct storage {
     const char *path;
     int file;
-    struct bytes collected, batch;           /* not synced yet; of the sync in progress */
-    uint64_t collected_ticket, batch_ticket; /* of the last write in each */
-    bool syncing; /* the thread that syncs owns `batch` and the next two fields */
+    struct bytes collected, batch; /* writes that wait for a sync, and those being synced */
+    uint64_t collected_ticket, batch_ticket; /* the ticket of the last write in each buffer */
+    bool syncing; /* while true, the sync thread owns `batch` and the next two fields */
     uint64_t until_ns;
     int failure; /* errno, or 0 */
     uv_work_t work;
     void *context;
-    /* All writes up to `ticket` are durable; or else `error` is not NULL, and the node must exit:
-     * after a failed sync the kernel may drop the data and let the next one succeed. */
+    /* Called when all writes up to `ticket` are durable, or with `error` set if the sync failed.
+     * The node must then exit: after a failed sync, the kernel may drop the data and let the next
+     * sync succeed. */
     void (*synced)(void *context, uint64_t ticket, const struct error *error);
 };
 
@@ -27,10 +28,10 @@ struct storage {
 bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
                   struct error *error);
 void storage_append(struct storage *storage, const struct raft_write *write);
-/* Writes have collected, and no sync is in progress. */
+/* Returns true if writes are waiting and no sync is in progress. */
 bool storage_can_sync(const struct storage *storage);
-/* Syncs them on a thread of `loop`; NULL: on this thread. It takes at least `least_ns`, so that a
- * fast disk can stand in for a slow one. */
+/* Syncs the waiting writes on a worker thread of `loop`, or on this thread if `loop` is NULL. The
+ * sync takes at least `least_ns`, so that a fast disk can stand in for a slow one. */
 void storage_sync(struct storage *storage, uv_loop_t *loop, uint64_t least_ns);
 
 #endif

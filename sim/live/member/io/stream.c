@@ -9,10 +9,10 @@
 enum state {
     HANDSHAKING,
     OPEN,
-    /* It waits for the dialer to close. Closing with unread data would send a reset, which can
-     * overtake the greeting or alert that says why. */
+    /* The stream has refused the dialer and waits for it to close. Closing with unread data would
+     * send a reset, which can overtake the greeting or alert that gives the reason. */
     REFUSING,
-    FAILING, /* a call has failed, and the timer tells the owner */
+    FAILING, /* a call has failed; the timer will notify the owner */
     CLOSED,
 };
 
@@ -23,11 +23,11 @@ struct stream {
     uv_connect_t connect;
     struct tls *tls;
     enum state state;
-    enum disconnect why; /* it fails for this reason when the timer ends */
+    enum disconnect why; /* the reason to fail with when the timer fires */
     uint32_t peer;
     bool dialed;
-    struct bytes in, out; /* decrypted bytes of an incomplete frame; room to encode one */
-    char block[16384];    /* for one read */
+    struct bytes in, out; /* buffers for an incomplete decrypted frame, and for encoding one */
+    char block[16384];    /* the buffer for one read */
 };
 
 struct write {
@@ -40,7 +40,7 @@ static uv_stream_t *socket_of(struct stream *stream)
     return (uv_stream_t *)&stream->tcp;
 }
 
-/* ---- the end ---- */
+/* ---- closing ---- */
 
 static void on_timer_closed(uv_handle_t *timer)
 {
@@ -85,7 +85,8 @@ static void fail_after(struct stream *stream, uint64_t ns, enum disconnect why)
     uv_timer_start(&stream->timer, on_timer, (ns + NS_PER_MS - 1) / NS_PER_MS, 0);
 }
 
-/* For errors in a call of the owner, which must not be called back meanwhile. */
+/* Fails the stream from the event loop. Use this for errors within a call from the owner, which
+ * must not be called back during that call. */
 static void fail_soon(struct stream *stream, enum disconnect why)
 {
     stream->state = FAILING;
@@ -102,7 +103,7 @@ static void refuse_peer(struct stream *stream, enum disconnect why)
     fail_after(stream, stream->plan.dial_ns, why);
 }
 
-static enum disconnect reason_of(ssize_t status)
+static enum disconnect disconnect_reason(ssize_t status)
 {
     return status == UV_ETIMEDOUT ? DISCONNECT_TIMEOUT : DISCONNECT_RESET;
 }
@@ -114,7 +115,7 @@ static void on_written(uv_write_t *request, int status)
     struct stream *stream = request->handle->data;
     free(request);
     if (status < 0)
-        fail(stream, reason_of(status));
+        fail(stream, disconnect_reason(status));
     else if (stream->dialed && stream_is_writable(stream))
         stream->plan.handlers->writable(stream->plan.owner, stream);
 }
@@ -162,8 +163,8 @@ static void opened(struct stream *stream)
     stream->plan.handlers->opened(stream->plan.owner, stream);
 }
 
-/* The dialer does not wait for the greeting before it sends: that would cost a round trip, and the
- * other end checks each frame anyway. */
+/* Opens the stream after the TLS handshake. The dialer sends without waiting for the greeting:
+ * waiting would cost a round trip, and the other end checks each frame anyway. */
 static void end_handshake(struct stream *stream)
 {
     uint32_t peer = tls_peer(stream->tls);
@@ -182,7 +183,7 @@ static void end_handshake(struct stream *stream)
         opened(stream);
 }
 
-static void take_frame(struct stream *stream, const struct frame *frame)
+static void handle_frame(struct stream *stream, const struct frame *frame)
 {
     const struct stream_plan *plan = &stream->plan;
     if (frame->cluster != plan->self.cluster)
@@ -195,7 +196,7 @@ static void take_frame(struct stream *stream, const struct frame *frame)
         fail(stream, DISCONNECT_RESET);
 }
 
-static void take_frames(struct stream *stream)
+static void handle_frames(struct stream *stream)
 {
     struct bytes *in = &stream->in;
     size_t taken = 0;
@@ -211,7 +212,7 @@ static void take_frames(struct stream *stream)
             fail(stream, DISCONNECT_RESET);
         } else {
             taken += frame_length(&frame);
-            take_frame(stream, &frame);
+            handle_frame(stream, &frame);
         }
     }
     in->size -= taken;
@@ -219,7 +220,7 @@ static void take_frames(struct stream *stream)
         memmove(in->data, in->data + taken, in->size);
 }
 
-static void lend_block(uv_handle_t *tcp, size_t suggested, uv_buf_t *buffer)
+static void on_alloc(uv_handle_t *tcp, size_t suggested, uv_buf_t *buffer)
 {
     struct stream *stream = tcp->data;
     (void)suggested;
@@ -230,7 +231,7 @@ static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buffer)
 {
     struct stream *stream = tcp->data;
     if (size < 0)
-        fail(stream, reason_of(size));
+        fail(stream, disconnect_reason(size));
     if (size <= 0 || (stream->state != HANDSHAKING && stream->state != OPEN))
         return;
     enum tls_status status = tls_receive(stream->tls, buffer->base, (size_t)size, &stream->in);
@@ -241,10 +242,10 @@ static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buffer)
         fail(stream, DISCONNECT_RESET);
     else if (stream->state == HANDSHAKING && tls_peer(stream->tls))
         end_handshake(stream);
-    take_frames(stream);
+    handle_frames(stream);
 }
 
-/* ---- the beginning ---- */
+/* ---- connecting ---- */
 
 static struct stream *stream_new(uv_loop_t *loop, const struct stream_plan *plan, bool dialed)
 {
@@ -258,8 +259,9 @@ static struct stream *stream_new(uv_loop_t *loop, const struct stream_plan *plan
     return stream;
 }
 
-/* A write succeeds once the kernel has the bytes, so only the kernel can tell that none get
- * through. Without TCP_USER_TIMEOUT it retransmits for a quarter of an hour. */
+/* Sets the socket options and starts the TLS handshake. A write succeeds once the kernel has the
+ * bytes, so only the kernel can detect that none get through. Without TCP_USER_TIMEOUT it would
+ * retransmit for 15 minutes. */
 static void begin_handshake(struct stream *stream)
 {
     unsigned timeout_ms = (unsigned)(stream->plan.timeout_ns / NS_PER_MS);
@@ -267,7 +269,7 @@ static void begin_handshake(struct stream *stream)
     if (uv_fileno((uv_handle_t *)&stream->tcp, &socket) < 0 ||
         setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms) < 0 ||
         uv_tcp_nodelay(&stream->tcp, true) < 0 ||
-        uv_read_start(socket_of(stream), lend_block, on_read) < 0)
+        uv_read_start(socket_of(stream), on_alloc, on_read) < 0)
         fail_soon(stream, DISCONNECT_RESET);
     else
         flush(stream);

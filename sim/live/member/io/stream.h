@@ -1,10 +1,12 @@
-/* One connection: frames over TLS over TCP. Messages go from the end that dials to the end that
- * accepts. That end sends one empty frame, its greeting, from which the dialer learns whether the
- * two agree on version, cluster and each other's ids. The dialer must be the one to report a
- * mismatch, because its messages are not getting through; a refused certificate reaches it as a TLS
- * alert. Each frame must name the certificate's node as its sender and the reader as its receiver.
+/* One connection that carries frames over TLS over TCP. Messages go from the end that dials to the
+ * end that accepts. The accepting end sends one empty frame, the greeting, from which the dialer
+ * learns whether the two agree on version, cluster and each other's ids. The dialer must be the one
+ * to report a mismatch, because its messages are not getting through; a refused certificate reaches
+ * it as a TLS alert. Each frame must name the certificate's node as its sender and the reader as
+ * its receiver.
  *
- * TCP_NODELAY is set, or a small message could wait 40 ms for the acknowledgement of the last. */
+ * TCP_NODELAY is set, or a small message could wait 40 ms for the acknowledgement of the previous
+ * one. */
 #ifndef SIM_LIVE_MEMBER_IO_STREAM_H
 #define SIM_LIVE_MEMBER_IO_STREAM_H
 
@@ -13,7 +15,7 @@
 #include "sim/live/member/io/tls.h"
 #include "sim/record.h"
 
-/* What a node shows to its peers. */
+/* The identity that a node presents to its peers. */
 struct identity {
     const struct credentials *credentials;
     uint64_t cluster;
@@ -22,22 +24,25 @@ struct identity {
 
 struct stream;
 
-/* They are called from the loop, never from within a function below. */
+/* The callbacks of a stream. They are called from the event loop, never from within a function
+ * below. */
 struct stream_handlers {
-    /* Dialed: the greeting was good. Accepted: the dialer's certificate was. */
+    /* Called when the dialer has received a valid greeting, or the accepting end a valid
+     * certificate. */
     void (*opened)(void *owner, struct stream *stream);
-    /* Dialed: stream_is_writable has become true. */
+    /* Called on the dialing end when stream_is_writable has become true. */
     void (*writable)(void *owner, struct stream *stream);
-    /* Accepted: a message. False: it makes no sense, and the stream fails. */
+    /* Called on the accepting end for each message. Return false if it is invalid, to make the
+     * stream fail. */
     bool (*received)(void *owner, struct stream *stream, const uint8_t *bytes, size_t size);
-    /* The last call; the stream closes itself. */
+    /* Called last, when the stream has failed. The stream closes itself. */
     void (*failed)(void *owner, struct stream *stream, enum disconnect why);
 };
 
 struct stream_plan {
     struct identity self;
-    uint64_t dial_ns;    /* for TCP's handshake, that of TLS and the greeting together */
-    uint64_t timeout_ns; /* for bytes that the peer's machine does not take */
+    uint64_t dial_ns; /* the time limit for the TCP and TLS handshakes and the greeting together */
+    uint64_t timeout_ns; /* how long sent bytes may stay unacknowledged */
     const struct stream_handlers *handlers;
     void *owner;
 };
@@ -45,12 +50,12 @@ struct stream_plan {
 struct stream *stream_dial(uv_loop_t *loop, const struct stream_plan *plan, uint32_t peer,
                            const struct sockaddr_in *address);
 struct stream *stream_accept(uv_tcp_t *listener, const struct stream_plan *plan);
-/* No handler is called after this. The loop frees the memory. */
+/* Closes the stream; no handler is called after this. The loop frees the memory later. */
 void stream_close(struct stream *stream);
 
-/* The node that was dialed, or that has dialed; 0 while that is unknown. */
+/* Returns the node at the other end, or 0 while that is unknown. */
 uint32_t stream_peer(const struct stream *stream);
-/* The peer is verified, and the kernel has taken all that was sent before. */
+/* Returns true if the peer is verified and the kernel has accepted all bytes sent so far. */
 bool stream_is_writable(const struct stream *stream);
 void stream_send(struct stream *stream, const uint8_t *bytes, size_t size);
 

@@ -23,7 +23,7 @@ struct tls {
     uint32_t peer;
 };
 
-/* A certificate's common name is this and the node's id. */
+/* A certificate's common name is this prefix followed by the node's id. */
 static const char node_prefix[] = "node ";
 
 void tls_reseed(void)
@@ -40,7 +40,8 @@ static EVP_PKEY *key_new(void)
     return key;
 }
 
-/* Not signed yet. It is valid from yesterday on, for the date may be set back meanwhile. */
+/* Returns an unsigned certificate. It is valid from yesterday, in case the machine's date is set
+ * back. */
 static X509 *certificate_new(const char *name, EVP_PKEY *key, const char *constraints)
 {
     const long day_s = 86400;
@@ -97,7 +98,7 @@ struct credentials *credentials_new(uint32_t id, const struct authority *issuer,
     /* An election waits for handshakes, and P-384, which some systems prefer, makes them slow. */
     must(SSL_CTX_set1_groups_list(context, (char[]){"X25519:P-256"}));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-    SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN); /* the peer has the authority already */
+    SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN); /* the peer already has the CA certificate */
     X509_free(certificate);
     EVP_PKEY_free(key);
     struct credentials *credentials = allocate(1, sizeof *credentials);
@@ -112,8 +113,8 @@ void credentials_free(struct credentials *credentials)
     free(credentials);
 }
 
-/* 0: it names no node. */
-static uint32_t node_of(const X509 *certificate)
+/* Returns the node id in the certificate's common name, or 0 if there is none. */
+static uint32_t certificate_node_id(const X509 *certificate)
 {
     char name[32], *end;
     if (X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name,
@@ -146,7 +147,7 @@ void tls_free(struct tls *tls)
     free(tls);
 }
 
-static enum tls_status why_failed(void)
+static enum tls_status last_error_status(void)
 {
     switch (ERR_GET_REASON(ERR_peek_last_error())) {
     case SSL_R_CERTIFICATE_VERIFY_FAILED:
@@ -171,10 +172,10 @@ enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, str
     while (SSL_read_ex(tls->ssl, block, sizeof block, &count)) /* also runs the handshake */
         bytes_add(plain, block, count);
     if (SSL_get_error(tls->ssl, 0) != SSL_ERROR_WANT_READ)
-        return why_failed();
+        return last_error_status();
     if (tls->peer || !SSL_is_init_finished(tls->ssl))
         return TLS_GOOD;
-    tls->peer = node_of(SSL_get0_peer_certificate(tls->ssl));
+    tls->peer = certificate_node_id(SSL_get0_peer_certificate(tls->ssl));
     return tls->peer ? TLS_GOOD : TLS_BAD_CERTIFICATE;
 }
 

@@ -8,33 +8,35 @@ struct authority;   /* signs certificates */
 struct credentials; /* a node's key and certificate, and the one authority that it trusts */
 struct tls;         /* one end of a connection */
 
-/* Call it first in a forked process. OpenSSL notices a fork only by a new process id, and in
- * another PID namespace the id may be the same: parent and child would draw the same keys. */
+/* Call this first in a forked process. OpenSSL detects a fork only by a new process id, which may
+ * be unchanged in another PID namespace: parent and child would then generate the same keys. */
 void tls_reseed(void);
 
 struct authority *authority_new(void);
 void authority_free(struct authority *authority);
 
-/* They stay valid after the authorities are freed. */
+/* Creates a key and a certificate for node `id`. They stay valid after the authorities are
+ * freed. */
 struct credentials *credentials_new(uint32_t id, const struct authority *issuer,
                                     const struct authority *trusted);
 void credentials_free(struct credentials *credentials);
 
 enum tls_status {
     TLS_GOOD,
-    TLS_BAD_CERTIFICATE, /* one end refused the other's */
+    TLS_BAD_CERTIFICATE, /* one end refused the other's certificate */
     TLS_BROKEN,
 };
 
-/* The end that dials has its first bytes to send at once. */
+/* Creates one end of a connection. If it `dials`, its first handshake bytes are ready to send at
+ * once. */
 struct tls *tls_new(const struct credentials *credentials, bool dials);
 void tls_free(struct tls *tls);
 
-/* Takes bytes from the network, and appends what they decrypt to. */
+/* Processes bytes from the network, and appends the decrypted data to `plain`. */
 enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, struct bytes *plain);
-/* The node that the other end's certificate names; 0 until the handshake is done. */
+/* Returns the node that the other end's certificate names, or 0 until the handshake is done. */
 uint32_t tls_peer(const struct tls *tls);
-/* Only after the handshake, and while the status is good. */
+/* Encrypts data for sending. Call it only after the handshake, and while the status is TLS_GOOD. */
 void tls_send(struct tls *tls, const void *plain, size_t size);
 
 /* Any call above may leave bytes for the network: a handshake, data, or the alert that says why
