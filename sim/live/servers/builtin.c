@@ -1,4 +1,5 @@
-/* raftsim's own core, each node in a copy of this process (sim/live/member). */
+/* Runs raftsim's built-in core as a live system, with each node in a fork of this process (see
+ * sim/live/member). */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
@@ -13,13 +14,13 @@
 enum { PORT = 7000 };
 
 struct cluster {
-    struct member_keys *keys; /* made at the first start; nodes inherit them */
+    struct member_keys *keys; /* generated at the first start; nodes inherit them */
     uint64_t origin_ns;
     struct sockaddr_in addresses[LAB_HOSTS_MAX + 1];
     uint32_t starts[LAB_HOSTS_MAX + 1];
 };
 
-static bool find(struct server *server, const char *path, struct error *error)
+static bool find_builtin(struct server *server, const char *path, struct error *error)
 {
     if (path)
         return refuse(error,
@@ -28,8 +29,9 @@ static bool find(struct server *server, const char *path, struct error *error)
     return member_is_built(error);
 }
 
-static bool accepts(const struct server *server, const struct scenario *scenario,
-                    const struct node_options *options, const char **key, struct error *error)
+static bool accepts_options(const struct server *server, const struct scenario *scenario,
+                            const struct node_options *options, const char **key,
+                            struct error *error)
 {
     const uint32_t possible = 1u << HOST_NO_TRANSPORT | 1u << HOST_NO_LOOP | 1u << HOST_NO_VOTERS;
     (void)server;
@@ -73,7 +75,7 @@ static int run_member(void *context, uint32_t id)
     struct member_plan *plan = context;
     const struct sockaddr_in *own = &plan->addresses[id];
     plan->listener = socket(AF_INET, SOCK_STREAM, 0);
-    /* Connections of the last start may still hold the port. */
+    /* Connections of the previous process may still hold the port, hence SO_REUSEADDR. */
     if (plan->listener >= 0 &&
         setsockopt(plan->listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0 &&
         bind(plan->listener, (const struct sockaddr *)own, sizeof *own) == 0)
@@ -129,8 +131,8 @@ const struct system system_builtin = {
     .shows_grants = true,
     .shows_commits = true,
     .inputs = 1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER,
-    .find = find,
-    .accepts = accepts,
+    .find = find_builtin,
+    .accepts = accepts_options,
     .start_member = start_member,
     .close = close_cluster,
 };

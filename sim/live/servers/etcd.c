@@ -1,4 +1,4 @@
-/* etcd 3.4 to 3.7. Its raft library logs every step of an election, with the term. */
+/* Runs etcd 3.4 to 3.7. Its raft library logs every step of an election, with the term. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "sim/live/servers/program.h"
 #include "sim/scenario/system_settings.h"
 
-static bool find(struct server *server, const char *path, struct error *error)
+static bool find_etcd(struct server *server, const char *path, struct error *error)
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "etcd", path, error) ||
@@ -46,8 +46,9 @@ static bool is_since_3_6(const struct server *server)
     return !preset_is_of("etcd-3.4 etcd-3.5", server->preset);
 }
 
-static bool accepts(const struct server *server, const struct scenario *scenario,
-                    const struct node_options *options, const char **key, struct error *error)
+static bool accepts_options(const struct server *server, const struct scenario *scenario,
+                            const struct node_options *options, const char **key,
+                            struct error *error)
 {
     struct node_options possible = server_options(server);
     if (options->raft.tick_ns) {
@@ -55,7 +56,8 @@ static bool accepts(const struct server *server, const struct scenario *scenario
         possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
         possible.raft.election_max = 2 * options->raft.election_base - 1;
     }
-    /* The version fixes this, but it moves an election by one fsync at most. */
+    /* Accept any value here: etcd cannot change it, but it moves an election by at most one
+     * fsync. */
     possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
@@ -66,7 +68,7 @@ static bool accepts(const struct server *server, const struct scenario *scenario
         possible.host.snapshot.keep = keep;
     *key = option_that_differs(options, &possible);
     if (*key)
-        return refuse_impossible(
+        return refuse_unsupported_option(
             server, *key,
             is_since_3_6(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
     return accepts_timers(options, key, error) && http_client_accepts(scenario, key, error);
@@ -88,8 +90,8 @@ static void add_addresses(struct arguments *flags, const struct raft_members *me
     text_close(&all);
 }
 
-/* Every start of a member has the same flags. So a wiped member exits if a peer remembers it, as it
- * does under an init system: etcd wants it removed and added again. */
+/* Every start of a member uses the same flags, as under an init system. So a wiped member exits if
+ * a peer remembers it: etcd requires it to be removed and added again. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
@@ -132,10 +134,11 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
     return http_client_start(deployment, number, &put, error);
 }
 
-/* ---- lines ---- */
+/* ---- log lines ---- */
 
-/* A member logs its own id when its Raft starts, so before any peer can hear of it. 0: unknown. */
-static uint32_t node_named(const struct deployment *deployment, uint64_t name)
+/* Returns the node with this etcd member id, or 0 if unknown. A member logs its own id when its
+ * Raft starts, so before any peer can mention it. */
+static uint32_t node_by_member_id(const struct deployment *deployment, uint64_t name)
 {
     for (uint32_t id = 1; name && id <= deployment->scenario->node_count; id++)
         if (logged_member(deployment, id)->name == name)
@@ -149,16 +152,17 @@ static bool is_log_behind(const struct fact *fact)
            (fact->peer_term == fact->log_term && fact->peer_last < fact->log_index);
 }
 
-/* The line has the voter's term, vote and log but no reason: apply the library's rules to them. */
-static void take_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
-                           const struct match *match)
+/* Emits a refused vote. The line gives the voter's term, vote and log but no reason, so the reason
+ * is derived by the library's rules. */
+static void handle_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
+                             const struct match *match)
 {
     const struct fact *fact = &match->fact;
     uint64_t term = logged_member(deployment, candidate)->campaign_term;
     uint64_t vote = strtoull(match->word, NULL, 16);
     enum raft_note_kind why;
     if (!fact->prevote && term != (fact->old_term ? fact->old_term : fact->term))
-        return; /* a request of an earlier campaign */
+        return; /* the request belongs to an earlier campaign */
     if (term < fact->term)
         why = RAFT_NOTE_REFUSED_STALE;
     else if (term == fact->term && vote && vote != fact->peer)
@@ -169,15 +173,15 @@ static void take_rejection(struct deployment *deployment, uint32_t id, uint32_t 
         why = RAFT_NOTE_REFUSED_LEADER;
     else
         return;
-    logged_refusal(deployment, id, candidate, fact->prevote, why);
+    logged_emit_refusal(deployment, id, candidate, fact->prevote, why);
 }
 
-/* Lines that are one record each, with the line's term and peer. */
+/* The kinds of log line that map directly to one record, with the line's term and peer. */
 static const struct {
     enum fact_kind fact;
     enum record_kind record;
     enum raft_message_kind message;
-} plain[] = {
+} direct_records[] = {
     {.fact = FACT_START, .record = RECORD_STARTED},
     {.fact = FACT_FOLLOWER, .record = RECORD_BECAME_FOLLOWER},
     {.fact = FACT_PRECANDIDATE, .record = RECORD_BECAME_PRECANDIDATE},
@@ -191,30 +195,30 @@ static const struct {
     {.fact = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
 };
 
-static void take(struct deployment *deployment, uint32_t id, const struct match *match)
+static void handle_match(struct deployment *deployment, uint32_t id, const struct match *match)
 {
     const struct fact *fact = &match->fact;
     if (fact->kind == FACT_START)
         logged_member(deployment, id)->name = fact->node;
-    uint32_t peer = node_named(deployment, fact->peer);
+    uint32_t peer = node_by_member_id(deployment, fact->peer);
     if ((fact->peer && !peer) || (fact->kind == FACT_VOTED && fact->prevote))
         return;
     if (fact->kind == FACT_GRANT || fact->kind == FACT_REFUSAL)
-        logged_answer(deployment, id, peer, fact);
+        logged_emit_answer(deployment, id, peer, fact);
     else if (fact->kind == FACT_IGNORED)
-        logged_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
+        logged_emit_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
     else if (fact->kind == FACT_REJECTED && peer)
-        take_rejection(deployment, id, peer, match);
-    for (size_t i = 0; i < countof(plain); i++)
-        if (plain[i].fact == fact->kind)
-            logged_tell(deployment, (struct record){.kind = (uint8_t)plain[i].record,
-                                                    .message = (uint8_t)plain[i].message,
+        handle_rejection(deployment, id, peer, match);
+    for (size_t i = 0; i < countof(direct_records); i++)
+        if (direct_records[i].fact == fact->kind)
+            logged_emit(deployment, (struct record){.kind = (uint8_t)direct_records[i].record,
+                                                    .message = (uint8_t)direct_records[i].message,
                                                     .node = id,
                                                     .peer = peer,
                                                     .term = fact->term});
 }
 
-/* Lines of the server, in zap's JSON. */
+/* The snapshot lines, which the etcd server logs in zap's JSON format. */
 static const struct {
     const char *message, *index;
     enum record_kind record;
@@ -231,9 +235,9 @@ static void read_snapshot(struct deployment *deployment, uint32_t id, const char
         if (!strstr(line, snapshot_lines[i].message))
             continue;
         uint32_t peer =
-            node_named(deployment, etcd_number_after(line, "\"remote-peer-id\":\"", 16));
+            node_by_member_id(deployment, etcd_number_after(line, "\"remote-peer-id\":\"", 16));
         if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
-            logged_tell(
+            logged_emit(
                 deployment,
                 (struct record){.kind = (uint8_t)snapshot_lines[i].record,
                                 .node = id,
@@ -247,7 +251,7 @@ static void read_line(struct deployment *deployment, uint32_t id, const char *li
 {
     read_snapshot(deployment, id, line);
     etcd_members_read(deployment, id, line);
-    logged_read(deployment, id, line, &(struct log_reader){&log_etcd, take});
+    logged_read(deployment, id, line, &(struct log_reader){&log_etcd, handle_match});
 }
 
 const struct system system_etcd = {
@@ -258,8 +262,8 @@ const struct system system_etcd = {
     .shows_grants = true,
     .shows_snapshots = true,
     .inputs = 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE,
-    .find = find,
-    .accepts = accepts,
+    .find = find_etcd,
+    .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = read_line,

@@ -8,11 +8,12 @@
 #include "raft/membership.h"
 #include "sim/live/servers/http_client.h"
 
-struct etcd_seat {
+struct etcd_member_entry {
     uint64_t name;
-    uint32_t node; /* 0: not known yet */
-    bool learned;  /* it was added as a learner */
-    /* The numbers of its changes; 0: not yet. A founding member was never added. */
+    uint32_t node;    /* 0 if not known yet */
+    bool was_learner; /* it was added as a learner */
+    /* The numbers of the changes that added, promoted and removed it, or 0. `added` is 0 for a
+     * founding member. */
     size_t added, promoted, removed;
 };
 
@@ -22,7 +23,7 @@ uint64_t etcd_number_after(const char *line, const char *key, int base)
     return at ? strtoull(at + strlen(key), NULL, base) : 0;
 }
 
-/* ---- what has changed ---- */
+/* ---- membership history ---- */
 
 const struct raft_members *etcd_members(const struct deployment *deployment)
 {
@@ -31,34 +32,35 @@ const struct raft_members *etcd_members(const struct deployment *deployment)
                                  : &deployment->scenario->members;
 }
 
-/* Adds the seat if it is new. */
-static struct etcd_seat *seat_named(struct etcd_cluster *cluster, uint64_t name)
+/* Returns the entry for this etcd member id, and adds one if it is new. */
+static struct etcd_member_entry *find_or_add_member(struct etcd_cluster *cluster, uint64_t name)
 {
-    for (size_t i = 0; i < cluster->seat_count; i++)
-        if (cluster->seats[i].name == name)
-            return &cluster->seats[i];
-    cluster->seats = make_room(cluster->seats, &cluster->seat_room, cluster->seat_count + 1,
-                               sizeof *cluster->seats);
-    cluster->seats[cluster->seat_count] = (struct etcd_seat){.name = name};
-    return &cluster->seats[cluster->seat_count++];
+    for (size_t i = 0; i < cluster->entry_count; i++)
+        if (cluster->entries[i].name == name)
+            return &cluster->entries[i];
+    cluster->entries = make_room(cluster->entries, &cluster->entry_room, cluster->entry_count + 1,
+                                 sizeof *cluster->entries);
+    cluster->entries[cluster->entry_count] = (struct etcd_member_entry){.name = name};
+    return &cluster->entries[cluster->entry_count++];
 }
 
-/* Its latest, or NULL. */
-static const struct etcd_seat *seat_of(const struct etcd_cluster *cluster, uint32_t id)
+/* Returns the node's latest member entry, or NULL. */
+static const struct etcd_member_entry *latest_member_of(const struct etcd_cluster *cluster,
+                                                        uint32_t id)
 {
-    for (size_t i = cluster->seat_count; i-- > 0;)
-        if (cluster->seats[i].node == id)
-            return &cluster->seats[i];
+    for (size_t i = cluster->entry_count; i-- > 0;)
+        if (cluster->entries[i].node == id)
+            return &cluster->entries[i];
     return NULL;
 }
 
 bool etcd_has_joined(const struct deployment *deployment, uint32_t id)
 {
-    const struct etcd_seat *seat = seat_of(deployment->state, id);
-    return seat && seat->added;
+    const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
+    return member && member->added;
 }
 
-/* Returns the number of the change. */
+/* Appends a membership change to the history, and returns its number. */
 static size_t add_change(struct deployment *deployment, struct raft_step step)
 {
     struct etcd_cluster *cluster = deployment->state;
@@ -70,7 +72,7 @@ static size_t add_change(struct deployment *deployment, struct raft_step step)
     return cluster->change_count;
 }
 
-static void tell_change(struct deployment *deployment, uint32_t id, size_t number)
+static void emit_change(struct deployment *deployment, uint32_t id, size_t number)
 {
     const struct etcd_cluster *cluster = deployment->state;
     if (number == 0)
@@ -80,12 +82,12 @@ static void tell_change(struct deployment *deployment, uint32_t id, size_t numbe
     for (uint32_t node = 1; node <= deployment->scenario->node_count; node++)
         bits |= (uint64_t)raft_set_has(&members->voters, node) << (node - 1) |
                 (uint64_t)raft_set_has(&members->learners, node) << (node - 1 + LAB_HOSTS_MAX);
-    logged_tell(
+    logged_emit(
         deployment,
         (struct record){.kind = RECORD_MEMBERS, .node = id, .index = number, .value = bits});
 }
 
-/* ---- lines ---- */
+/* ---- log lines ---- */
 
 static struct short_text peer_url(uint32_t id)
 {
@@ -97,49 +99,54 @@ static struct short_text peer_url(uint32_t id)
 
 static size_t read_addition(struct deployment *deployment, const char *line, uint64_t name)
 {
-    struct etcd_seat *seat = seat_named(deployment->state, name);
-    for (uint32_t id = 1; !seat->node && id <= deployment->scenario->node_count; id++) {
+    struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
+    for (uint32_t id = 1; !member->node && id <= deployment->scenario->node_count; id++) {
         if (!strstr(line, peer_url(id).text))
             continue;
-        seat->node = id;
+        member->node = id;
         if (!members_have(etcd_members(deployment), id))
-            seat->added = add_change(
+            member->added = add_change(
                 deployment,
-                (struct raft_step){seat->learned ? RAFT_ADD_LEARNER : RAFT_ADD_VOTER, id});
+                (struct raft_step){member->was_learner ? RAFT_ADD_LEARNER : RAFT_ADD_VOTER, id});
     }
-    return seat->added;
+    return member->added;
 }
 
 static size_t read_removal(struct deployment *deployment, uint64_t name)
 {
-    struct etcd_seat *seat = seat_named(deployment->state, name);
-    if (seat->node && !seat->removed)
-        seat->removed = add_change(deployment, (struct raft_step){RAFT_REMOVE, seat->node});
-    return seat->removed;
+    struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
+    if (member->node && !member->removed)
+        member->removed = add_change(deployment, (struct raft_step){RAFT_REMOVE, member->node});
+    return member->removed;
 }
 
-/* The next seat of a list such as "(12 34)"; NULL at its end. */
-static struct etcd_seat *next_seat(struct etcd_cluster *cluster, const char **list)
+/* Parses the next member id in a list such as "(12 34)". Returns its entry, or NULL at the end of
+ * the list. */
+static struct etcd_member_entry *parse_next_member(struct etcd_cluster *cluster, const char **list)
 {
     char *end = NULL;
     uint64_t name = *list && **list != ')' && **list ? strtoull(*list + 1, &end, 10) : 0;
     *list = end;
-    return name ? seat_named(cluster, name) : NULL;
+    return name ? find_or_add_member(cluster, name) : NULL;
 }
 
-/* The raft library logs this before the server logs the change. In 3.4 only this line tells who is
- * a learner, and who was promoted. */
+/* Reads a "switched to configuration" line, which the raft library logs before the server logs the
+ * change. In 3.4, only this line shows learners and promotions. Returns the number of the latest
+ * promotion in it, or 0. */
 static size_t read_configuration(struct deployment *deployment, const char *line)
 {
     const char *voters = strchr(line, '('), *learners = strstr(line, "learners=(");
     size_t latest = 0;
     learners = learners ? strchr(learners, '(') : NULL;
-    for (struct etcd_seat *seat; (seat = next_seat(deployment->state, &learners));)
-        seat->learned = true;
-    for (struct etcd_seat *seat; (seat = next_seat(deployment->state, &voters));) {
-        if (seat->learned && seat->node && !seat->promoted)
-            seat->promoted = add_change(deployment, (struct raft_step){RAFT_ADD_VOTER, seat->node});
-        latest = max_u64(latest, seat->promoted);
+    for (struct etcd_member_entry *member;
+         (member = parse_next_member(deployment->state, &learners));)
+        member->was_learner = true;
+    for (struct etcd_member_entry *member;
+         (member = parse_next_member(deployment->state, &voters));) {
+        if (member->was_learner && member->node && !member->promoted)
+            member->promoted =
+                add_change(deployment, (struct raft_step){RAFT_ADD_VOTER, member->node});
+        latest = max_u64(latest, member->promoted);
     }
     return latest;
 }
@@ -151,25 +158,25 @@ void etcd_members_read(struct deployment *deployment, uint32_t id, const char *l
     uint64_t added = etcd_number_after(line, "\"added-peer-id\":\"", 16);
     uint64_t removed = etcd_number_after(line, "\"removed-remote-peer-id\":\"", 16);
     if (configuration)
-        tell_change(deployment, id, read_configuration(deployment, configuration));
+        emit_change(deployment, id, read_configuration(deployment, configuration));
     else if (added)
-        tell_change(deployment, id, read_addition(deployment, line, added));
+        emit_change(deployment, id, read_addition(deployment, line, added));
     else if (removed && strstr(line, "\"msg\":\"removed member\""))
-        tell_change(deployment, id, read_removal(deployment, removed));
-    else if (strstr(line, "\"msg\":\"applied snapshot\"")) /* it skips the lines of its changes */
-        tell_change(deployment, id, cluster->change_count);
+        emit_change(deployment, id, read_removal(deployment, removed));
+    else if (strstr(line, "\"msg\":\"applied snapshot\"")) /* its changes are not logged */
+        emit_change(deployment, id, cluster->change_count);
 }
 
 /* ---- requests ---- */
 
-static uint64_t name_of(const struct deployment *deployment, uint32_t id)
+static uint64_t member_id_of(const struct deployment *deployment, uint32_t id)
 {
-    const struct etcd_seat *seat = seat_of(deployment->state, id);
-    return seat ? seat->name : logged_member(deployment, id)->name;
+    const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
+    return member ? member->name : logged_member(deployment, id)->name;
 }
 
-/* etcd's API changes one member at a time. Of a replacement the removal comes first, as its
- * operations guide wants. NULL: all steps are done. */
+/* Returns the next step of a change, or NULL if none is left; etcd's API changes one member at a
+ * time. In a replacement the removal comes first, as etcd's operations guide recommends. */
 static const struct raft_step *next_step(const struct raft_members *members,
                                          const struct raft_change *change)
 {
@@ -184,7 +191,7 @@ static const struct raft_step *next_step(const struct raft_members *members,
     return addition;
 }
 
-static void ask_for_change(struct deployment *deployment, uint32_t id, uint64_t change_id)
+static void request_change(struct deployment *deployment, uint32_t id, uint64_t change_id)
 {
     const struct raft_members *members = etcd_members(deployment);
     const struct raft_change change = raft_change_of(change_id);
@@ -201,7 +208,8 @@ static void ask_for_change(struct deployment *deployment, uint32_t id, uint64_t 
         snprintf(body, sizeof body, "{\"peerURLs\":[%s],\"isLearner\":%s}",
                  peer_url(step->node).text, step->kind == RAFT_ADD_LEARNER ? "true" : "false");
     else
-        snprintf(body, sizeof body, "{\"ID\":\"%" PRIu64 "\"}", name_of(deployment, step->node));
+        snprintf(body, sizeof body, "{\"ID\":\"%" PRIu64 "\"}",
+                 member_id_of(deployment, step->node));
     http_client_post(deployment, id, path, body);
 }
 
@@ -209,10 +217,10 @@ void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_
 {
     char body[60];
     if (input->kind == RAFT_PROPOSE && raft_is_change(input->value)) {
-        ask_for_change(deployment, id, input->value);
+        request_change(deployment, id, input->value);
     } else if (input->kind == RAFT_TRANSFER) {
         snprintf(body, sizeof body, "{\"targetID\":\"%" PRIu64 "\"}",
-                 name_of(deployment, input->node));
+                 member_id_of(deployment, input->node));
         http_client_post(deployment, id, "/v3/maintenance/transfer-leadership", body);
     }
 }
@@ -220,7 +228,7 @@ void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_
 void etcd_close(struct deployment *deployment)
 {
     struct etcd_cluster *cluster = deployment->state;
-    free(cluster->seats);
+    free(cluster->entries);
     free(cluster->history);
     logged_close(deployment);
 }

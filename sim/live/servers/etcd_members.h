@@ -1,5 +1,5 @@
-/* The members of a real etcd cluster: the changes that its logs have shown, and the requests with
- * which an operator asks for more, or for another leader. */
+/* Tracks the membership of a real etcd cluster from its logs, and sends an operator's requests for
+ * membership changes and leadership transfers. */
 #ifndef SIM_LIVE_SERVERS_ETCD_MEMBERS_H
 #define SIM_LIVE_SERVERS_ETCD_MEMBERS_H
 
@@ -7,28 +7,29 @@
 
 enum { ETCD_CLIENT_PORT = 2379, ETCD_PEER_PORT = 2380 };
 
-/* The deployment's state. */
+/* The state of an etcd deployment. */
 struct etcd_cluster {
-    struct logged logged; /* first, for logged.h */
-    /* Each id that a member has had. etcd never uses one again, so each change happens once, and a
-     * line that repeats it comes from another member or from a replay of the log. */
-    struct etcd_seat *seats;
-    size_t seat_count, seat_room;
-    struct raft_members *history; /* [n - 1]: after the n-th change */
+    struct logged logged; /* must be the first field; see logged.h */
+    /* One entry for each member id seen so far. etcd never reuses an id, so each change happens
+     * once, and a line that repeats it comes from another member or from a replay of the log. */
+    struct etcd_member_entry *entries;
+    size_t entry_count, entry_room;
+    struct raft_members *history; /* element n - 1 holds the members after the n-th change */
     size_t change_count, change_room;
 };
 
-/* As of the latest change that any member has applied. */
+/* Returns the members after the latest change that any member has applied. */
 const struct raft_members *etcd_members(const struct deployment *deployment);
-/* Was the node added to the running cluster? */
+/* Returns true if the node was added to the running cluster, rather than being a founding
+ * member. */
 bool etcd_has_joined(const struct deployment *deployment, uint32_t id);
-/* Tells RECORD_MEMBERS if the line shows that the member applied a change. */
+/* Emits RECORD_MEMBERS if the line shows that the member applied a membership change. */
 void etcd_members_read(struct deployment *deployment, uint32_t id, const char *line);
-/* system.operate and system.close */
+/* These two implement `operate` and `close` of struct system. */
 void etcd_operate(struct deployment *deployment, uint32_t id, const struct raft_input *input);
 void etcd_close(struct deployment *deployment);
 
-/* The number after a key; 0: the line has no such key. */
+/* Returns the number that follows `key` in the line, or 0 if the key is missing. */
 uint64_t etcd_number_after(const char *line, const char *key, int base);
 
 #endif

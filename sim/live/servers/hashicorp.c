@@ -18,8 +18,8 @@ uint64_t hashicorp_multiplier(const struct node_options *options)
     return min_u64(max_u64(options->raft.election_min / LIBRARY_TIMEOUT_NS, 1), MULTIPLIER_MAX);
 }
 
-struct node_options hashicorp_nearest(const struct server *server,
-                                      const struct node_options *options)
+struct node_options hashicorp_nearest_options(const struct server *server,
+                                              const struct node_options *options)
 {
     struct node_options nearest = server_options(server);
     struct raft_options *raft = &nearest.raft;
@@ -52,9 +52,9 @@ struct short_text hashicorp_server_id(uint32_t id)
     return uuid;
 }
 
-/* ---- lines ---- */
+/* ---- log lines ---- */
 
-/* By its address, with any port, or by its id; 0: unknown. */
+/* Returns the node with this address (on any port) or server id, or 0 if unknown. */
 static uint32_t node_named(const struct deployment *deployment, const char *name)
 {
     for (uint32_t id = 1; *name && id <= deployment->scenario->node_count; id++) {
@@ -67,37 +67,38 @@ static uint32_t node_named(const struct deployment *deployment, const char *name
     return 0;
 }
 
-static void tell(struct deployment *deployment, enum record_kind kind, uint32_t id, uint32_t peer,
+static void emit(struct deployment *deployment, enum record_kind kind, uint32_t id, uint32_t peer,
                  uint64_t term)
 {
-    logged_tell(deployment,
+    logged_emit(deployment,
                 (struct record){.kind = (uint8_t)kind, .node = id, .peer = peer, .term = term});
 }
 
-/* Tells what a line of `id` shows of `peer` in `term`, unless the peer is known to be further. */
-static void tell_of_follower(struct deployment *deployment, enum record_kind kind, uint32_t id,
-                             uint32_t peer, uint64_t term)
+/* Emits a record for the follower `peer` that was inferred from a line of `id`. Does nothing if the
+ * peer is not a follower, or is already beyond `term`. */
+static void emit_for_follower(struct deployment *deployment, enum record_kind kind, uint32_t id,
+                              uint32_t peer, uint64_t term)
 {
     const struct logged_member *follower = peer ? logged_member(deployment, peer) : NULL;
     if (follower && follower->role == RAFT_FOLLOWER && follower->term <= term)
-        tell(deployment, kind, peer, id, term);
+        emit(deployment, kind, peer, id, term);
 }
 
-/* hashicorp/raft forgets the leader with every change of role. */
-static void take_follower(struct deployment *deployment, uint32_t id, uint32_t leader,
-                          uint64_t term)
+/* Emits that `id` became a follower, and then its leader, because hashicorp/raft forgets the leader
+ * on every role change. */
+static void handle_follower(struct deployment *deployment, uint32_t id, uint32_t leader,
+                            uint64_t term)
 {
-    tell(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
+    emit(deployment, RECORD_BECAME_FOLLOWER, id, 0, term);
     if (leader &&
         logged_member(deployment, leader)->won_term >= logged_member(deployment, id)->term)
         term = logged_member(deployment, leader)->won_term;
-    tell(deployment, RECORD_FOLLOWS, id, leader, term);
+    emit(deployment, RECORD_FOLLOWS, id, leader, term);
 }
 
-/* The leader that has asked `id` to take over; 0: none. A leader does not log whom it asks, nor a
- * successor that it was asked: it is the follower that campaigns although its timer has not ended.
- */
-static uint32_t predecessor_of(const struct deployment *deployment, uint32_t id)
+/* Returns the leader that has asked `id` to take over, or 0. Neither side logs that request, so the
+ * successor is taken to be the follower that campaigns before its timer has expired. */
+static uint32_t transferring_leader(const struct deployment *deployment, uint32_t id)
 {
     const struct logged_member *member = logged_member(deployment, id);
     for (uint32_t other = 1; other <= deployment->scenario->node_count; other++)
@@ -108,29 +109,29 @@ static uint32_t predecessor_of(const struct deployment *deployment, uint32_t id)
     return 0;
 }
 
-/* A campaign is logged before its kind is, but the version decides that. A successor skips the
- * pre-vote. */
-static void take_campaign(struct deployment *deployment, uint32_t id, uint64_t term)
+/* Emits the start of a campaign. The line does not show whether it is a pre-vote, so that is
+ * derived from the server's version. The target of a transfer skips the pre-vote. */
+static void handle_campaign(struct deployment *deployment, uint32_t id, uint64_t term)
 {
-    uint32_t leader = predecessor_of(deployment, id);
+    uint32_t leader = transferring_leader(deployment, id);
     logged_member(deployment, id)->timed_out = false;
     if (leader) {
         logged_member(deployment, leader)->hands_over = false;
-        tell(deployment, RECORD_TRANSFERRING, leader, id, 0);
-        logged_tell(deployment, (struct record){.kind = RECORD_DELIVERED,
+        emit(deployment, RECORD_TRANSFERRING, leader, id, 0);
+        logged_emit(deployment, (struct record){.kind = RECORD_DELIVERED,
                                                 .message = RAFT_MSG_TIMEOUT_NOW,
                                                 .node = id,
                                                 .peer = leader});
     }
     if (term > 0 && !leader && server_options(deployment->server).raft.pre_vote)
-        tell(deployment, RECORD_BECAME_PRECANDIDATE, id, 0, term - 1);
+        emit(deployment, RECORD_BECAME_PRECANDIDATE, id, 0, term - 1);
     else
-        tell(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);
+        emit(deployment, RECORD_BECAME_CANDIDATE, id, 0, term);
 }
 
-/* The candidate that a voter turned down because it had voted in `term`. The line does not name
- * it. 0: there are several that it could be. */
-static uint32_t only_rival(const struct deployment *deployment, uint32_t id, uint64_t term)
+/* Returns the candidate that voter `id` refused because it had already voted in `term`; the line
+ * does not name it. Returns 0 unless exactly one candidate fits. */
+static uint32_t refused_candidate(const struct deployment *deployment, uint32_t id, uint64_t term)
 {
     const struct logged_member *voter = logged_member(deployment, id);
     uint32_t rival = 0, count = 0;
@@ -145,21 +146,23 @@ static uint32_t only_rival(const struct deployment *deployment, uint32_t id, uin
     return voter->vote_term == term && count == 1 ? rival : 0;
 }
 
-/* A request that failed is logged as an error, and then as a refusal that no peer has sent. */
-static void take_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
-                        const struct fact *fact)
+/* Emits a voter's answer to a campaign. A failed request is logged as an error and then as a
+ * refusal; that refusal is ignored, because no peer sent it. */
+static void handle_vote_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
+                               const struct fact *fact)
 {
     if (!voter ||
         (fact->kind == FACT_REFUSAL && logged_member(deployment, id)->unreached >> (voter - 1) & 1))
         return;
     if (!fact->prevote)
-        tell_of_follower(deployment, RECORD_VOTED, id, voter, fact->term);
-    logged_answer(deployment, id, voter, fact);
+        emit_for_follower(deployment, RECORD_VOTED, id, voter, fact->term);
+    logged_emit_answer(deployment, id, voter, fact);
 }
 
-/* A follower's term is known from its peers' lines, which may be read before an earlier one of its
- * own. Only two lines of its own can prove that its term went back. */
-static bool is_overtaken(struct deployment *deployment, uint32_t id, const struct fact *fact)
+/* Returns true if a campaign line is out of date. A follower's term is inferred from its peers'
+ * lines, which may be read before an earlier line of its own. So only two of its own lines can
+ * prove that its term went backwards. */
+static bool is_outdated(struct deployment *deployment, uint32_t id, const struct fact *fact)
 {
     struct logged_member *member = logged_member(deployment, id);
     if (!fact->term ||
@@ -172,58 +175,59 @@ static bool is_overtaken(struct deployment *deployment, uint32_t id, const struc
     return overtaken;
 }
 
-static void take(struct deployment *deployment, uint32_t id, const struct match *match)
+static void handle_match(struct deployment *deployment, uint32_t id, const struct match *match)
 {
     const struct fact *fact = &match->fact;
     struct logged_member *member = logged_member(deployment, id);
     uint32_t peer = node_named(deployment, match->peer);
-    if ((*match->peer && !peer) || is_overtaken(deployment, id, fact))
+    if ((*match->peer && !peer) || is_outdated(deployment, id, fact))
         return;
     switch (fact->kind) {
     case FACT_START:
-        tell(deployment, RECORD_STARTED, id, 0, 0);
+        emit(deployment, RECORD_STARTED, id, 0, 0);
         break;
     case FACT_FOLLOWER:
     case FACT_FOLLOWS:
-        take_follower(deployment, id, peer, fact->term);
+        handle_follower(deployment, id, peer, fact->term);
         break;
     case FACT_LEADER_LOST:
         member->timed_out = true;
-        tell(deployment, RECORD_FOLLOWS, id, 0, 0);
+        emit(deployment, RECORD_FOLLOWS, id, 0, 0);
         break;
     case FACT_CAMPAIGN:
-        take_campaign(deployment, id, fact->term);
+        handle_campaign(deployment, id, fact->term);
         break;
     case FACT_CANDIDATE:
     case FACT_ASKED:
         if (member->role != RAFT_CANDIDATE || member->campaign_term != fact->term)
-            tell(deployment, RECORD_BECAME_CANDIDATE, id, 0, fact->term);
+            emit(deployment, RECORD_BECAME_CANDIDATE, id, 0, fact->term);
         break;
     case FACT_LEADER:
         member->hands_over = false;
-        if (fact->term) /* "election won"; the line that follows has no term */
-            tell(deployment, RECORD_BECAME_LEADER, id, 0, fact->term);
+        if (fact->term) /* only "election won" has a term; the line after it has none */
+            emit(deployment, RECORD_BECAME_LEADER, id, 0, fact->term);
         break;
     case FACT_GRANT:
     case FACT_REFUSAL:
-        take_answer(deployment, id, peer, fact);
+        handle_vote_answer(deployment, id, peer, fact);
         break;
     case FACT_IGNORED:
-        logged_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
+        logged_emit_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
         break;
     case FACT_REJECTED:
-        logged_refusal(deployment, id, peer ? peer : only_rival(deployment, id, fact->term),
-                       fact->prevote, peer ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_REFUSED_VOTED);
+        logged_emit_refusal(deployment, id,
+                            peer ? peer : refused_candidate(deployment, id, fact->term),
+                            fact->prevote, peer ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_REFUSED_VOTED);
         break;
     case FACT_TRANSFER:
         member->hands_over = true;
         break;
     case FACT_QUORUM_LOST:
-        tell(deployment, RECORD_STEPPED_DOWN, id, 0, 0);
+        emit(deployment, RECORD_STEPPED_DOWN, id, 0, 0);
         break;
     case FACT_CONNECTED: /* the peer has accepted entries of this leader */
         if (member->role == RAFT_LEADER)
-            tell_of_follower(deployment, RECORD_FOLLOWS, id, peer, member->won_term);
+            emit_for_follower(deployment, RECORD_FOLLOWS, id, peer, member->won_term);
         break;
     case FACT_DISCONNECTED:
         member->unreached |= peer ? UINT32_C(1) << (peer - 1) : 0;
@@ -235,5 +239,5 @@ static void take(struct deployment *deployment, uint32_t id, const struct match 
 
 void hashicorp_read(struct deployment *deployment, uint32_t id, const char *line)
 {
-    logged_read(deployment, id, line, &(struct log_reader){&log_hashicorp, take});
+    logged_read(deployment, id, line, &(struct log_reader){&log_hashicorp, handle_match});
 }

@@ -1,6 +1,6 @@
-/* What Nomad and Vault share through hashicorp/raft: its timers and its lines. The library logs
- * campaigns, but a follower logs neither its term, its vote nor a new leader: those are known from
- * the lines of the candidate and the leader.
+/* Code that Nomad and Vault share because both use hashicorp/raft: its timers and its log lines.
+ * The library logs campaigns, but a follower does not log its term, its vote or a new leader. These
+ * are inferred from the lines of the candidate and the leader.
  *
  * The deployment's state must begin with a `struct logged`. */
 #ifndef SIM_LIVE_SERVERS_HASHICORP_H
@@ -8,18 +8,21 @@
 
 #include "sim/live/servers/system.h"
 
-/* The whole factor on the library's timers that comes nearest to the options. */
+/* Returns the integer multiplier (1 to 10) of the library's timeouts that approximates the
+ * options. */
 uint64_t hashicorp_multiplier(const struct node_options *options);
-/* The server's options with that factor on its timeouts, but not on its heartbeat. */
-struct node_options hashicorp_nearest(const struct server *server,
-                                      const struct node_options *options);
-/* The part of a system's `accepts` that is not about options. */
+/* Returns the server's options with its timeouts, but not its heartbeat, scaled by
+ * hashicorp_multiplier. */
+struct node_options hashicorp_nearest_options(const struct server *server,
+                                              const struct node_options *options);
+/* Performs the checks of a system's `accepts` that do not concern node options. */
 bool hashicorp_accepts(const struct server *server, const struct scenario *scenario,
                        const char **key, struct error *error);
 
-/* The id that a member must be given, so that its lines can be read. */
+/* Returns the server id that node `id` must be configured with, so that log lines can be matched to
+ * it. */
 struct short_text hashicorp_server_id(uint32_t id);
-/* A system's `read`. */
+/* Parses one log line of node `id`. Implements `read` of struct system. */
 void hashicorp_read(struct deployment *deployment, uint32_t id, const char *line);
 
 #endif

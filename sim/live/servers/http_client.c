@@ -33,31 +33,31 @@ struct connection {
     enum phase phase;
     int socket;
     uint32_t node;
-    uint64_t id, until_ns; /* of its write */
+    uint64_t id, until_ns; /* the id and the deadline of the current write */
     struct text request, head;
-    char path[64];   /* of an operator's request; "": it is a write */
-    size_t sent;     /* of the request */
-    uint64_t unread; /* of the response's body */
+    char path[64];   /* the path of an operator's request; empty for a write */
+    size_t sent;     /* bytes of the request sent so far */
+    uint64_t unread; /* bytes of the response body still to read */
 };
 
 struct pool {
     const struct http_client *client;
     int input, output;
     bool lingers;
-    char order[ORDER_MAX]; /* the line so far */
-    size_t order_size;     /* ORDER_MAX: it is too long to be an order */
+    char order[ORDER_MAX]; /* the input line read so far */
+    size_t order_size;     /* ORDER_MAX if the line is too long */
     struct connection connections[HTTP_WRITES_MAX];
-    char bytes[LAB_MESSAGE_MAX]; /* a smaller read would cut a message of the lab */
+    char bytes[LAB_MESSAGE_MAX]; /* a smaller read would truncate a message from the lab */
 };
 
-static void answer(const struct pool *pool, const char *outcome, uint64_t id)
+static void print_answer(const struct pool *pool, const char *outcome, uint64_t id)
 {
     dprintf(pool->output, "%s %" PRIu64 "\n", outcome, id);
 }
 
-static void hang_up(struct connection *connection)
+static void close_connection(struct connection *connection)
 {
-    /* A reset, so that the kernel does not go on resending a write that was given up. */
+    /* Close with a reset, so that the kernel does not keep resending an abandoned write. */
     struct linger at_once = {.l_onoff = 1};
     setsockopt(connection->socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
     close(connection->socket);
@@ -66,21 +66,23 @@ static void hang_up(struct connection *connection)
     *connection = (struct connection){.phase = CLOSED};
 }
 
-static void give_up(const struct pool *pool, struct connection *connection, const char *outcome)
+static void abandon_request(const struct pool *pool, struct connection *connection,
+                            const char *outcome)
 {
     if (connection->phase != DRAINING && connection->phase != IDLE)
-        answer(pool, outcome, connection->id);
-    hang_up(connection);
+        print_answer(pool, outcome, connection->id);
+    close_connection(connection);
 }
 
-static bool must_wait(void)
+static bool should_retry(void)
 {
     return errno == EAGAIN || errno == EINTR;
 }
 
 /* ---- requests ---- */
 
-/* Of `bytes` bytes, and at least one: letters, or in base64 zeros. */
+/* Appends a value of `bytes` bytes, at least one. It consists of letters, or of zero bytes in
+ * base64. */
 static void add_value(struct text *body, bool base64, uint64_t bytes)
 {
     bytes = max_u64(bytes, 1);
@@ -114,8 +116,8 @@ static void send_request(const struct pool *pool, struct connection *connection)
 {
     ssize_t count = write(connection->socket, connection->request.data + connection->sent,
                           connection->request.count - connection->sent);
-    if (count < 0 && !must_wait()) {
-        give_up(pool, connection, connection->sent ? "unknown" : "refused");
+    if (count < 0 && !should_retry()) {
+        abandon_request(pool, connection, connection->sent ? "unknown" : "refused");
         return;
     }
     connection->sent += count > 0 ? (size_t)count : 0;
@@ -142,7 +144,8 @@ static bool dial(const struct http_client *client, struct connection *connection
     return true;
 }
 
-/* An idle connection to the node, or a new one. NULL: all are busy, or the dial failed. */
+/* Returns an idle connection to the node, or a new one. Returns NULL if all slots are busy or the
+ * dial failed. */
 static struct connection *connection_to(struct pool *pool, uint32_t node)
 {
     struct connection *spare = NULL;
@@ -155,7 +158,7 @@ static struct connection *connection_to(struct pool *pool, uint32_t node)
             spare = connection;
     }
     if (spare && spare->phase == IDLE)
-        hang_up(spare);
+        close_connection(spare);
     return spare && dial(pool->client, spare, node) ? spare : NULL;
 }
 
@@ -165,7 +168,7 @@ static void begin_write(struct pool *pool, const struct http_write *write, uint6
     bool possible = node >= 1 && node <= pool->client->node_count && bytes <= HTTP_VALUE_MAX;
     struct connection *connection = possible ? connection_to(pool, (uint32_t)node) : NULL;
     if (!connection) {
-        answer(pool, "refused", id);
+        print_answer(pool, "refused", id);
         return;
     }
     connection->id = id;
@@ -178,8 +181,8 @@ static void begin_write(struct pool *pool, const struct http_write *write, uint6
 
 /* ---- responses ---- */
 
-/* The value of the header that begins with `name`, or NULL. */
-static const char *header(const char *head, const char *name)
+/* Returns the value of the header that begins with `name`, or NULL. */
+static const char *find_header(const char *head, const char *name)
 {
     for (const char *line = head; (line = strstr(line, "\r\n")) != NULL;) {
         line += 2;
@@ -189,7 +192,8 @@ static const char *header(const char *head, const char *name)
     return NULL;
 }
 
-/* A burst of writes leaves only a few connections open. */
+/* Returns true if the node has IDLE_MAX idle connections. The limit keeps a burst of writes from
+ * leaving many open. */
 static bool has_enough_idle(const struct pool *pool, uint32_t node)
 {
     size_t count = 0;
@@ -205,12 +209,13 @@ static void skip_body(const struct pool *pool, struct connection *connection, si
     else if (count == connection->unread && !has_enough_idle(pool, connection->node))
         connection->phase = IDLE;
     else
-        hang_up(connection);
+        close_connection(connection);
 }
 
-/* The reason is the "message" of the body, if that came with the head; otherwise the status. */
-static void tell_denial(const struct pool *pool, const struct connection *connection,
-                        const char *head, const char *body)
+/* Prints the "denied" line for a refused request. The reason is the body's "message" if that
+ * arrived with the headers, and otherwise the status line. */
+static void print_denial(const struct pool *pool, const struct connection *connection,
+                         const char *head, const char *body)
 {
     static const char key[] = "\"message\":";
     const char *message = strstr(body, key);
@@ -219,27 +224,29 @@ static void tell_denial(const struct pool *pool, const struct connection *connec
             (int)strcspn(why, "\"\r\n"), why);
 }
 
-/* The status decides the write. The connection is kept only if the body's length is known. */
-static void take_head(const struct pool *pool, struct connection *connection, size_t count)
+/* Collects the response headers, and answers the write according to the status. The connection is
+ * reused only if the body's length is known. */
+static void read_response_head(const struct pool *pool, struct connection *connection, size_t count)
 {
     text_bytes(&connection->head, pool->bytes, count);
     char *head = connection->head.data, *end = strstr(head, "\r\n\r\n");
     if (!end) {
         if (connection->head.count > HEAD_MAX)
-            give_up(pool, connection, "unknown");
+            abandon_request(pool, connection, "unknown");
         return;
     }
     size_t body_count = connection->head.count - (size_t)(end + 4 - head);
     *end = '\0';
     bool empty = starts_with(head, "HTTP/1.1 204 ");
-    const char *length = empty ? "0" : header(head, "Content-Length:"),
-               *wish = header(head, "Connection:");
-    bool keep = length && !(wish && !strncasecmp(wish, "close", 5));
-    answer(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown", connection->id);
+    const char *length = empty ? "0" : find_header(head, "Content-Length:"),
+               *connection_header = find_header(head, "Connection:");
+    bool keep = length && !(connection_header && !strncasecmp(connection_header, "close", 5));
+    print_answer(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown",
+                 connection->id);
     if (*connection->path && !starts_with(head, "HTTP/1.1 2"))
-        tell_denial(pool, connection, head, end + 4);
+        print_denial(pool, connection, head, end + 4);
     if (!keep) {
-        hang_up(connection);
+        close_connection(connection);
         return;
     }
     connection->unread = strtoull(length, NULL, 10);
@@ -251,19 +258,19 @@ static void take_head(const struct pool *pool, struct connection *connection, si
 static void receive(struct pool *pool, struct connection *connection)
 {
     ssize_t count = read(connection->socket, pool->bytes, sizeof pool->bytes);
-    if (count < 0 && must_wait())
+    if (count < 0 && should_retry())
         return;
     if (count <= 0 || connection->phase == IDLE)
-        give_up(pool, connection, "unknown");
+        abandon_request(pool, connection, "unknown");
     else if (connection->phase == DRAINING)
         skip_body(pool, connection, (size_t)count);
     else
-        take_head(pool, connection, (size_t)count);
+        read_response_head(pool, connection, (size_t)count);
 }
 
 /* ---- orders ---- */
 
-static bool take_number(const char **at, uint64_t *number)
+static bool parse_number(const char **at, uint64_t *number)
 {
     char *end;
     if ((*at)[0] != ' ' || (*at)[1] < '0' || (*at)[1] > '9')
@@ -274,13 +281,14 @@ static bool take_number(const char **at, uint64_t *number)
     return errno == 0;
 }
 
-/* "post NODE PATH BODY". Its answer has the id 0, which no write has. */
-static bool take_post(struct pool *pool, char *line)
+/* Executes a line "post NODE PATH BODY", or returns false if it is not one. The answer has the id
+ * 0, which no write has. */
+static bool handle_post(struct pool *pool, char *line)
 {
     uint64_t node;
     struct http_write post = {.method = "POST", .port = pool->client->write.port};
     const char *at = starts_with(line, "post") ? line + strlen("post") : "";
-    char *gap = take_number(&at, &node) && *at == ' ' ? strchr(at + 1, ' ') : NULL;
+    char *gap = parse_number(&at, &node) && *at == ' ' ? strchr(at + 1, ' ') : NULL;
     if (!gap)
         return false;
     *gap = '\0';
@@ -290,29 +298,29 @@ static bool take_post(struct pool *pool, char *line)
     return true;
 }
 
-static void take_order(struct pool *pool, char *line)
+static void handle_order(struct pool *pool, char *line)
 {
     uint64_t id, node, bytes;
     const char *at = starts_with(line, "write") ? line + strlen("write") : "";
-    if (take_number(&at, &id) && take_number(&at, &node) && take_number(&at, &bytes) && !*at)
+    if (parse_number(&at, &id) && parse_number(&at, &node) && parse_number(&at, &bytes) && !*at)
         begin_write(pool, &pool->client->write, id, node, bytes);
     else if (starts_with(line, "linger "))
         pool->lingers = strcmp(line, "linger on") == 0;
-    else if (!take_post(pool, line))
+    else if (!handle_post(pool, line))
         dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
 }
 
-/* False: the input has ended. */
+/* Reads input and executes each complete line. Returns false at the end of the input. */
 static bool read_orders(struct pool *pool)
 {
     ssize_t count = read(pool->input, pool->bytes, sizeof pool->bytes);
     if (count <= 0)
-        return count < 0 && must_wait();
+        return count < 0 && should_retry();
     for (ssize_t i = 0; i < count; i++) {
         if (pool->bytes[i] == '\n') {
             pool->order[pool->order_size < ORDER_MAX ? pool->order_size : 0] = '\0';
             pool->order_size = 0;
-            take_order(pool, pool->order);
+            handle_order(pool, pool->order);
         } else if (pool->order_size < ORDER_MAX) {
             pool->order[pool->order_size++] = pool->bytes[i];
         }
@@ -322,8 +330,8 @@ static bool read_orders(struct pool *pool)
 
 /* ---- the loop ---- */
 
-/* Gives up the writes whose time is over. Returns the milliseconds until the next one's is. */
-static int expire(struct pool *pool)
+/* Abandons the writes that have timed out. Returns the milliseconds until the next timeout. */
+static int expire_writes(struct pool *pool)
 {
     uint64_t now_ns = wall_ns(), wait_ns = WAIT_MAX_MS * NS_PER_MS;
     for (size_t i = 0; i < countof(pool->connections); i++) {
@@ -333,19 +341,20 @@ static int expire(struct pool *pool)
         bool lingers = pool->lingers && connection->phase == WAITING && i < LINGERING_MAX;
         uint64_t until_ns = connection->until_ns + (lingers ? LINGER_NS : 0);
         if (until_ns <= now_ns)
-            give_up(pool, connection, "unknown");
+            abandon_request(pool, connection, "unknown");
         else
             wait_ns = min_u64(wait_ns, until_ns - now_ns);
     }
     return (int)((wait_ns + NS_PER_MS - 1) / NS_PER_MS);
 }
 
-/* Orders come last, so that no write is sent on a connection that is known to be closed. */
-static bool turn(struct pool *pool)
+/* Runs one iteration of the event loop, and returns false to end it. Orders are read last, so that
+ * no write is sent on a connection that is known to be closed. */
+static bool poll_once(struct pool *pool)
 {
     struct pollfd polled[HTTP_WRITES_MAX + 1];
     struct connection *owners[HTTP_WRITES_MAX];
-    int wait_ms = expire(pool);
+    int wait_ms = expire_writes(pool);
     nfds_t count = 0;
     for (size_t i = 0; i < countof(pool->connections); i++) {
         struct connection *connection = &pool->connections[i];
@@ -357,7 +366,7 @@ static bool turn(struct pool *pool)
     }
     polled[count] = (struct pollfd){.fd = pool->input, .events = POLLIN};
     if (poll(polled, count + 1, wait_ms) < 0)
-        return must_wait();
+        return should_retry();
     for (nfds_t i = 0; i < count; i++) {
         if (polled[i].revents && owners[i]->phase == SENDING)
             send_request(pool, owners[i]);
@@ -375,11 +384,11 @@ int http_client_run(const struct http_client *client, int input, int output)
     pool->output = output;
     signal(SIGPIPE, SIG_IGN);
     dprintf(output, "ready\n");
-    while (turn(pool))
+    while (poll_once(pool))
         ;
     for (size_t i = 0; i < countof(pool->connections); i++)
         if (pool->connections[i].phase != CLOSED)
-            hang_up(&pool->connections[i]);
+            close_connection(&pool->connections[i]);
     free(pool);
     return 0;
 }

@@ -1,6 +1,6 @@
-/* The client of a server that takes writes over HTTP/1.1: carries out the lines that system.h
- * describes, many at once, each on a connection that is kept for later writes. Between the
- * lines "linger on" and "linger off", it also waits for responses that come after its timeout. */
+/* A client for servers that accept writes over HTTP/1.1. It executes the input lines that system.h
+ * describes, many at once, and reuses its connections. Between the lines "linger on" and "linger
+ * off", it also waits for responses that come after its timeout. */
 #ifndef SIM_LIVE_SERVERS_HTTP_CLIENT_H
 #define SIM_LIVE_SERVERS_HTTP_CLIENT_H
 
@@ -12,27 +12,28 @@ enum { HTTP_WRITES_MAX = 512, HTTP_VALUE_MAX = 1 << 20 };
 /* A request that writes one value. Only the statuses 200 and 204 are a success. */
 struct http_write {
     const char *method, *path;
-    const char *headers;        /* further ones, each with its line end; or NULL */
-    const char *before, *after; /* the body around the value; NULL: there is no body */
-    bool base64;                /* of the value */
+    const char *headers;        /* extra headers, each with its line ending; or NULL */
+    const char *before, *after; /* the body's text around the value; NULL for no body */
+    bool base64;                /* encode the value in base64 */
     bool numbered; /* the path ends in a number that differs between concurrent writes */
     uint16_t port;
 };
 
 struct http_client {
     struct http_write write;
-    struct short_text (*address)(uint32_t node); /* IPv4 */
-    uint64_t timeout_ns;                         /* of each write */
+    struct short_text (*address)(uint32_t node); /* returns a node's IPv4 address */
+    uint64_t timeout_ns;                         /* the timeout of each write */
     uint32_t node_count;
 };
 
 /* Reads orders from `input` until it ends, and answers them on `output`. Returns an exit status. */
 int http_client_run(const struct http_client *client, int input, int output);
 
-/* For `start_client` and `accepts` of a system. */
+/* Starts client `number` in the lab. A system's `start_client` calls this. */
 bool http_client_start(struct deployment *deployment, uint32_t number,
                        const struct http_write *write, struct error *error);
-/* Has raftsim's own client send a request of an operator. `path` has no spaces. */
+/* Makes raftsim's own client send an operator's POST request to the node. `path` must not contain
+ * spaces. */
 void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
                       const char *body);
 bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error);

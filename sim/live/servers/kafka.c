@@ -1,4 +1,4 @@
-/* Apache Kafka with KRaft: finds its jars and Java, and starts its servers and clients. */
+/* Runs Apache Kafka with KRaft: finds its jars and Java, and starts its servers and clients. */
 #define _XOPEN_SOURCE 700 /* for realpath */
 
 #include <inttypes.h>
@@ -17,7 +17,7 @@
 
 enum { PATH_SIZE = 4096 };
 
-/* kafka_client.java, by scripts/embed. */
+/* The text of kafka_client.java, which scripts/embed compiles in. */
 extern const char kafka_client_source[];
 
 struct kafka {
@@ -25,7 +25,7 @@ struct kafka {
     struct kafka_partitions partitions;
 };
 
-/* Kafka 4 has pre-vote, and logs by Log4j 2. */
+/* Kafka 4 differs from 3.9 in that it has pre-vote and uses Log4j 2. */
 static bool is_kafka_4(const struct server *server)
 {
     return version_after(server->version, "").major >= 4;
@@ -33,7 +33,7 @@ static bool is_kafka_4(const struct server *server)
 
 /* ---- what is installed ---- */
 
-/* A program of the Java in JAVA_HOME, or else in PATH. */
+/* Finds a Java program such as javac: in JAVA_HOME if that is set, otherwise in PATH. */
 static bool find_java(char path[PATH_SIZE], const char *name)
 {
     const char *home = getenv("JAVA_HOME");
@@ -43,14 +43,15 @@ static bool find_java(char path[PATH_SIZE], const char *name)
     return program_find(path, PATH_SIZE, name, home && *home ? folder : NULL, &ignored);
 }
 
-static bool need_java(char path[PATH_SIZE], struct error *error)
+static bool require_java(char path[PATH_SIZE], struct error *error)
 {
     return find_java(path, "java") ||
            refuse(error, "Kafka needs Java: point JAVA_HOME at a Java installation, or unset it "
                          "and put java in PATH");
 }
 
-/* The name of the first jar that begins so, without ".jar"; "": there is none. */
+/* Returns the name, without ".jar", of the first jar that begins with `start`, or "" if there is
+ * none. */
 static struct short_text find_jar(const char *folder, const char *start)
 {
     struct short_text found = {""};
@@ -66,7 +67,7 @@ static struct short_text find_jar(const char *folder, const char *start)
     return found;
 }
 
-/* The distribution whose bin/ has the start script that is in PATH. The caller frees it. */
+/* Returns the Kafka installation whose start script is in PATH, or NULL. The caller frees it. */
 static char *home_from_path(void)
 {
     char script[PATH_SIZE];
@@ -86,7 +87,7 @@ static bool find_jars(struct server *server, const char *home, struct error *err
     for (size_t i = 0; i < countof(places); i++) {
         char folder[PATH_SIZE];
         snprintf(folder, sizeof folder, "%s%s", home, places[i]);
-        /* kafka_2.13-4.3.1.jar: the first version is Scala's. */
+        /* In a name such as kafka_2.13-4.3.1.jar, Kafka's version follows Scala's. */
         struct version version = version_after(find_jar(folder, "kafka_2.").text, "-");
         if (!version.text[0])
             continue;
@@ -105,7 +106,7 @@ static bool find_jars(struct server *server, const char *home, struct error *err
         home);
 }
 
-static bool find(struct server *server, const char *path, struct error *error)
+static bool find_kafka(struct server *server, const char *path, struct error *error)
 {
     const char *home = path ? path : getenv("KAFKA_HOME");
     char *found = home && *home ? copy_text(home) : home_from_path();
@@ -124,11 +125,12 @@ static bool find(struct server *server, const char *path, struct error *error)
         return refuse(error, "Kafka would log nothing: add %s*.jar and its dependencies to %s",
                       binding, server->path);
     char java[PATH_SIZE];
-    return need_java(java, error);
+    return require_java(java, error);
 }
 
-static bool accepts(const struct server *server, const struct scenario *scenario,
-                    const struct node_options *options, const char **key, struct error *error)
+static bool accepts_options(const struct server *server, const struct scenario *scenario,
+                            const struct node_options *options, const char **key,
+                            struct error *error)
 {
     char javac[PATH_SIZE];
     if (!kafka_can_run(server, scenario, options, key, error))
@@ -141,7 +143,7 @@ static bool accepts(const struct server *server, const struct scenario *scenario
 
 /* ---- a host's files ---- */
 
-/* Closes the text. */
+/* Writes the text to a file, and frees the text. */
 static bool write_text(const char *folder, const char *name, struct text *text, struct error *error)
 {
     bool written = program_write_file(folder, name, text_of(text), error);
@@ -149,7 +151,8 @@ static bool write_text(const char *folder, const char *name, struct text *text, 
     return written;
 }
 
-/* In Kafka's usual layout, which `raftsim diagnose` reads. */
+/* Writes the Log4j configuration. It uses Kafka's usual line layout, which `raftsim diagnose`
+ * reads. */
 static bool write_logging(const struct deployment *deployment, const char *folder,
                           const char *root_level, struct error *error)
 {
@@ -157,15 +160,15 @@ static bool write_logging(const struct deployment *deployment, const char *folde
         const char *name, *level;
         bool for_topics;
     } loggers[] = {
-        /* Why a follower refuses a pre-vote. */
+        /* This logger shows why a follower refuses a pre-vote. */
         {"org.apache.kafka.raft.FollowerState", "DEBUG", false},
-        /* What changes in a partition, and when that is committed. */
+        /* These two show the changes to a partition, and when they are committed. */
         {"org.apache.kafka.controller.ReplicationControlManager", "DEBUG", true},
         {"org.apache.kafka.controller.QuorumController", "DEBUG", true},
-        /* These repeat themselves many times a second while a node is down. */
+        /* These two would repeat the same lines many times per second while a node is down. */
         {"org.apache.kafka.clients.NetworkClient", "ERROR", false},
         {"org.apache.kafka.image.loader.MetadataLoader", "WARN", false},
-        /* A broker would list all its settings five times. */
+        /* At INFO, a broker would list all its settings five times. */
         {"org.apache.kafka.common.config.AbstractConfig", "WARN", true},
     };
     bool two = is_kafka_4(deployment->server);
@@ -194,7 +197,8 @@ static bool write_logging(const struct deployment *deployment, const char *folde
     return write_text(folder, "logging.properties", &text, error);
 }
 
-/* Java looks up the name of the machine, and Log4j 2 prints a stack trace if it has no address. */
+/* Writes a hosts file for Java, which looks up the machine's name. Log4j 2 prints a stack trace if
+ * that name has no address. */
 static bool write_hosts(const struct deployment *deployment, uint32_t host, struct error *error)
 {
     struct utsname machine = {0};
@@ -204,9 +208,10 @@ static bool write_hosts(const struct deployment *deployment, uint32_t host, stru
     return write_text(lab_folder(deployment->lab, host), "hosts", &text, error);
 }
 
-/* Takes the place of `kafka-storage format`, which would cost the start of a JVM. Kafka adds a
- * directory id, and starts at its latest metadata.version, with the optional features off. */
-static bool format(const char *folder, uint32_t id, struct error *error)
+/* Formats the data folder in place of `kafka-storage format`, which would cost a JVM start. Kafka
+ * adds a directory id, and starts at its latest metadata.version, with the optional features
+ * off. */
+static bool format_storage(const char *folder, uint32_t id, struct error *error)
 {
     char data[PATH_SIZE], path[PATH_SIZE];
     snprintf(data, sizeof data, "%s/" KAFKA_DATA, folder);
@@ -222,22 +227,22 @@ static bool format(const char *folder, uint32_t id, struct error *error)
 
 /* ---- processes ---- */
 
-/* `arguments` end with NULL. */
+/* Starts a JVM on the host, with Kafka's jars. `arguments` must end with NULL. */
 static bool start_java(const struct deployment *deployment, uint32_t host,
                        const char *const *arguments, struct error *error)
 {
     static const char *const options[] = {
-        /* Many JVMs share few processors, and run for a minute. */
+        /* Keep the JVM light: many share a few processors, and each runs for only a minute. */
         "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
         /* A smaller heap or metaspace would grow by full collections, which pause the process. */
         "-Xms128m", "-XX:MetaspaceSize=128m",
-        /* No files outside the host's folder, and no questions to a name server. */
+        /* Write no files outside the host's folder, and make no DNS queries. */
         "-XX:-UsePerfData", "-Djava.io.tmpdir=.", "-Djdk.net.hosts.file=hosts",
         "-Djava.net.preferIPv4Stack=true",
-        /* Log4j 2 would stop before Kafka has logged its shutdown. */
+        /* With its shutdown hook, Log4j 2 would stop before Kafka has logged its own shutdown. */
         "-Dlog4j2.shutdownHookEnabled=false", "-Dlog4j2.disableJmx=true"};
     char java[PATH_SIZE];
-    if (!need_java(java, error) || !write_hosts(deployment, host, error))
+    if (!require_java(java, error) || !write_hosts(deployment, host, error))
         return false;
     struct arguments argv = {0};
     arguments_add(&argv, "%s", java);
@@ -264,7 +269,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     struct text settings = {0};
     kafka_member_settings(&settings, deployment->scenario, id, options);
     return write_text(folder, "server.properties", &settings, error) &&
-           write_logging(deployment, folder, "INFO", error) && format(folder, id, error) &&
+           write_logging(deployment, folder, "INFO", error) && format_storage(folder, id, error) &&
            start_java(deployment, id, arguments, error);
 }
 
@@ -331,12 +336,13 @@ const struct system system_kafka = {
     .start_ns = 240 * NS_PER_S,
     .has_topics = true,
     .shows_commits = true,
-    /* As simulated controllers do. One that started after the first election would win the next:
-     * its peers would have to dial it, and its JVM has never served a request. */
+    /* Simulated controllers also start together. A controller that started after the first election
+     * would win the next one: its peers would have to dial it, and its JVM has never served a
+     * request. */
     .starts_together = true,
     .starts_slowly = true,
-    .find = find,
-    .accepts = accepts,
+    .find = find_kafka,
+    .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_clients,
     .read = read_line,

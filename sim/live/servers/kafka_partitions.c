@@ -12,10 +12,11 @@ struct position {
     uint64_t epoch, offset;
 };
 
-/* BROKER_FENCED, BROKER_UNFENCED or PARTITION_CHANGED, with the fields that the controller set. */
+/* A BROKER_FENCED, BROKER_UNFENCED or PARTITION_CHANGED record, with only the fields that the
+ * controller set. */
 struct kafka_change {
     struct record record;
-    struct position written; /* the end of its operation */
+    struct position written; /* where its operation ends in the metadata log */
     bool sets_leader, sets_isr, unclean;
 };
 
@@ -26,10 +27,11 @@ struct leadership {
 
 struct kafka_partition {
     struct record agreed;                     /* its last PARTITION_CHANGED */
-    struct leadership led[LAB_HOSTS_MAX + 1]; /* as each broker believes */
+    struct leadership led[LAB_HOSTS_MAX + 1]; /* each broker's own view of whether it leads */
 };
 
-/* How the name of a controller's operation, or of a step of one, begins. */
+/* Maps the name prefix of a controller operation, or of one of its steps, to the reason for its
+ * changes. */
 struct kafka_cause {
     const char *name;
     enum metadata_reason reason;
@@ -41,9 +43,9 @@ static const struct kafka_cause causes[] = {
     {"handleBrokerUnfenced", METADATA_UNFENCED},
     {"enterControlledShutdown", METADATA_SHUTDOWN},
     {"registerBroker", METADATA_REGISTERED},
-    {"maybeBalancePartitionLeaders", METADATA_PREFERRED}, /* 3.9 */
+    {"maybeBalancePartitionLeaders", METADATA_PREFERRED}, /* the name in Kafka 3.9 */
     {"electPreferred", METADATA_PREFERRED},
-    {"maybeElectUncleanLeaders", METADATA_UNCLEAN}, /* 3.9 */
+    {"maybeElectUncleanLeaders", METADATA_UNCLEAN}, /* the name in Kafka 3.9 */
     {"electUnclean", METADATA_UNCLEAN},
 };
 
@@ -64,7 +66,8 @@ static void add_change(struct kafka_changes *changes, const struct kafka_change 
 
 /* ---- values ---- */
 
-/* `text` begins with a partition as Kafka names it: "t1-0". */
+/* Parses a Kafka partition name such as "t1-0" at the start of `text` into the scenario's partition
+ * number. */
 static bool read_partition(const struct deployment *deployment, const char *text,
                            uint64_t *partition)
 {
@@ -82,17 +85,18 @@ static bool read_partition(const struct deployment *deployment, const char *text
     return true;
 }
 
-static uint32_t node_of(const struct deployment *deployment, int32_t broker)
+static uint32_t node_of_broker(const struct deployment *deployment, int32_t broker)
 {
     return broker > 0 && (uint32_t)broker <= deployment->scenario->node_count ? (uint32_t)broker
                                                                               : RAFT_NONE;
 }
 
-static uint64_t set_of(const struct deployment *deployment, const struct kafka_brokers *brokers)
+static uint64_t broker_bitmask(const struct deployment *deployment,
+                               const struct kafka_brokers *brokers)
 {
     uint64_t set = 0;
     for (int32_t i = 0; i < brokers->count; i++) {
-        uint32_t node = node_of(deployment, brokers->ids[i]);
+        uint32_t node = node_of_broker(deployment, brokers->ids[i]);
         set |= node ? UINT64_C(1) << (node - 1) : 0;
     }
     return set;
@@ -100,8 +104,8 @@ static uint64_t set_of(const struct deployment *deployment, const struct kafka_b
 
 /* ---- changes take effect ---- */
 
-static void apply(struct kafka_partitions *partitions, const struct deployment *deployment,
-                  uint32_t id, const struct kafka_change *change)
+static void apply_change(struct kafka_partitions *partitions, const struct deployment *deployment,
+                         uint32_t id, const struct kafka_change *change)
 {
     struct record record = change->record;
     record.node = id;
@@ -113,7 +117,7 @@ static void apply(struct kafka_partitions *partitions, const struct deployment *
         }
         if (!change->sets_isr)
             record.value = agreed->value;
-        /* Without another reason, the partition's leader asked for it. */
+        /* An ISR change with no other reason was requested by the partition's leader. */
         if (record.detail == METADATA_ISR_KEPT && record.value != agreed->value)
             record.detail =
                 agreed->value & ~record.value ? METADATA_ISR_SHRINK : METADATA_ISR_EXPAND;
@@ -122,17 +126,18 @@ static void apply(struct kafka_partitions *partitions, const struct deployment *
     deployment->tell(deployment->context, record);
 }
 
-/* Controllers log each committed batch in order. So a change of an earlier epoch that is still
- * uncommitted was cut from the log. */
-static void commit(struct kafka_partitions *partitions, const struct deployment *deployment,
-                   uint32_t id, struct position to)
+/* Applies the changes up to position `to`, and drops those of earlier epochs. Controllers log each
+ * committed batch in order, so an earlier epoch's change that is still uncommitted was truncated
+ * from the log. */
+static void commit_up_to(struct kafka_partitions *partitions, const struct deployment *deployment,
+                         uint32_t id, struct position to)
 {
     struct kafka_changes *changes = &partitions->uncommitted;
     size_t kept = 0;
     for (size_t i = 0; i < changes->count; i++) {
         const struct kafka_change *change = &changes->items[i];
         if (change->written.epoch == to.epoch && change->written.offset <= to.offset)
-            apply(partitions, deployment, id, change);
+            apply_change(partitions, deployment, id, change);
         else if (change->written.epoch >= to.epoch)
             changes->items[kept++] = *change;
     }
@@ -150,8 +155,8 @@ static void read_partition_change(struct kafka_controller *controller,
         return;
     change.sets_leader = line->leader != KAFKA_UNSAID;
     change.sets_isr = line->isr.count != KAFKA_UNSAID;
-    change.record.peer = node_of(deployment, line->leader);
-    change.record.value = set_of(deployment, &line->isr);
+    change.record.peer = node_of_broker(deployment, line->leader);
+    change.record.value = broker_bitmask(deployment, &line->isr);
     change.record.term = line->leader_epoch > 0 ? (uint64_t)line->leader_epoch : 0;
     change.unclean = line->unclean && change.record.peer;
     add_change(&controller->operation, &change);
@@ -163,12 +168,13 @@ static void read_fencing(struct kafka_controller *controller, const struct deplo
     bool fenced = line->event == KAFKA_FENCED;
     struct kafka_change change = {
         .record = {.kind = fenced ? RECORD_BROKER_FENCED : RECORD_BROKER_UNFENCED,
-                   .peer = node_of(deployment, line->broker)}};
+                   .peer = node_of_broker(deployment, line->broker)}};
     if (change.record.peer)
         add_change(&controller->operation, &change);
 }
 
-/* `text` is "NAME(HASH) will be completed when the log reaches offset N". */
+/* Moves the finished operation's changes to the uncommitted list. `text` has the form "NAME(HASH)
+ * will be completed when the log reaches offset N". */
 static void end_operation(struct kafka_partitions *partitions, const struct deployment *deployment,
                           uint32_t id, const char *text)
 {
@@ -200,8 +206,9 @@ static void end_operation(struct kafka_partitions *partitions, const struct depl
     }
 }
 
-static void read_active(struct kafka_partitions *partitions, const struct deployment *deployment,
-                        uint32_t id, const char *text)
+static void read_active_controller(struct kafka_partitions *partitions,
+                                   const struct deployment *deployment, uint32_t id,
+                                   const char *text)
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     const struct kafka_line line = kafka_line_read(text);
@@ -227,22 +234,24 @@ static void read_controller(struct kafka_partitions *partitions,
 {
     struct kafka_controller *controller = &partitions->controllers[id];
     struct position at;
-    /* A standby logs the changes that it replays in the words of an active controller. */
+    /* A standby logs replayed changes with the same lines as an active controller, so track which
+     * it is. */
     bool replays = starts_with(text, "Replaying commits from the active node ");
     if (replays || starts_with(text, "Starting to load snapshot "))
         set_active(controller, 0);
     if (replays || starts_with(text, "Completing purgatory items ")) {
         if (kafka_number(text, " offset ", &at.offset) && kafka_number(text, " epoch ", &at.epoch))
-            commit(partitions, deployment, id, at);
+            commit_up_to(partitions, deployment, id, at);
     } else if (kafka_number(text, "Becoming the active controller at epoch ", &at.epoch))
         set_active(controller, at.epoch);
     else if (controller->epoch)
-        read_active(partitions, deployment, id, text);
+        read_active_controller(partitions, deployment, id, text);
 }
 
 /* ---- brokers ---- */
 
-/* A broker may log that it leads before a controller logs the commit that made it the leader. */
+/* Commits the change that made this broker the leader. The broker may log that it leads before any
+ * controller logs that commit. */
 static void commit_election(struct kafka_partitions *partitions,
                             const struct deployment *deployment, const struct record *led)
 {
@@ -250,14 +259,14 @@ static void commit_election(struct kafka_partitions *partitions,
         const struct kafka_change *change = &partitions->uncommitted.items[i];
         if (change->sets_leader && change->record.index == led->index &&
             change->record.peer == led->node && change->record.term == led->term) {
-            commit(partitions, deployment, led->node, change->written);
+            commit_up_to(partitions, deployment, led->node, change->written);
             return;
         }
     }
 }
 
-/* The line of a new follower does not show whether it led: Kafka 3.9 names the new leader as the
- * previous one. */
+/* Tracks which partitions a broker leads. A new follower's line does not show whether it led
+ * before, because Kafka 3.9 names the new leader as the previous one. */
 static void read_broker(struct kafka_partitions *partitions, const struct deployment *deployment,
                         uint32_t id, const char *text)
 {
@@ -279,7 +288,8 @@ static void read_broker(struct kafka_partitions *partitions, const struct deploy
         record.term = led->epoch;
         deployment->tell(deployment->context, record);
     }
-    /* Each process creates its partitions anew, so this forgets what the last one led. */
+    /* A restarted broker opens its partitions again, which clears here what its last process
+     * led. */
     *led = (struct leadership){.epoch = record.term, .leads = leads};
 }
 

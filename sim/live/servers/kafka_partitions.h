@@ -14,17 +14,17 @@ struct kafka_changes {
 };
 
 struct kafka_controller {
-    uint64_t epoch;                  /* in which it is active; 0: it is a standby */
+    uint64_t epoch;                  /* the epoch in which it is active; 0 for a standby */
     struct kafka_changes operation;  /* the changes of the operation that it is carrying out */
-    const struct kafka_cause *cause; /* of that operation; NULL: not known yet */
+    const struct kafka_cause *cause; /* the cause of that operation, or NULL if not known yet */
 };
 
-/* {0}: no line was read. */
+/* The state of the log reader. It starts zeroed. */
 struct kafka_partitions {
     struct kafka_controller controllers[LAB_HOSTS_MAX + 1];
     struct kafka_changes uncommitted; /* in the order in which they were written */
-    struct kafka_partition *items;    /* [partition_count] */
-    uint64_t operations;              /* that changed something */
+    struct kafka_partition *items;    /* one element per partition */
+    uint64_t operations;              /* counts the operations that changed something */
 };
 
 void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,

@@ -5,12 +5,12 @@
 #include "sim/base/paths.h"
 #include "sim/logs/kafka_line.h"
 
-/* A state of KRaft: how its name begins, and the role that it is. */
+/* A KRaft state: the prefix of its name in the log, and the Raft role that it corresponds to. */
 struct state {
     const char *name;
     enum raft_role role;
     enum record_kind became;
-    const char *leader, *vote; /* what stands before these nodes; NULL: it has none */
+    const char *leader, *vote; /* the labels that precede these node ids, or NULL */
 };
 
 static const struct state states[] = {
@@ -32,24 +32,25 @@ static const struct state *state_named(const char *text)
     return NULL;
 }
 
-/* The node whose id follows the first `label`, or RAFT_NONE. */
-static uint32_t kafka_node(const struct deployment *deployment, const char *text, const char *label)
+/* Returns the node whose id follows the first `label`, or RAFT_NONE. */
+static uint32_t node_after_label(const struct deployment *deployment, const char *text,
+                                 const char *label)
 {
     uint64_t id;
     return kafka_number(text, label, &id) && id <= deployment->scenario->node_count ? (uint32_t)id
                                                                                     : RAFT_NONE;
 }
 
-/* `text` is "NEW(...) from OLD(...)". Both have the same fields, so only those before `end` count.
- */
-static uint32_t node_before(const struct deployment *deployment, const char *text,
-                            const char *label, const char *end)
+/* Returns the node whose id follows `label`, if that is before `end`; otherwise RAFT_NONE. `text`
+ * has the form "NEW(...) from OLD(...)", and both states have the same fields. */
+static uint32_t node_in_new_state(const struct deployment *deployment, const char *text,
+                                  const char *label, const char *end)
 {
     const char *at = label ? kafka_after(text, label) : NULL;
-    return at && at < end ? kafka_node(deployment, at, "") : RAFT_NONE;
+    return at && at < end ? node_after_label(deployment, at, "") : RAFT_NONE;
 }
 
-static void tell(const struct deployment *deployment, struct record record, enum record_kind kind,
+static void emit(const struct deployment *deployment, struct record record, enum record_kind kind,
                  uint32_t peer)
 {
     record.kind = (uint8_t)kind;
@@ -65,30 +66,31 @@ static void read_transition(struct kafka_voter *voter, const struct deployment *
     struct record record = {.node = id};
     if (!state || !old || !kafka_number(text, "epoch=", &record.term))
         return;
-    uint32_t leader = node_before(deployment, text, state->leader, old);
-    uint32_t vote = node_before(deployment, text, state->vote, old);
+    uint32_t leader = node_in_new_state(deployment, text, state->leader, old);
+    uint32_t vote = node_in_new_state(deployment, text, state->vote, old);
     if (starts_with(old, "null")) {
         *voter = (struct kafka_voter){0};
-        tell(deployment, record, RECORD_STARTED, RAFT_NONE);
+        emit(deployment, record, RECORD_STARTED, RAFT_NONE);
     }
     if (voter->lost_quorum)
-        tell(deployment, record, RECORD_STEPPED_DOWN, RAFT_NONE);
-    /* A prospective node enters its state again when it votes. That is no further campaign. */
+        emit(deployment, record, RECORD_STEPPED_DOWN, RAFT_NONE);
+    /* A prospective node re-enters its state when it votes. That is not a new campaign. */
     if (state->role != RAFT_PRE_CANDIDATE || voter->role != RAFT_PRE_CANDIDATE)
-        tell(deployment, record, state->became, leader);
-    tell(deployment, record, RECORD_FOLLOWS, leader);
+        emit(deployment, record, state->became, leader);
+    emit(deployment, record, RECORD_FOLLOWS, leader);
     bool voted_before = voter->voted && voter->epoch == record.term;
     if (vote && !voted_before)
-        tell(deployment, record, RECORD_VOTED, vote);
+        emit(deployment, record, RECORD_VOTED, vote);
     /* An unattached or prospective node may still know the leader that it no longer follows. */
-    bool knows_leader = leader || node_before(deployment, text, "leaderId=OptionalInt[", old);
+    bool knows_leader = leader || node_in_new_state(deployment, text, "leaderId=OptionalInt[", old);
     *voter = (struct kafka_voter){.epoch = record.term,
                                   .role = state->role,
                                   .knows_leader = knows_leader,
                                   .voted = vote || voted_before};
 }
 
-/* As canGrantVote of the voter's state decides. A request of an older epoch is not logged. */
+/* Derives why the vote was refused, by the rules of Kafka's canGrantVote. A request from an older
+ * epoch is not logged, so that reason never applies. */
 static enum raft_note_kind reason_of_refusal(const struct kafka_voter *voter, bool prevote)
 {
     if (prevote)
@@ -103,9 +105,9 @@ static void read_refusal(struct kafka_voter *voter, const struct deployment *dep
                          uint32_t id, const char *request)
 {
     uint64_t epoch;
-    uint32_t candidate = kafka_node(deployment, request, "candidateId=");
+    uint32_t candidate = node_after_label(deployment, request, "candidateId=");
     if (!candidate)
-        candidate = kafka_node(deployment, request, "replicaId=");
+        candidate = node_after_label(deployment, request, "replicaId=");
     if (!candidate || !kafka_number(request, " with epoch ", &epoch) || epoch != voter->epoch)
         return;
     bool prevote = strstr(request, "preVote=true");
@@ -114,17 +116,18 @@ static void read_refusal(struct kafka_voter *voter, const struct deployment *dep
                             .term = epoch + prevote,
                             .detail = (uint8_t)reason_of_refusal(voter, prevote),
                             .prevote = prevote};
-    tell(deployment, record, RECORD_REFUSED, candidate);
+    emit(deployment, record, RECORD_REFUSED, candidate);
 }
 
-/* Only a leader says what its high watermark is based on. Offsets count from 0 and it is the first
- * that is not committed, so it equals the commit index. */
+/* Emits RECORD_COMMITTED for a leader's first high watermark; only a leader logs what it is "based
+ * on". The watermark is the first uncommitted offset, counted from 0, so it equals the commit
+ * index. */
 static void read_first_commit(const struct deployment *deployment, uint32_t id, const char *text)
 {
     struct record record = {.node = id};
     if (strstr(text, " based on ") && kafka_number(text, "offset=", &record.index) &&
         kafka_number(text, " for the first time for epoch ", &record.term))
-        tell(deployment, record, RECORD_COMMITTED, RAFT_NONE);
+        emit(deployment, record, RECORD_COMMITTED, RAFT_NONE);
 }
 
 void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,

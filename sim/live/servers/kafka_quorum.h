@@ -4,13 +4,14 @@
 
 #include "sim/live/servers/system.h"
 
-/* What a node's lines have said so far. A refusal of a vote names no reason: this gives it. */
+/* A node's state according to its log so far. Kafka logs no reason when it refuses a vote, so the
+ * reason is derived from this state. */
 struct kafka_voter {
     uint64_t epoch;
     enum raft_role role;
-    bool knows_leader, voted; /* in this epoch */
-    bool has_fetched;         /* it said so of the pre-vote that it is refusing */
-    bool lost_quorum;         /* it leads, and is about to resign for that reason */
+    bool knows_leader, voted; /* both refer to the current epoch */
+    bool has_fetched;         /* hasFetchedFromLeader, as logged for the pre-vote being refused */
+    bool lost_quorum;         /* it leads, and is about to resign because it lost the quorum */
 };
 
 void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,

@@ -16,13 +16,13 @@ enum {
     BROKER_PORT = 9092,
     CONTROLLER_PORT = 9093,
     TIMEOUT_MAX_MS = 1000000000, /* Kafka doubles some timeouts in 32 bits */
-    REPLICA_FETCH_WAIT_MS = 500, /* replica.fetch.wait.max.ms */
-    LINGER_MS = 5,               /* the greatest default of linger.ms */
-    RECORD_BYTES_MAX = 1000000,  /* with its batch, below message.max.bytes */
-    PARTITIONS_MAX = 10000,      /* the controller writes no more records for one request */
+    REPLICA_FETCH_WAIT_MS = 500, /* the default of replica.fetch.wait.max.ms */
+    LINGER_MS = 5,               /* the largest default of linger.ms in any version */
+    RECORD_BYTES_MAX = 1000000,  /* with its batch header, this is below message.max.bytes */
+    PARTITIONS_MAX = 10000,      /* the controller's limit on records per request */
 };
 
-/* The nearest time that Kafka takes. */
+/* Rounds a time down to whole milliseconds, within the range that Kafka accepts. */
 static uint64_t whole_ms(uint64_t ns)
 {
     return max_u64(1, min_u64(ns / NS_PER_MS, TIMEOUT_MAX_MS));
@@ -30,7 +30,8 @@ static uint64_t whole_ms(uint64_t ns)
 
 /* ---- what Kafka cannot do ---- */
 
-/* The options of a controller with the two timeouts that are nearest to `wanted`. */
+/* Returns the options of a controller whose fetch and election timeouts are as close to `wanted` as
+ * Kafka allows. */
 static struct node_options nearest_options(const struct server *server,
                                            const struct raft_options *wanted)
 {
@@ -49,19 +50,20 @@ static struct node_options nearest_options(const struct server *server,
     return options;
 }
 
-static bool can_elect(const struct server *server, const struct node_options *options,
-                      const char **key, struct error *error)
+static bool supports_quorum_options(const struct server *server, const struct node_options *options,
+                                    const char **key, struct error *error)
 {
     struct node_options nearest = nearest_options(server, &options->raft);
     *key = option_that_differs(&nearest, options);
-    return !*key || refuse_impossible(server, *key,
-                                      "election_timeout to [F, F] and candidate_timeout to [E, 2 "
-                                      "E], with F and E in whole ms",
-                                      error);
+    return !*key ||
+           refuse_unsupported_option(server, *key,
+                                     "election_timeout to [F, F] and candidate_timeout to [E, 2 "
+                                     "E], with F and E in whole ms",
+                                     error);
 }
 
-static bool can_lead_partitions(const struct server *server, const struct scenario *scenario,
-                                const char **key, struct error *error)
+static bool supports_partition_options(const struct server *server, const struct scenario *scenario,
+                                       const char **key, struct error *error)
 {
     const struct elector_options *is = &scenario->elector_options;
     const struct elector_options own = kafka_elector_options(server->preset, is->timeout_ns);
@@ -101,7 +103,7 @@ static bool can_lead_partitions(const struct server *server, const struct scenar
     return true;
 }
 
-static bool can_serve(const struct client_plan *client, const char **key, struct error *error)
+static bool supports_client(const struct client_plan *client, const char **key, struct error *error)
 {
     *key = "clients";
     if (!client_uses_topic(client))
@@ -114,12 +116,13 @@ static bool can_serve(const struct client_plan *client, const char **key, struct
 bool kafka_can_run(const struct server *server, const struct scenario *scenario,
                    const struct node_options *options, const char **key, struct error *error)
 {
-    if (!can_elect(server, options, key, error))
+    if (!supports_quorum_options(server, options, key, error))
         return false;
     for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (!can_serve(&scenario->clients[i], key, error))
+        if (!supports_client(&scenario->clients[i], key, error))
             return false;
-    return !scenario->layout.partition_count || can_lead_partitions(server, scenario, key, error);
+    return !scenario->layout.partition_count ||
+           supports_partition_options(server, scenario, key, error);
 }
 
 /* ---- members ---- */
@@ -148,7 +151,8 @@ static void add_quorum(struct text *text, const struct raft_set *voters,
              whole_ms(options->election_min), whole_ms(options->candidate_min));
 }
 
-/* Controllers read some of these, and brokers the others. */
+/* Appends the settings for partition leadership. Controllers read some of them, and brokers the
+ * others. */
 static void add_elector(struct text *text, const struct elector_options *options)
 {
     text_add(text, "broker.session.timeout.ms=%" PRIu64 "\n", whole_ms(options->timeout_ns));
@@ -165,14 +169,15 @@ void kafka_member_settings(struct text *text, const struct scenario *scenario, u
 {
     bool topics = scenario->layout.partition_count > 0;
     bool votes = raft_set_has(&scenario->members.voters, id);
-    /* Only a broker follows the log without a vote. */
+    /* A non-voter must be a broker, because only brokers follow the metadata log without voting. */
     add_roles(text, id, votes, !votes || (topics && raft_set_has(&scenario->brokers, id)));
     add_quorum(text, &scenario->members.voters, &options->raft);
     if (topics)
         add_elector(text, &scenario->elector_options);
     if (scenario->offsets)
         text_add(text, "offsets.topic.num.partitions=%" PRIu32 "\n", scenario->offsets->count);
-    /* A broker that finds no controller would exit after a minute; a scenario's nodes do not. */
+    /* By default, a broker that finds no controller exits after a minute. Simulated nodes do
+     * not. */
     text_add(text, "initial.broker.registration.timeout.ms=%d\n", TIMEOUT_MAX_MS);
     text_add(text, "log.dirs=" KAFKA_DATA "\n"
                    "auto.create.topics.enable=false\n"

@@ -14,7 +14,8 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
 bool logged_start(struct deployment *deployment, uint32_t id, struct lab_process process,
                   struct error *error)
 {
-    /* Many members share few processors, where Go's idle threads would spin against each other. */
+    /* Use one thread: many members share a few processors, and Go's idle threads would compete by
+     * spinning. */
     char one_thread[] = "GOMAXPROCS=1";
     char *environment[] = {one_thread, NULL};
     struct logged_member *member = logged_member(deployment, id);
@@ -29,11 +30,11 @@ struct reading {
     uint32_t id;
 };
 
-static void take(void *context, const struct log_format *format, struct match *match)
+static void forward_match(void *context, const struct log_format *format, struct match *match)
 {
     const struct reading *reading = context;
     (void)format;
-    reading->reader->take(reading->deployment, reading->id, match);
+    reading->reader->handle(reading->deployment, reading->id, match);
     free(match->fact.text);
 }
 
@@ -45,7 +46,8 @@ void logged_read(struct deployment *deployment, uint32_t id, const char *line,
     const char *at = line;
     if (!logged->matcher)
         logged->matcher = matcher_new_live(reader->format);
-    matcher_read(logged->matcher, line, &at, &(struct matched){.take = take, .context = &reading});
+    matcher_read(logged->matcher, line, &at,
+                 &(struct matched){.take = forward_match, .context = &reading});
 }
 
 static void begin_campaign(struct logged_member *member, enum raft_role role, uint64_t term)
@@ -62,9 +64,9 @@ static void remember_vote(struct logged_member *member, uint32_t candidate, uint
     member->vote_term = term;
 }
 
-static void remember(struct logged_member *member, const struct record *record)
+static void update_member(struct logged_member *member, const struct record *record)
 {
-    /* The term of these two is that of a campaign. */
+    /* REFUSED and DELIVERED carry the term of a campaign, not the member's own term. */
     if (record->kind != RECORD_REFUSED && record->kind != RECORD_DELIVERED)
         member->term = max_u64(member->term, record->term);
     if (record->kind == RECORD_BECAME_FOLLOWER) {
@@ -82,22 +84,22 @@ static void remember(struct logged_member *member, const struct record *record)
     }
 }
 
-void logged_tell(struct deployment *deployment, struct record record)
+void logged_emit(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);
     member->started |= record.kind == RECORD_STARTED;
     if (!member->started)
         return;
-    remember(member, &record);
+    update_member(member, &record);
     deployment->tell(deployment->context, record);
 }
 
-void logged_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate, bool prevote,
-                    enum raft_note_kind why)
+void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
+                         bool prevote, enum raft_note_kind why)
 {
     const struct logged_member *asking = candidate ? logged_member(deployment, candidate) : NULL;
     if (asking && asking->campaign_term && asking->prevote == prevote)
-        logged_tell(deployment, (struct record){.kind = RECORD_REFUSED,
+        logged_emit(deployment, (struct record){.kind = RECORD_REFUSED,
                                                 .node = id,
                                                 .peer = candidate,
                                                 .term = asking->campaign_term,
@@ -105,12 +107,12 @@ void logged_refusal(struct deployment *deployment, uint32_t id, uint32_t candida
                                                 .prevote = prevote});
 }
 
-void logged_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
-                   const struct fact *fact)
+void logged_emit_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
+                        const struct fact *fact)
 {
     const struct logged_member *member = logged_member(deployment, id);
     if (voter && voter != id && member->campaign_term && member->prevote == fact->prevote)
-        logged_tell(deployment, (struct record){.kind = RECORD_DELIVERED,
+        logged_emit(deployment, (struct record){.kind = RECORD_DELIVERED,
                                                 .node = id,
                                                 .peer = voter,
                                                 .term = member->campaign_term,

@@ -1,4 +1,4 @@
-/* Nomad's servers, since 1.3. */
+/* Runs Nomad 1.3 or later in server mode. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -10,7 +10,7 @@
 
 enum { HTTP_PORT = 4646 };
 
-static bool find(struct server *server, const char *path, struct error *error)
+static bool find_nomad(struct server *server, const char *path, struct error *error)
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "nomad", path, error) ||
@@ -24,14 +24,15 @@ static bool find(struct server *server, const char *path, struct error *error)
 
 /* ---- settings ---- */
 
-static bool accepts(const struct server *server, const struct scenario *scenario,
-                    const struct node_options *options, const char **key, struct error *error)
+static bool accepts_options(const struct server *server, const struct scenario *scenario,
+                            const struct node_options *options, const char **key,
+                            struct error *error)
 {
-    struct node_options possible = hashicorp_nearest(server, options);
+    struct node_options possible = hashicorp_nearest_options(server, options);
     possible.raft.heartbeat *= hashicorp_multiplier(options);
     *key = option_that_differs(options, &possible);
     if (*key)
-        return refuse_impossible(
+        return refuse_unsupported_option(
             server, *key,
             "election_timeout, candidate_timeout, quorum_timeout and heartbeat, scaled together by "
             "an integer raft_multiplier of up to 10",
@@ -39,8 +40,9 @@ static bool accepts(const struct server *server, const struct scenario *scenario
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Of two servers the later one finds the earlier at its first try, so all have met as soon as the
- * last has started. Schedulers, Consul and the removal of dead servers are off. */
+/* Appends a server's configuration. Each server tries to join all others, and the later of any two
+ * succeeds at once, so all have met when the last has started. Schedulers, Consul and the removal
+ * of dead servers are off. */
 static void add_config(struct text *config, const struct raft_set *voters, uint32_t id,
                        uint64_t multiplier)
 {
@@ -70,8 +72,8 @@ static void add_config(struct text *config, const struct raft_set *voters, uint3
     text_add(config, "]\n  }\n}\n");
 }
 
-/* The id is given: Nomad would draw a new one after a wipe, and the leader would then change the
- * members. */
+/* Starts a server with a fixed node id. Otherwise Nomad would generate a new id after a wipe, and
+ * the leader would change the membership. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {
@@ -96,7 +98,8 @@ static bool start_member(struct deployment *deployment, uint32_t id,
 
 /* A new leader holds ordinary writes until its autopilot has heard from every server, or for 1 s.
  * The scenario's clients wait for that, as real ones do. The probe must show the first commit, so
- * it uses a write that `stale` lets pass to Raft at once; without jobs it changes nothing. */
+ * it uses a write that `stale` passes to Raft at once, and that changes nothing when there are no
+ * jobs. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     static const struct http_write ordinary = {
@@ -121,8 +124,8 @@ const struct system system_nomad = {
     .state_size = sizeof(struct logged),
     .start_ns = 30 * NS_PER_S,
     .shows_grants = true,
-    .find = find,
-    .accepts = accepts,
+    .find = find_nomad,
+    .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = hashicorp_read,

@@ -30,9 +30,9 @@ static bool has_reads(const struct scenario *scenario)
     return false;
 }
 
-/* Gives `own` values to the options that nothing in the scenario can make use of. */
-static void drop_idle_options(const struct scenario *scenario, const struct node_options *own,
-                              struct node_options *options)
+/* Sets the options that cannot affect this scenario to the server's values, which are in `own`. */
+static void reset_unused_options(const struct scenario *scenario, const struct node_options *own,
+                                 struct node_options *options)
 {
 #define DROP(member) (options->member = own->member)
     bool syncs_wait = distribution_high(&scenario->fsync) > 0 || scenario->delays_writes;
@@ -67,8 +67,8 @@ static void drop_idle_options(const struct scenario *scenario, const struct node
 #undef DROP
 }
 
-struct node_options options_asked(const struct server *server, const struct scenario *scenario,
-                                  struct node_options options)
+struct node_options requested_options(const struct server *server, const struct scenario *scenario,
+                                      struct node_options options)
 {
     struct snapshot_options *snapshot = &options.host.snapshot, preset = {0}, own = {0};
     if (options.raft.entries_max == append_entries_max(scenario))
@@ -78,7 +78,7 @@ struct node_options options_asked(const struct server *server, const struct scen
     if (*server->preset) {
         const struct node_options usual = server_options(server);
         own = usual.host.snapshot;
-        drop_idle_options(scenario, &usual, &options);
+        reset_unused_options(scenario, &usual, &options);
     }
     if (snapshot->every == preset.every)
         snapshot->every = own.every;
@@ -165,8 +165,8 @@ const char *option_that_differs(const struct node_options *a, const struct node_
     return NULL;
 }
 
-bool refuse_impossible(const struct server *server, const char *key, const char *settable,
-                       struct error *error)
+bool refuse_unsupported_option(const struct server *server, const char *key, const char *settable,
+                               struct error *error)
 {
     return refuse(error,
                   "%s %s does not support this value of \"%s\". Starting from preset %s, you can "

@@ -28,39 +28,39 @@ bool path_absolute(char *absolute, size_t size, const char *path)
            (size_t)snprintf(absolute, size, "%s/%s", here, path) < size;
 }
 
-static bool take_program(char *path, size_t size, const char *file)
+static bool resolve_executable(char *path, size_t size, const char *file)
 {
     struct stat status;
     return stat(file, &status) == 0 && S_ISREG(status.st_mode) && access(file, X_OK) == 0 &&
            path_absolute(path, size, file);
 }
 
-static bool take_from_folder(char *path, size_t size, const char *folder, size_t length,
-                             const char *name)
+static bool find_in_folder(char *path, size_t size, const char *folder, size_t length,
+                           const char *name)
 {
     char file[PATH_SIZE];
     return length > 0 && length < sizeof file &&
            (size_t)snprintf(file, sizeof file, "%.*s/%s", (int)length, folder, name) <
                sizeof file &&
-           take_program(path, size, file);
+           resolve_executable(path, size, file);
 }
 
 bool program_find(char *path, size_t size, const char *name, const char *given, struct error *error)
 {
     if (given)
-        return take_program(path, size, given) ||
-               take_from_folder(path, size, given, strlen(given), name) ||
+        return resolve_executable(path, size, given) ||
+               find_in_folder(path, size, given, strlen(given), name) ||
                refuse(error, "cannot run %s: give the path to %s or to its folder", given, name);
     for (const char *at = getenv("PATH"); at && *at; at += *at == ':') {
         size_t length = strcspn(at, ":");
-        if (take_from_folder(path, size, at, length, name))
+        if (find_in_folder(path, size, at, length, name))
             return true;
         at += length;
     }
     return refuse(error, "%s is not in PATH: install it, or add its folder to PATH", name);
 }
 
-static _Noreturn void become_program(char *const *argv, int output)
+static _Noreturn void exec_program(char *const *argv, int output)
 {
     setpgid(0, 0);
     system_die_with_parent();
@@ -73,15 +73,17 @@ static _Noreturn void become_program(char *const *argv, int output)
     _exit(127);
 }
 
-/* The child stays a zombie, so that no other process can get the id of its group. */
+/* Returns true if the child has exited. It is not reaped, so that no other process can reuse the id
+ * of its process group. */
 static bool has_exited(pid_t child)
 {
     siginfo_t info = {0};
     return waitid(P_PID, (id_t)child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
 }
 
-/* Waits for the exit, not for the end of the output: a grandchild may keep the pipe open. */
-static bool collect(pid_t child, int pipe_end, uint64_t until_ns, struct text *output)
+/* Collects the child's output until it exits; returns false if `until_ns` comes first. It does not
+ * wait for the end of the output, because a grandchild may keep the pipe open. */
+static bool collect_output(pid_t child, int pipe_end, uint64_t until_ns, struct text *output)
 {
     struct pollfd readable = {.fd = pipe_end, .events = POLLIN};
     size_t room = OUTPUT_MAX;
@@ -109,15 +111,15 @@ bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, s
         return refuse(error, "cannot run %s: %s", argv[0], strerror(errno));
     pid_t child = fork();
     if (child == 0)
-        become_program(argv, ends[1]);
+        exec_program(argv, ends[1]);
     if (child < 0)
         refuse(error, "cannot run %s: %s", argv[0], strerror(errno));
     close(ends[1]);
-    bool exited = child > 0 && collect(child, ends[0], wall_ns() + limit_ns, output);
+    bool exited = child > 0 && collect_output(child, ends[0], wall_ns() + limit_ns, output);
     close(ends[0]);
     if (child < 0)
         return false;
-    /* A child that has not run yet leads no group. */
+    /* Kill the child as well as its group, because it may not have created the group yet. */
     kill(child, SIGKILL);
     kill(-child, SIGKILL);
     while (waitpid(child, &status, 0) < 0 && errno == EINTR)
@@ -125,10 +127,10 @@ bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, s
     if (!exited)
         return refuse(error, "%s did not finish within %s: try running it manually", argv[0],
                       short_duration(limit_ns).text);
-    const char *said = text_of(output);
+    const char *printed = text_of(output);
     return status == 0 ||
-           refuse(error, "%s failed%s%.*s: try running it manually", argv[0], *said ? " with " : "",
-                  (int)min_u64(strcspn(said, "\n"), 200), said);
+           refuse(error, "%s failed%s%.*s: try running it manually", argv[0],
+                  *printed ? " with " : "", (int)min_u64(strcspn(printed, "\n"), 200), printed);
 }
 
 void arguments_add(struct arguments *arguments, const char *format, ...)
@@ -153,7 +155,7 @@ void arguments_close(struct arguments *arguments)
     *arguments = (struct arguments){0};
 }
 
-static bool take_number(const char **at, uint32_t *number)
+static bool parse_number(const char **at, uint32_t *number)
 {
     size_t digits = strspn(*at, "0123456789");
     *number = (uint32_t)strtoul(*at, NULL, 10);
@@ -169,7 +171,7 @@ struct version version_after(const char *text, const char *label)
         return version;
     begin += strlen(label);
     const char *at = begin;
-    if (!take_number(&at, &version.major) || *at++ != '.' || !take_number(&at, &version.minor))
+    if (!parse_number(&at, &version.major) || *at++ != '.' || !parse_number(&at, &version.minor))
         return (struct version){0};
     at += strspn(at, "0123456789abcdefghijklmnopqrstuvwxyz.+-");
     snprintf(version.text, sizeof version.text, "%.*s", (int)(at - begin), begin);

@@ -1,21 +1,24 @@
-/* Programs that are installed here: where they are, and which version. */
+/* Finds and runs installed programs, and reads their versions. */
 #ifndef SIM_LIVE_SERVERS_PROGRAM_H
 #define SIM_LIVE_SERVERS_PROGRAM_H
 
 #include "sim/base/text.h"
 
-/* The absolute path of `path`, with its links kept. False: it does not fit into `size`. */
+/* Makes `path` absolute without resolving symbolic links. Returns false if the result does not fit
+ * into `size`. */
 bool path_absolute(char *absolute, size_t size, const char *path);
 
-/* The absolute path of the program `name`. `given` is its file or its folder; NULL: search PATH. */
+/* Finds the absolute path of the program `name`. `given` is its file or its folder; if it is NULL,
+ * PATH is searched. */
 bool program_find(char *path, size_t size, const char *name, const char *given,
                   struct error *error);
 
-/* Runs `argv`, whose first is a path, without input, and adds the first 64 KiB of its output and
- * errors to `output`. False: it failed, or was killed with its children after `limit_ns`. */
+/* Runs `argv` without input; argv[0] must be a path. Appends the first 64 KiB of its output and
+ * errors to `output`. Returns false if it failed, or ran longer than `limit_ns` and was killed with
+ * its children. */
 bool program_output(char *const *argv, uint64_t limit_ns, struct text *output, struct error *error);
 
-/* The words of a command, ended by NULL. {0} is the empty one. It owns the words. */
+/* A NULL-terminated argument list that owns its strings. A zeroed struct is empty. */
 struct arguments {
     char **items;
     size_t count, room;
@@ -27,10 +30,11 @@ void arguments_close(struct arguments *arguments);
 
 struct version {
     uint32_t major, minor;
-    char text[32]; /* "3.7.0-rc.1"; "": there is none */
+    char text[32]; /* such as "3.7.0-rc.1"; empty if no version was found */
 };
 
-/* The version that follows the first `label` in `text`; "" reads it from the beginning. */
+/* Parses the version that follows the first `label` in `text`. With an empty label, parses it from
+ * the beginning. */
 struct version version_after(const char *text, const char *label);
 
 /* Runs `path argument` and reads the version after `label`. */
@@ -38,7 +42,7 @@ bool program_version(char *path, const char *argument, const char *label, struct
                      struct error *error);
 bool version_is_before(const struct version *version, uint32_t major, uint32_t minor);
 
-/* Writes a file that a program reads, such as its settings. Makes the folder if need be. */
+/* Writes a file that a program reads, such as its settings. Creates the folder if needed. */
 bool program_write_file(const char *folder, const char *name, const char *content,
                         struct error *error);
 

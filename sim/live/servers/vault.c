@@ -1,6 +1,6 @@
-/* Vault with integrated storage. A cluster cannot start cold: the first server is initialised and
- * leads alone, and the others join it. All that is part of the warm-up. */
-#define _DEFAULT_SOURCE /* MAP_ANONYMOUS; NOLINT */
+/* Runs Vault with integrated storage. Its servers cannot all start cold: the first is initialised
+ * and leads alone, and the others join it. All this happens in the warm-up. */
+#define _DEFAULT_SOURCE /* for MAP_ANONYMOUS; NOLINT */
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -19,13 +19,13 @@
 struct vault {
     struct logged logged;
     struct vault_secrets *secrets; /* shared with the operators' processes */
-    /* Of each member's present process: */
-    bool listens[LAB_HOSTS_MAX + 1]; /* to peers. Before, it runs a Raft only to initialise */
-    bool settled[LAB_HOSTS_MAX + 1]; /* its timeouts are the configured ones */
-    uint32_t voters;                 /* in the latest configuration */
+    /* These two arrays describe each member's current process. */
+    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; any earlier Raft only initialises */
+    bool settled[LAB_HOSTS_MAX + 1]; /* its timeouts have dropped to the configured values */
+    uint32_t voters;                 /* the number of voters in the latest configuration */
 };
 
-static bool find(struct server *server, const char *path, struct error *error)
+static bool find_vault(struct server *server, const char *path, struct error *error)
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "vault", path, error) ||
@@ -40,21 +40,24 @@ static bool find(struct server *server, const char *path, struct error *error)
 
 /* ---- settings ---- */
 
-static bool accepts(const struct server *server, const struct scenario *scenario,
-                    const struct node_options *options, const char **key, struct error *error)
+static bool accepts_options(const struct server *server, const struct scenario *scenario,
+                            const struct node_options *options, const char **key,
+                            struct error *error)
 {
-    struct node_options possible = hashicorp_nearest(server, options);
+    struct node_options possible = hashicorp_nearest_options(server, options);
     *key = option_that_differs(options, &possible);
     if (*key)
-        return refuse_impossible(server, *key,
-                                 "election_timeout, candidate_timeout and quorum_timeout, scaled "
-                                 "together by a performance_multiplier of 1 to 10",
-                                 error);
+        return refuse_unsupported_option(
+            server, *key,
+            "election_timeout, candidate_timeout and quorum_timeout, scaled "
+            "together by a performance_multiplier of 1 to 10",
+            error);
     return hashicorp_accepts(server, scenario, key, error);
 }
 
-/* Only the level "trace" shows when a server's timeouts have settled. Autopilot looks more often
- * than every 10 s, so that it soon promotes new servers; by default it removes none. */
+/* Appends a server's configuration. Only the log level "trace" shows when its timeouts have
+ * settled. Autopilot runs every second instead of every 10 s, so that it promotes new servers
+ * sooner; by default it removes none. */
 static void add_config(struct text *config, uint32_t id, uint64_t multiplier)
 {
     struct short_text own = lab_address(id);
@@ -75,7 +78,8 @@ static void add_config(struct text *config, uint32_t id, uint64_t multiplier)
              hashicorp_server_id(id).text, multiplier);
 }
 
-/* The process becomes the server, so that it gets the signals and gives the exit status. */
+/* Forks the operator, and executes Vault in this process, so that the server gets the signals and
+ * provides the exit status. */
 static int run_with_operator(void *context, uint32_t id)
 {
     const struct deployment *deployment = context;
@@ -120,10 +124,10 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     return started;
 }
 
-/* The cubbyhole is the one store of secrets that needs no mount. A new leader is a standby until it
- * has set itself up, and must not forward the probe to the former one, which may hang. Vault locks
- * a key while it writes it (sdk/physical/cache.go), so writes to a single key would wait for each
- * other. */
+/* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount. A new
+ * leader is a standby until it has set itself up, and must not forward the probe to the old leader,
+ * which may hang. Concurrent writes use different keys, because Vault locks a key while writing it
+ * (sdk/physical/cache.go). */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct vault *vault = deployment->state;
@@ -143,7 +147,7 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
     return started;
 }
 
-/* ---- lines ---- */
+/* ---- log lines ---- */
 
 static uint32_t count_voters(const char *line)
 {
@@ -162,13 +166,15 @@ static void read_line(struct deployment *deployment, uint32_t id, const char *li
         vault->voters = count_voters(line);
     if (vault->listens[id])
         hashicorp_read(deployment, id, line);
-    /* The lock is an entry of the log. A write would show the commit only after postUnseal. */
+    /* The lock is a log entry, so acquiring it proves a commit. A write would show that only after
+     * postUnseal. */
     if (strstr(line, "acquired lock, enabling active operation"))
-        logged_tell(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
+        logged_emit(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
 }
 
-/* Autopilot adds a server as a non-voter and promotes it later. And after an unseal, a server's
- * timeouts are three times as long until one of them has passed (SetupCluster in physical/raft). */
+/* Returns true once all servers are voters and have their configured timeouts. Autopilot adds a
+ * server as a non-voter and promotes it later. After an unseal, a server's timeouts are tripled
+ * until one of them has passed (SetupCluster in physical/raft). */
 static bool is_warm(const struct deployment *deployment)
 {
     const struct vault *vault = deployment->state;
@@ -193,8 +199,8 @@ const struct system system_vault = {
     .state_size = sizeof(struct vault),
     .start_ns = 180 * NS_PER_S,
     .shows_grants = true,
-    .find = find,
-    .accepts = accepts,
+    .find = find_vault,
+    .accepts = accepts_options,
     .start_member = start_member,
     .start_client = start_client,
     .read = read_line,

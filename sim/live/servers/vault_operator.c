@@ -16,16 +16,17 @@ enum { LISTENS_MS = 10, RETRY_MS = 200, ANSWER_MAX = 8192 };
 struct session {
     struct vault_secrets *secrets;
     uint32_t id;
-    char answer[ANSWER_MAX]; /* to the latest request, with its head; "": the server gave none */
+    char answer[ANSWER_MAX]; /* the latest response, with its headers; empty if there was none */
 };
 
-static void rest(int ms)
+static void sleep_ms(int ms)
 {
     poll(NULL, 0, ms);
 }
 
-/* `request` is a method and a path. True: the server answered with a success. */
-static bool ask(struct session *session, const char *request, const char *body)
+/* Sends a request, given as a method and a path, and stores the response. Returns true if its
+ * status is 2xx. */
+static bool send_request(struct session *session, const char *request, const char *body)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(VAULT_API_PORT)};
     int server = socket(AF_INET, SOCK_STREAM, 0);
@@ -43,21 +44,21 @@ static bool ask(struct session *session, const char *request, const char *body)
     return starts_with(session->answer, "HTTP/1.0 2");
 }
 
-/* The same, but a failure is printed, and waited out. */
-static bool order(struct session *session, const char *request, const char *body)
+/* Works like send_request, but after a failure it prints the error and sleeps for RETRY_MS. */
+static bool send_or_back_off(struct session *session, const char *request, const char *body)
 {
-    if (ask(session, request, body))
+    if (send_request(session, request, body))
         return true;
     const char *reason = strstr(session->answer, "\r\n\r\n");
     reason = reason ? reason + strlen("\r\n\r\n") : "no answer";
     dprintf(STDERR_FILENO, "raftsim: %s failed: %.*s\n", request, (int)strcspn(reason, "\n"),
             reason);
-    rest(RETRY_MS);
+    sleep_ms(RETRY_MS);
     return false;
 }
 
 /* Copies the string that follows `before` in the answer. */
-static void keep_secret(const struct session *session, const char *before, char *secret)
+static void copy_secret(const struct session *session, const char *before, char *secret)
 {
     const char *at = strstr(session->answer, before);
     at = at ? at + strlen(before) : "";
@@ -66,23 +67,25 @@ static void keep_secret(const struct session *session, const char *before, char 
 
 static void initialise(struct session *session)
 {
-    while (!order(session, "PUT /v1/sys/init", "{\"secret_shares\":1,\"secret_threshold\":1}"))
+    while (!send_or_back_off(session, "PUT /v1/sys/init",
+                             "{\"secret_shares\":1,\"secret_threshold\":1}"))
         ;
-    keep_secret(session, "\"keys\":[\"", session->secrets->key);
-    keep_secret(session, "\"root_token\":\"", session->secrets->token);
+    copy_secret(session, "\"keys\":[\"", session->secrets->key);
+    copy_secret(session, "\"root_token\":\"", session->secrets->token);
 }
 
-/* Only a server that knows the active one lets another join, so all are asked in turn. */
+/* Joins the cluster. Only a server that knows the active one lets another join, so all are asked in
+ * turn. */
 static void join(struct session *session, uint32_t node_count)
 {
     for (uint32_t peer = 1;; peer = peer % node_count + 1) {
         char body[VAULT_SECRET_SIZE];
         snprintf(body, sizeof body, "{\"leader_api_addr\":\"http://%s:%d\"}",
                  lab_address(peer).text, VAULT_API_PORT);
-        if (peer != session->id && ask(session, "PUT /v1/sys/storage/raft/join", body))
+        if (peer != session->id && send_request(session, "PUT /v1/sys/storage/raft/join", body))
             return;
         if (peer == node_count)
-            rest(RETRY_MS);
+            sleep_ms(RETRY_MS);
     }
 }
 
@@ -90,31 +93,33 @@ static bool unseal(struct session *session)
 {
     char body[2 * VAULT_SECRET_SIZE];
     snprintf(body, sizeof body, "{\"key\":\"%s\"}", session->secrets->key);
-    return order(session, "PUT /v1/sys/unseal", body);
+    return send_or_back_off(session, "PUT /v1/sys/unseal", body);
 }
 
-/* Autopilot would let new servers wait 10 s for their vote, which only lengthens the warm-up. */
-static void hasten_autopilot(struct session *session)
+/* Shortens autopilot's stabilization time. By default new servers wait 10 s to become voters, which
+ * only lengthens the warm-up. */
+static void speed_up_autopilot(struct session *session)
 {
-    while (!ask(session, "GET /v1/sys/health", "")) /* succeeds on the active server only */
-        rest(RETRY_MS);
-    while (!order(session, "PUT /v1/sys/storage/raft/autopilot/configuration",
-                  "{\"server_stabilization_time\":\"1s\"}"))
+    while (
+        !send_request(session, "GET /v1/sys/health", "")) /* succeeds on the active server only */
+        sleep_ms(RETRY_MS);
+    while (!send_or_back_off(session, "PUT /v1/sys/storage/raft/autopilot/configuration",
+                             "{\"server_stabilization_time\":\"1s\"}"))
         ;
 }
 
 void vault_operate(struct vault_secrets *secrets, uint32_t id, uint32_t node_count)
 {
     struct session session = {.secrets = secrets, .id = id};
-    bool founds = !*secrets->key;
+    bool is_first_server = !*secrets->key;
     do {
-        while (!ask(&session, "GET /v1/sys/init", ""))
-            rest(LISTENS_MS);
+        while (!send_request(&session, "GET /v1/sys/init", ""))
+            sleep_ms(LISTENS_MS);
         if (!*secrets->key)
             initialise(&session);
         else if (!strstr(session.answer, "\"initialized\":true"))
             join(&session, node_count);
     } while (!unseal(&session));
-    if (founds)
-        hasten_autopilot(&session);
+    if (is_first_server)
+        speed_up_autopilot(&session);
 }
