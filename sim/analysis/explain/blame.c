@@ -7,7 +7,7 @@
     (EFFECTS_ENDING_PROCESS | EFFECTS_DELAYING_WRITES | EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) |      \
      EFFECT(SLOWS_STEPS))
 #define ON_SESSIONS (EFFECT(SILENCES_BROKER) | EFFECT(CHANGES_CLOCK) | EFFECT(REMOVES_MEMBER))
-/* These may slow a message down without stopping it. */
+/* These effects may slow a message down without stopping it. */
 #define MILD                                                                                       \
     (EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) |              \
      EFFECT(CHANGES_CLOCK) | EFFECT(BLOCKS_DIALS))
@@ -28,7 +28,8 @@ struct exchange heartbeats_between(uint32_t broker, uint32_t controller, struct 
                              0,      when.from_ns, when.to_ns};
 }
 
-/* Did the deed drop a message of the query? The client's end of a message is node 0. */
+/* Returns true if the deed dropped a message that matches the query. Node 0 in a record means a
+ * client. */
 static bool has_dropped(const struct explain *explain, const struct deed *deed,
                         const struct fault_query *query)
 {
@@ -46,8 +47,9 @@ static bool has_dropped(const struct explain *explain, const struct deed *deed,
     return false;
 }
 
-/* A fault weighs more the longer it lasted, and if it was in effect when the wait began. */
-static struct node_fault weightiest(const struct explain *explain, struct fault_query query)
+/* Returns the matching fault with the highest weight. A fault weighs more the longer it lasted, and
+ * if it was in effect when the wait began. */
+static struct node_fault most_likely_fault(const struct explain *explain, struct fault_query query)
 {
     enum { SEVERE = 8 };
     const struct timespan *when = &query.during;
@@ -79,7 +81,7 @@ static struct node_fault fault_of_link(const struct explain *explain, struct exc
         query.to = back ? exchange.node : exchange.peer;
         query.kinds = back ? exchange.back : exchange.there;
         if (query.kinds)
-            fault = node_fault_heavier(fault, weightiest(explain, query));
+            fault = node_fault_heavier(fault, most_likely_fault(explain, query));
     }
     return fault;
 }
@@ -95,11 +97,12 @@ struct node_fault fault_of(const struct explain *explain, struct exchange exchan
         own.effects |= ON_SESSIONS;
     if (exchange.there && (!exchange.peer || exchange.peer == exchange.node))
         own.effects |= EFFECT(PARTITIONS);
-    struct node_fault fault = weightiest(explain, own);
+    struct node_fault fault = most_likely_fault(explain, own);
     return exchange.peer ? node_fault_heavier(fault, fault_of_link(explain, exchange)) : fault;
 }
 
-/* A client uses the best link of the nodes next to it, so all of these must have a fault. */
+/* Clients use the best link among the nodes next to them, so all of those links must have a
+ * fault. */
 struct node_fault fault_of_client(const struct explain *explain, uint32_t client,
                                   struct exchange exchange)
 {

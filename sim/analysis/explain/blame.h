@@ -1,12 +1,12 @@
-/* Which fault held up the messages of a broker or a producer? */
+/* Finds the fault that delayed the messages of a broker or a producer. */
 #ifndef SIM_ANALYSIS_EXPLAIN_BLAME_H
 #define SIM_ANALYSIS_EXPLAIN_BLAME_H
 
 #include "sim/analysis/explain/words.h"
 
 struct node_fault {
-    const struct deed *deed;  /* NULL: there was none */
-    struct fault_query query; /* that found it */
+    const struct deed *deed;  /* NULL if no fault was found */
+    struct fault_query query; /* the query that found the fault */
     uint64_t weight;          /* higher for a fault that explains more of the time */
 };
 
@@ -18,13 +18,14 @@ static inline struct node_fault node_fault_heavier(struct node_fault a, struct n
 struct exchange replication_between(uint32_t follower, uint32_t leader, struct timespan when);
 struct exchange heartbeats_between(uint32_t broker, uint32_t controller, struct timespan when);
 
-/* A fault of exchange.node, or of these messages on its link with exchange.peer. Without kinds of
- * message, only a fault of its process or disk. */
+/* Returns the most likely fault of exchange.node, or of these messages on its link with
+ * exchange.peer. If the exchange has no message kinds, only process and disk faults count. */
 struct node_fault fault_of(const struct explain *explain, struct exchange exchange);
-/* A fault of these messages between exchange.node and a client. */
+/* Returns the most likely fault that affected these messages between exchange.node and a client. */
 struct node_fault fault_of_client(const struct explain *explain, uint32_t client,
                                   struct exchange exchange);
-/* " The likely cause was the crash of n1 (line 11, from 20.000 s to 40.000 s)." */
+/* Adds a sentence that blames the fault, such as " The likely cause was the crash of n1 (line 11,
+ * from 20.000 s to 40.000 s)." */
 void node_fault_text(const struct explain *explain, const struct node_fault *fault,
                      struct text *text);
 

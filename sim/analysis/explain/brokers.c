@@ -6,8 +6,8 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
-static void fence(struct brokers_seen *seen, const struct cluster_state *cluster,
-                  const struct record *record)
+static void record_fencing(struct brokers_seen *seen, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     const struct metadata_command *command = &brokers_of(cluster)->commands[record->index - 1];
     if (command->kind != METADATA_FENCE)
@@ -25,7 +25,7 @@ static void fence(struct brokers_seen *seen, const struct cluster_state *cluster
     seen->fencings[seen->fencing_count++] =
         (struct fencing){.at_ns = cluster->now_ns,
                          .heard_ns = heard ? contact->at_ns : NS_MAX,
-                         .office_ns = seen->elected_ns[record->node],
+                         .controller_elected_ns = seen->elected_ns[record->node],
                          .started_ns = seen->started_ns[command->broker],
                          .broker = (uint16_t)command->broker,
                          .controller = (uint16_t)record->node,
@@ -33,8 +33,8 @@ static void fence(struct brokers_seen *seen, const struct cluster_state *cluster
                          .ran = ran};
 }
 
-static void hear(struct brokers_seen *seen, const struct cluster_state *cluster,
-                 const struct record *record)
+static void record_heartbeat(struct brokers_seen *seen, const struct cluster_state *cluster,
+                             const struct record *record)
 {
     const struct broker *controller = &brokers_of(cluster)->items[record->node];
     if (controller->metadata.brokers[record->peer].incarnation ==
@@ -42,23 +42,23 @@ static void hear(struct brokers_seen *seen, const struct cluster_state *cluster,
         seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
 }
 
-static size_t pair_of(const struct cluster_state *cluster, uint32_t leader, uint32_t follower)
+static size_t pair_index(const struct cluster_state *cluster, uint32_t leader, uint32_t follower)
 {
     return (size_t)leader * (cluster->node_count + 1) + follower;
 }
 
-static void see_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
-                      const struct record *record)
+static void observe_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
+                          const struct record *record)
 {
-    uint64_t answered_ns = seen->answered_ns[pair_of(cluster, record->node, record->peer)];
+    uint64_t answered_ns = seen->answered_ns[pair_index(cluster, record->node, record->peer)];
     seen->fetch.at_ns = cluster->now_ns;
     seen->fetch.took_ns = answered_ns ? cluster->now_ns - answered_ns : 0;
     seen->fetch.leader = record->node;
     seen->fetch.follower = record->peer;
 }
 
-static void note_slow(struct brokers_seen *seen, const struct cluster_state *cluster,
-                      uint32_t broker, uint32_t leader, uint64_t took_ns)
+static void record_slow_wait(struct brokers_seen *seen, const struct cluster_state *cluster,
+                             uint32_t broker, uint32_t leader, uint64_t took_ns)
 {
     struct slowness *slow = &seen->slow[broker];
     if (took_ns < SLOW_NS || took_ns >= NS_PER_S || slow->to_ns == cluster->now_ns)
@@ -70,32 +70,32 @@ static void note_slow(struct brokers_seen *seen, const struct cluster_state *clu
     slow->leader = leader;
 }
 
-static uint64_t *arrived_ns(struct brokers_seen *seen, uint64_t record)
+static uint64_t *arrival_time_slot(struct brokers_seen *seen, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(uint64_t)};
     return packed_reach(&seen->arrivals, &type, record - 1);
 }
 
-static void see_produce(struct brokers_seen *seen, const struct cluster_state *cluster,
-                        const struct record *record)
+static void observe_produce(struct brokers_seen *seen, const struct cluster_state *cluster,
+                            const struct record *record)
 {
-    *arrived_ns(seen, record->value) = cluster->now_ns;
+    *arrival_time_slot(seen, record->value) = cluster->now_ns;
 }
 
-static void see_append(struct brokers_seen *seen, const struct cluster_state *cluster,
-                       const struct record *record)
+static void observe_append(struct brokers_seen *seen, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
-    uint64_t since_ns = *arrived_ns(seen, replica_record_at(replica, record->value)->record);
-    note_slow(seen, cluster, record->node, record->node, cluster->now_ns - since_ns);
+    uint64_t since_ns = *arrival_time_slot(seen, replica_record_at(replica, record->value)->record);
+    record_slow_wait(seen, cluster, record->node, record->node, cluster->now_ns - since_ns);
 }
 
 /* The high watermark rises when the last replica in the ISR fetches. */
-static void see_high_watermark(struct brokers_seen *seen, const struct cluster_state *cluster,
-                               const struct record *record)
+static void observe_high_watermark(struct brokers_seen *seen, const struct cluster_state *cluster,
+                                   const struct record *record)
 {
     if (seen->fetch.leader == record->node && seen->fetch.at_ns == cluster->now_ns)
-        note_slow(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
+        record_slow_wait(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
@@ -103,18 +103,18 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     struct brokers_seen *seen = state;
     if (record->kind == RECORD_SENT) {
         if (record->message == RAFT_MSG_FETCH_REPLY)
-            seen->answered_ns[pair_of(cluster, record->node, record->peer)] = cluster->now_ns;
+            seen->answered_ns[pair_index(cluster, record->node, record->peer)] = cluster->now_ns;
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
-        see_fetch(seen, cluster, record);
+        observe_fetch(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
-        see_produce(seen, cluster, record);
+        observe_produce(seen, cluster, record);
     } else if (record->kind == RECORD_APPENDED) {
-        see_append(seen, cluster, record);
+        observe_append(seen, cluster, record);
     } else if (record->kind == RECORD_HIGH_WATERMARK) {
-        see_high_watermark(seen, cluster, record);
+        observe_high_watermark(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED) {
         if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
-            hear(seen, cluster, record);
+            record_heartbeat(seen, cluster, record);
     } else if (record->kind == RECORD_BECAME_LEADER) {
         seen->elected_ns[record->node] = cluster->now_ns;
     } else if (record->kind == RECORD_STARTED) {
@@ -128,11 +128,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         seen->caches[seen->cache_count++] =
             (struct cache_lost){cluster->now_ns, record->node, (uint32_t)record->index};
     } else {
-        fence(seen, cluster, record);
+        record_fencing(seen, cluster, record);
     }
 }
 
-static void see_loss(void *state, const struct cluster_state *cluster, const struct record *record)
+static void observe_loss(void *state, const struct cluster_state *cluster,
+                         const struct record *record)
 {
     struct brokers_seen *seen = state;
     (void)cluster;
@@ -168,7 +169,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         seen->elected_ns[id] = seen->started_ns[id] = 0;
     }
     cluster_subscribe(cluster, KINDS(RECORD_LOST),
-                      (struct subscription){.observe = see_loss, .state = seen});
+                      (struct subscription){.observe = observe_loss, .state = seen});
     cluster_subscribe(
         cluster,
         KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,

@@ -1,5 +1,5 @@
-/* What explanations of partitions rest on: who was in sync when, and the sessions that brokers have
- * with the controller. An observer of its own. */
+/* An observer that collects the data for explaining partition outages: the ISR over time, and the
+ * brokers' sessions with the controller. */
 #ifndef SIM_ANALYSIS_EXPLAIN_BROKERS_H
 #define SIM_ANALYSIS_EXPLAIN_BROKERS_H
 
@@ -7,42 +7,43 @@
 #include "sim/base/packed.h"
 #include "sim/observe/timeline/isr.h"
 
-/* The controller decided that a broker may lead nothing. */
+/* The controller's decision to fence a broker, which then may not lead any partition. */
 struct fencing {
     uint64_t at_ns;
-    uint64_t heard_ns; /* the broker's last heartbeat that this controller received; NS_MAX: none */
-    uint64_t office_ns;  /* when this controller was elected */
-    uint64_t started_ns; /* when the broker's process last started */
+    /* when this controller last received the broker's heartbeat; NS_MAX if never */
+    uint64_t heard_ns;
+    uint64_t controller_elected_ns; /* when this controller was elected */
+    uint64_t started_ns;            /* when the broker's process last started */
     uint16_t broker, controller;
     uint8_t reason; /* enum metadata_reason */
-    bool ran;       /* its process did, without a break, since its session was last renewed */
+    bool ran;       /* the broker has run without a break since it last renewed its session */
 };
 
-/* A broker's last heartbeat in its session, and the controller that received it; 0: none did. One
- * that started anew is in no session until it has registered. */
+/* The last heartbeat of a broker's session, and the controller that received it (0 if none did). A
+ * restarted broker has no session until it has registered. */
 struct contact {
     uint64_t at_ns;
     uint32_t controller;
 };
 
-/* The machine of a broker lost power, and records of a partition that were only in its page cache.
- */
+/* A power loss in which a broker lost records of a partition that were only in its page cache. */
 struct cache_lost {
     uint64_t at_ns;
     uint32_t broker, partition;
 };
 
-/* A replica for which records waited: a leader, from a record's arrival until it stored it; or the
- * follower that was the last in the ISR to have records, from the leader's answer until it fetched
- * again. What takes less than SLOW_NS is usual, and what takes a second is an outage. */
+/* The time that records spent waiting for one replica. For a leader, this is the time from a
+ * record's arrival until it is stored. For the last follower in the ISR to get the records, it is
+ * the time from the leader's reply until the next fetch. Waits below SLOW_NS are normal and waits
+ * of a second or more are outages, so neither is counted. */
 struct slowness {
     uint64_t sum_ns, count;
     uint64_t from_ns, to_ns;
-    uint32_t leader; /* of the latest records: itself, if it led */
+    uint32_t leader; /* the leader during the latest wait, which may be this replica */
 };
 #define SLOW_NS (50 * NS_PER_MS)
 
-/* {0} is empty. */
+/* The observer's state. A zeroed struct is empty. */
 struct brokers_seen {
     struct isr_history *isr;
     struct contact *contacts;  /* [broker] */
@@ -50,23 +51,23 @@ struct brokers_seen {
     uint64_t *started_ns;      /* [node]: when its process last started */
     struct fencing *fencings;  /* oldest first */
     struct cache_lost *caches; /* oldest first */
-    uint64_t *answered_ns;     /* [leader * (nodes + 1) + follower]: its latest answer to a fetch */
-    struct slowness *slow;     /* [broker] */
+    uint64_t *answered_ns; /* [leader * (nodes + 1) + follower]: time of the latest fetch reply */
+    struct slowness *slow; /* [broker] */
     struct {
-        uint64_t at_ns, took_ns; /* since the leader's answer */
+        uint64_t at_ns, took_ns; /* took_ns: time since the leader's previous reply */
         uint32_t leader, follower;
-    } fetch;                /* the latest that reached a leader */
+    } fetch;                /* the latest fetch that reached a leader */
     struct packed arrivals; /* [record - 1]: when a broker last received it */
     struct deliveries deliveries;
     struct record *drops;  /* messages that the scenario dropped, oldest first */
-    struct record *starts; /* of processes, oldest first */
+    struct record *starts; /* process starts, oldest first */
     size_t drop_count, drop_room, start_count, start_room;
     size_t answered_room, slow_room;
     size_t contact_room, elected_room, started_room, fencing_count, fencing_room;
     size_t cache_count, cache_room;
 };
 
-/* Subscribes, if the scenario has topics. Forgets the run before. */
+/* Discards the previous run's data, and subscribes to the cluster if the scenario has topics. */
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster);
 void brokers_seen_close(struct brokers_seen *seen);
 

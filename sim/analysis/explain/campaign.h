@@ -1,10 +1,11 @@
-/* One campaign in words: its timeout, its votes and its end. */
+/* Describes one election campaign: the timeout that started it, its votes and its result. */
 #ifndef SIM_ANALYSIS_EXPLAIN_CAMPAIGN_H
 #define SIM_ANALYSIS_EXPLAIN_CAMPAIGN_H
 
 #include "sim/analysis/explain/words.h"
 
-/* X(id, name in JSON, what became of requests, what voters did); '~' is "was" or "were". */
+/* The possible outcomes of a vote request, as X(id, name in JSON, phrase about the requests, phrase
+ * about the voters). A '~' in a phrase is replaced by "was" or "were". */
 #define ANSWERS(X)                                                                                 \
     X(GRANTED, "granted", "~ granted", "")                                                         \
     X(LATE, "granted too late", "~ granted too late", "granted the vote too late")                 \
@@ -61,36 +62,40 @@ struct answers {
 
 enum request_outcome answer_of(const struct campaign *campaign, const struct watched_vote *ballot);
 const char *answer_name(enum request_outcome answer);
-/* The votes that counted for a campaign, its own included. */
+/* Returns the voters whose votes counted for the campaign, including the candidate. */
 struct raft_set votes_of(const struct explain *explain, uint32_t campaign);
-/* Counts what a campaign's voters said. */
+/* Adds the outcomes of the campaign's vote requests to the counts in `answers`. */
 void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers);
-/* " Of the 87 requests, 83 were lost on a broken link, and 4 were granted." */
+/* Adds a sentence with the counts, such as " Of the 87 requests, 83 were lost on a broken link, and
+ * 4 were granted." */
 void answers_text(const struct explain *explain, const struct answers *answers, struct text *text);
 
-/* The campaign that began a term; NULL: none. */
+/* Returns the campaign that started the term, or NULL. */
 const struct campaign *first_of_term(const struct explain *explain, uint64_t term);
-/* When the leader that was elected in an episode first committed; 0: not known. */
+/* Returns when the leader elected in the episode first committed, or 0 if that is unknown. */
 uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode);
-/* Why a campaign or term failed, as a clause: "the vote was split". */
+/* Returns a clause that says why a campaign or term failed, such as "the vote was split". */
 const char *failure_words(enum failure failure);
-/* The same for one campaign, with what stopped its candidate. */
+/* Like failure_words, but for one campaign, so the clause can name what stopped the candidate. */
 const char *campaign_failure_words(const struct explain *explain, uint32_t at);
-/* Did the scenario or a leadership transfer begin it, and no timeout? */
+/* Returns true if the scenario or a leadership transfer started the campaign, not a timeout. */
 bool is_forced(const struct campaign *campaign);
-/* Which timeout ran out, and since when the leader was not heard. */
+/* Describes which timeout expired, and when the candidate last heard from the leader. */
 void timeout_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* The second part of that: since when its timer had run, and why longer or shorter than drawn. */
+/* Describes when the candidate's timer started, and why it ran longer or shorter than its random
+ * timeout. This is the second part of timeout_text. */
 void waited_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* Did a timeout begin the campaign, as long after the timer's restart as was drawn? */
+/* Returns true if a timeout started the campaign, and the timer ran for just its randomly chosen
+ * duration. */
 bool timer_ran_as_drawn(const struct explain *explain, uint32_t campaign);
-/* The first of the campaigns that one timeout led to, such as the pre-vote before a vote. */
+/* Returns the first campaign caused by the same timeout, such as the pre-vote before a vote. */
 uint32_t campaign_timed_out(const struct explain *explain, uint32_t campaign);
-/* Why KRaft's votes split in an episode. False: they did not, or not by the fetch timeout. */
+/* Explains why KRaft's vote was split in episode `at`. Returns false if it was not split, or if the
+ * fetch timeout was not the reason. */
 bool split_text(const struct explain *explain, uint32_t at, struct text *text);
-/* The votes that a campaign got and missed, and its end. */
+/* Describes the votes that a campaign got and missed, and how it ended. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
-/* The fault of links that lay between a campaign's node and its leader, as a sentence. */
+/* Adds a sentence about the link fault that separated the candidate from its leader. */
 void between_text(const struct explain *explain, uint32_t campaign, struct text *text);
 
 #endif

@@ -1,4 +1,4 @@
-/* What took a leader away, in words. */
+/* Describes why a leader was lost. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/campaign.h"
@@ -7,24 +7,27 @@
 #include "sim/scenario/epochs.h"
 #include "sim/show/ending.h"
 
-/* A write may outlast the action that slowed it. */
-static const struct deed *deed_on_write(const struct explain *explain, uint32_t node,
-                                        uint64_t from_ns)
+/* Returns the fault that delayed a write, looked up at the write's start because a write may
+ * outlast the fault. */
+static const struct deed *fault_delaying_write(const struct explain *explain, uint32_t node,
+                                               uint64_t from_ns)
 {
     const struct fault_query query = {
         .during = timespan_at(from_ns), .node = node, .effects = EFFECTS_DELAYING_WRITES};
     return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
 }
 
-/* The deed that did it: the item's last before the loss. If that was over, its next: a fault may
- * hit a leader that is already waiting. */
-const struct deed *deed_behind(const struct explain *explain, const struct episode *episode)
+/* Picks the last deed of the episode's item before the leader was lost. If that deed had already
+ * ended, picks the next one, because a fault may hit a leader that is already waiting. */
+const struct deed *deed_causing_episode(const struct explain *explain,
+                                        const struct episode *episode)
 {
     const struct cluster_state *cluster = explain->cluster;
     size_t at = (size_t)(episode - explain->page.episodes);
     const struct deed *found =
         episode->cause == CAUSE_DISK
-            ? deed_on_write(explain, episode->lost, explain->watch->lost_leaders[at].write_from_ns)
+            ? fault_delaying_write(explain, episode->lost,
+                                   explain->watch->lost_leaders[at].write_from_ns)
             : NULL;
     if (found || !episode->item)
         return found;
@@ -40,7 +43,7 @@ const struct deed *deed_behind(const struct explain *explain, const struct episo
 
 void behind_text(const struct explain *explain, const struct episode *episode, struct text *text)
 {
-    const struct deed *deed = deed_behind(explain, episode);
+    const struct deed *deed = deed_causing_episode(explain, episode);
     if (!deed)
         return;
     uint64_t evident = episode->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
@@ -57,21 +60,22 @@ void behind_text(const struct explain *explain, const struct episode *episode, s
         likely_cause_text(explain, deed, NULL, text);
 }
 
-/* How long the write blocked the leader: up to the run's end if it never ended. */
-static uint64_t write_ns(const struct explain *explain, const struct lost_leader *former)
+/* Returns how long the write blocked the leader. An unfinished write counts up to the end of the
+ * run. */
+static uint64_t write_duration_ns(const struct explain *explain, const struct lost_leader *former)
 {
     uint64_t end_ns =
         former->write_to_ns == NONE_NS ? explain->run->simulated_ns : former->write_to_ns;
     return former->write_from_ns == NONE_NS ? 0 : end_ns - former->write_from_ns;
 }
 
-static bool is_by(const struct deed *deed, uint64_t effects)
+static bool deed_has_effect(const struct deed *deed, uint64_t effects)
 {
     return deed && action_does(deed->action, effects);
 }
 
-static void write_text(const struct explain *explain, const struct episode *episode,
-                       const struct lost_leader *former, struct text *text)
+static void slow_write_text(const struct explain *explain, const struct episode *episode,
+                            const struct lost_leader *former, struct text *text)
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync) *
                         syncs_of_entries(&explain->cluster->nodes[episode->lost]->host);
@@ -90,15 +94,15 @@ static void write_text(const struct explain *explain, const struct episode *epis
              former->write_to_ns == NONE_NS ? "hung for at least"
              : former->write_lost           ? "hung for"
                                             : "took",
-             short_span(write_ns(explain, former)).text);
+             short_span(write_duration_ns(explain, former)).text);
     if (usual_ns)
         text_add(text, " (normally %s)", short_span(usual_ns).text);
     text_add(text, former->leads ? " and stalled all commits" : " and blocked the node");
 }
 
-/* Records of a kind in the episode, as far as they are kept. */
-static uint32_t count_seen(const struct explain *explain, const struct episode *episode,
-                           enum record_kind kind)
+/* Counts the episode's records of one kind that are still in the ring buffer. */
+static uint32_t count_episode_records(const struct explain *explain, const struct episode *episode,
+                                      enum record_kind kind)
 {
     uint32_t count = 0;
     for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
@@ -114,8 +118,9 @@ static void transfer_text(const struct explain *explain, const struct episode *e
 {
     const char *lost = name_of(explain, episode->lost),
                *transferee = name_of(explain, former->transferee);
-    const char *stop =
-        is_by(deed_behind(explain, episode), EFFECT(SHUTS_DOWN)) ? "was shut down and " : "";
+    const char *stop = deed_has_effect(deed_causing_episode(explain, episode), EFFECT(SHUTS_DOWN))
+                           ? "was shut down and "
+                           : "";
     if (former->transferee && scenario_is_kraft(explain->page.scenario))
         text_add(text, "%s %sresigned, naming %s as its preferred successor", lost, stop,
                  transferee);
@@ -126,14 +131,14 @@ static void transfer_text(const struct explain *explain, const struct episode *e
     else
         text_add(text, "%s %sbegan to transfer leadership to %s, and accepted no commands %s", lost,
                  stop, transferee,
-                 count_seen(explain, episode, RECORD_TRANSFER_ABORTED)
+                 count_episode_records(explain, episode, RECORD_TRANSFER_ABORTED)
                      ? "until it aborted the transfer"
                      : "in the meantime");
 }
 
-/* The deed that dropped the message of this record; NULL: none. */
-static const struct deed *deed_dropping(const struct cluster_state *cluster,
-                                        const struct record *lost)
+/* Returns the deed that dropped the lost message, or NULL. */
+static const struct deed *fault_that_dropped(const struct cluster_state *cluster,
+                                             const struct record *lost)
 {
     const struct fault_query query = {.during = timespan_at(lost->at_ns),
                                       .from = lost->node,
@@ -143,10 +148,11 @@ static const struct deed *deed_dropping(const struct cluster_state *cluster,
     return fault_next(cluster, &query, NULL);
 }
 
-/* The deed that dropped a message which the transfer needed. The order to campaign counts first,
- * then the votes, then the entries that the transferee had to catch up on. NULL: none. */
-static const struct deed *drop_in_transfer(const struct explain *explain,
-                                           const struct episode *episode, uint32_t transferee)
+/* Returns the deed that dropped a message needed for the transfer, or NULL. It checks the request
+ * to campaign first, then the votes, then the entries that the transferee needed to catch up. */
+static const struct deed *fault_dropping_transfer_message(const struct explain *explain,
+                                                          const struct episode *episode,
+                                                          uint32_t transferee)
 {
     const uint64_t steps[] = {RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(END_EPOCH),
                               RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REPLY) |
@@ -163,14 +169,15 @@ static const struct deed *drop_in_transfer(const struct explain *explain,
                 lost->at_ns > episode->end_ns ||
                 (lost->node != transferee && lost->peer != transferee))
                 continue;
-            const struct deed *deed = deed_dropping(explain->cluster, lost);
+            const struct deed *deed = fault_that_dropped(explain->cluster, lost);
             if (deed)
                 return deed;
         }
     return NULL;
 }
 
-/* A fault that certainly stops a transfer is blamed before one that only may have. NULL: none. */
+/* Returns the fault that stopped the transfer, or NULL. A fault that always stops a transfer is
+ * preferred to one that only may have. */
 static const struct deed *obstacle_to_transfer(const struct explain *explain,
                                                const struct episode *episode, uint32_t transferee)
 {
@@ -184,7 +191,7 @@ static const struct deed *obstacle_to_transfer(const struct explain *explain,
                                            EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS),
                                 .lasting = true};
     const struct deed *certain = fault_find(cluster, query);
-    certain = certain ? certain : drop_in_transfer(explain, episode, transferee);
+    certain = certain ? certain : fault_dropping_transfer_message(explain, episode, transferee);
     query.effects = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECTS_SEPARATING |
                     (EFFECTS_ON_SOME_LINKS & ~EFFECT(DROPS_MESSAGES)) | EFFECT(LOSES_PACKETS);
     return certain ? certain : fault_find(cluster, query);
@@ -204,7 +211,7 @@ void transferee_text(const struct explain *explain, uint32_t at, struct text *te
         deed_words(explain, deed, text);
         text_add(text, ".");
     }
-    uint32_t dropped = count_seen(explain, episode, RECORD_PROPOSAL_DROPPED);
+    uint32_t dropped = count_episode_records(explain, episode, RECORD_PROPOSAL_DROPPED);
     if (dropped)
         text_add(text, " %s %s dropped.", short_count(dropped).text,
                  dropped == 1 ? "command was" : "commands were");
@@ -224,8 +231,8 @@ void host_text(const struct explain *explain, uint32_t node, struct text *text)
                      host_fault_key(fault), helps[fault]);
 }
 
-/* What a leader that waited went without. */
-static const char *wait_words(const struct episode *episode)
+/* Returns a phrase for what the waiting leader stopped doing. */
+static const char *stalled_leader_phrase(const struct episode *episode)
 {
     if (episode->awaited == AWAITED_APPLY)
         return "stopped applying entries";
@@ -233,41 +240,42 @@ static const char *wait_words(const struct episode *episode)
                                               : "stopped getting answers from a quorum";
 }
 
-/* What became of the follower that took the quorum away. */
-static const char *follower_words(const struct episode *episode, const struct lost_leader *former,
-                                  const struct deed *deed)
+/* Returns a phrase for what happened to the follower whose failure cost the quorum. */
+static const char *follower_failure_phrase(const struct episode *episode,
+                                           const struct lost_leader *former,
+                                           const struct deed *deed)
 {
-    if (is_by(deed, EFFECT(KILLS)))
+    if (deed_has_effect(deed, EFFECT(KILLS)))
         return ending_words(ending_by(deed))->past;
     if (deed && deed->action->cause == CAUSE_ISOLATE)
         return "was cut off";
     if (episode->awaited && former->by_up && deed)
         return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
     if (!former->by_up)
-        return is_by(deed, EFFECT(FAILS_WRITES)) ? "could not write to its disk"
-                                                 : ending_words(ending_by(deed))->past;
+        return deed_has_effect(deed, EFFECT(FAILS_WRITES)) ? "could not write to its disk"
+                                                           : ending_words(ending_by(deed))->past;
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
 static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
                               const struct lost_leader *former, struct text *text)
 {
-    const struct deed *deed = deed_behind(explain, episode);
+    const struct deed *deed = deed_causing_episode(explain, episode);
     text_add(text, "%s %s", name_of(explain, episode->lost),
-             episode->awaited ? wait_words(episode) : "lost its quorum");
-    if (is_by(deed, EFFECTS_ON_MEMBERS))
+             episode->awaited ? stalled_leader_phrase(episode) : "lost its quorum");
+    if (deed_has_effect(deed, EFFECTS_ON_MEMBERS))
         text_add(text, " when the membership changed");
     else if (episode->by)
         text_add(text, " when %s %s", name_of(explain, episode->by),
-                 follower_words(episode, former, deed));
+                 follower_failure_phrase(episode, former, deed));
 }
 
-static void down_text(const struct explain *explain, const struct episode *episode,
-                      struct text *text)
+static void leader_down_text(const struct explain *explain, const struct episode *episode,
+                             struct text *text)
 {
     const char *lost = name_of(explain, episode->lost);
-    const struct deed *deed = deed_behind(explain, episode);
-    if (is_by(deed, EFFECT(FAILS_WRITES)))
+    const struct deed *deed = deed_causing_episode(explain, episode);
+    if (deed_has_effect(deed, EFFECT(FAILS_WRITES)))
         text_add(text, "%s stopped when a disk write failed", lost);
     else if (episode->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed and exited", lost);
@@ -300,14 +308,15 @@ static void wait_cause_text(const struct explain *explain, const struct episode 
     if (!former->up)
         text_add(text, "%s began to wait for a quorum, and later went down", lost);
     else
-        text_add(text, "%s %s%s", lost, wait_words(episode),
+        text_add(text, "%s %s%s", lost, stalled_leader_phrase(episode),
                  episode->awaited == AWAITED_COMMIT && former->leads
                      ? " although it was still the leader"
                      : "");
 }
 
-/* The rest of the sentence about a leader that was up and waited for nothing. */
-static const char *fate_words(const struct episode *episode, const struct lost_leader *former)
+/* Returns a phrase for what happened to a leader that was up and not waiting for anything. */
+static const char *leader_failure_phrase(const struct episode *episode,
+                                         const struct lost_leader *former)
 {
     enum cause cause = episode->cause;
     bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION;
@@ -327,8 +336,7 @@ static const char *fate_words(const struct episode *episode, const struct lost_l
                                                             : "was deposed";
 }
 
-/* The cause is the fault that is most likely to blame. The sentence keeps to what was seen.
- */
+/* episode->cause is only the most likely fault, so the sentence states just what was observed. */
 void cause_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -337,11 +345,11 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         return;
     }
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
-    bool helped = former->quorum && !raft_set_count(&former->hung);
+    bool has_working_quorum = former->quorum && !raft_set_count(&former->hung);
     bool writes = former->silent || raft_set_has(&former->hung, episode->lost);
     if (episode->cause == CAUSE_DISK && former->up && writes)
-        write_text(explain, episode, former, text);
-    else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !helped))
+        slow_write_text(explain, episode, former, text);
+    else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !has_working_quorum))
         quorum_cause_text(explain, episode, former, text);
     else if (episode->awaited)
         wait_cause_text(explain, episode, former, text);
@@ -350,15 +358,16 @@ void cause_text(const struct explain *explain, uint32_t at, struct text *text)
         text_add(text, "%s stopped working, and later %s down", name_of(explain, episode->lost),
                  former->up ? "stepped" : "went");
     else if (!former->up)
-        down_text(explain, episode, text);
+        leader_down_text(explain, episode, text);
     else if (episode->cause == CAUSE_CRASH &&
-             is_by(deed_behind(explain, episode), EFFECT(SHUTS_DOWN)))
+             deed_has_effect(deed_causing_episode(explain, episode), EFFECT(SHUTS_DOWN)))
         text_add(text, "%s got SIGTERM and began to leave the cluster",
                  name_of(explain, episode->lost));
     else if (episode->cause == CAUSE_TRANSFER)
         transfer_text(explain, episode, former, text);
     else
-        text_add(text, "%s %s", name_of(explain, episode->lost), fate_words(episode, former));
+        text_add(text, "%s %s", name_of(explain, episode->lost),
+                 leader_failure_phrase(episode, former));
 }
 
 bool is_still_heard(const struct explain *explain, uint32_t at)
@@ -378,8 +387,8 @@ uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
                : NO_CAMPAIGN;
 }
 
-/* The first campaign of a node since it last heard from a leader, or started. */
-static uint32_t first_of_silence(const struct explain *explain, uint32_t at)
+/* Returns the candidate's first campaign since it started or last heard from a leader. */
+static uint32_t first_campaign_since_contact(const struct explain *explain, uint32_t at)
 {
     const struct campaign *campaigns = explain->page.campaigns;
     const struct campaign_start *start = &explain->watch->starts[at];
@@ -401,7 +410,7 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
     if (deposing == NO_CAMPAIGN || explain->page.episodes[at].awaited)
         return;
     const struct campaign *campaign = &explain->page.campaigns[deposing];
-    uint32_t first = first_of_silence(explain, deposing);
+    uint32_t first = first_campaign_since_contact(explain, deposing);
     text_add_terms(text, explain->page.scenario, " %s started term %" PRIu64 " at %s",
                    name_of(explain, campaign->node), campaign->term,
                    short_at(campaign->at_ns).text);
@@ -419,7 +428,7 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
     between_text(explain, first, text);
 }
 
-/* ---- many of them ---- */
+/* ---- all episodes ---- */
 
 void causes_text(const struct explain *explain, struct text *text)
 {
@@ -429,7 +438,7 @@ void causes_text(const struct explain *explain, struct text *text)
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
         uint32_t cause = explain->page.episodes[i].cause;
         uint64_t held_ns =
-            cause == CAUSE_DISK ? write_ns(explain, &explain->watch->lost_leaders[i]) : 0;
+            cause == CAUSE_DISK ? write_duration_ns(explain, &explain->watch->lost_leaders[i]) : 0;
         most = ++counts[cause] > counts[most] ? cause : most;
         longest_ns = held_ns > longest_ns ? held_ns : longest_ns;
     }

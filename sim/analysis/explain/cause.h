@@ -1,68 +1,73 @@
-/* Why a leader was lost, a rule broken or a commit slow. */
+/* Explains why a leader was lost, a safety rule was broken or commits were slow. */
 #ifndef SIM_ANALYSIS_EXPLAIN_CAUSE_H
 #define SIM_ANALYSIS_EXPLAIN_CAUSE_H
 
 #include "sim/analysis/explain/words.h"
 
-/* ---- what took a leader away (cause.c) ---- */
+/* ---- why a leader was lost (cause.c) ---- */
 
-/* "n1 crashed": the cause of an episode, with the write, the follower or the transfer target. */
+/* Adds a clause with the cause of an episode, such as "n1 crashed". It names the disk write,
+ * follower or transfer target if one was involved. */
 void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
-/* Several disks that were wiped in the episode, as a sentence; else nothing. */
+/* Adds a sentence if several disks were wiped during the episode. */
 void wiped_text(const struct explain *explain, uint32_t episode, struct text *text);
-/* Did the heartbeats of a leader that did not work keep its followers from campaigning? */
+/* Returns true if the leader had stopped working, but its heartbeats kept followers from
+ * campaigning. */
 bool is_still_heard(const struct explain *explain, uint32_t episode);
-/* The campaign that began the term to which the leader was lost; NO_CAMPAIGN: no term took it. */
+/* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
-/* Which node deposed a leader that worked, and why that node campaigned. */
+/* Describes which node deposed a working leader, and why that node campaigned. */
 void challenger_text(const struct explain *explain, uint32_t episode, struct text *text);
-/* Why a leadership transfer failed, and how many commands were dropped. */
+/* Describes why a leadership transfer failed, and how many commands were dropped. */
 void transferee_text(const struct explain *explain, uint32_t episode, struct text *text);
-/* What is wrong with the program around a node's Raft; nothing if it is sound. */
+/* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
 void host_text(const struct explain *explain, uint32_t node, struct text *text);
-/* The deed behind an episode; NULL: none. */
-const struct deed *deed_behind(const struct explain *explain, const struct episode *episode);
-/* That deed as a sentence; nothing if there is none. */
+/* Returns the deed that caused the episode, or NULL. */
+const struct deed *deed_causing_episode(const struct explain *explain,
+                                        const struct episode *episode);
+/* Names the deed that caused the episode, if there is one. */
 void behind_text(const struct explain *explain, const struct episode *episode, struct text *text);
-/* The most frequent cause of all episodes. */
+/* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
 void causes_text(const struct explain *explain, struct text *text);
 
-/* ---- latency that was expected to be shorter (latency.c) ---- */
+/* ---- missed latency expectations (latency.c) ---- */
 
-/* The first such expectation, if no other kind was missed: its position in the run's findings; else
- * UINT32_MAX. */
+/* Returns the index in run->findings of the first missed latency expectation. Returns UINT32_MAX if
+ * there is none, or if another kind of expectation was missed too. */
 uint32_t latency_missed(const struct run *run);
-/* Where the time goes: how far the leader is from the clients and from a quorum. */
+/* Explains a missed latency expectation by the leader's distance from the clients and a quorum. */
 void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
 
 /* ---- too few voters (quorum.c) ---- */
 
-/* The time without a quorum that explains an episode best; NULL: none does. */
+/* Returns the period without a quorum that best explains the episode, or NULL. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t episode);
-/* The one that lasts as far as the run has come; NULL: a quorum is connected. */
+/* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain);
-/* Were enough of the agreed voters connected, who still counted by other members? */
+/* Returns true if a majority of the committed voters was connected, but they were still using other
+ * configurations. */
 bool quorum_is_unsettled(const struct no_quorum *missing);
-/* For how much of an episode no quorum was connected. */
+/* Returns how long no quorum was connected during the episode. */
 uint64_t quorum_missing_ns(const struct explain *explain, uint32_t episode);
-/* "Only n3 could respond. A quorum needs 2 of the voters (n1 and n3)." And what kept the
- * others; and when, if not in all of the episode (or NO_EPISODE). */
+/* Describes a missing quorum, as in "Only n3 could respond. A quorum needs 2 of the voters (n1 and
+ * n3)." Adds why the other voters were absent, and when, if that was only part of the episode.
+ * `episode` may be NO_EPISODE. */
 void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
                  struct text *text);
-/* The run's longest disk write, if writes kept a voter from taking part; else 0. */
+/* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing);
 
-/* ---- lost memory (memory.c) ---- */
+/* ---- lost votes and entries (memory.c) ---- */
 
-/* The loss that let a leader be elected that should not have been. */
+/* A loss of durable state that allowed the wrong node to be elected. */
 struct forgotten {
     const struct memory_loss *loss;
     uint32_t leader;
-    uint64_t entry; /* committed, and missing in the leader's log; 0: a vote was forgotten */
-    uint64_t term;  /* of the leader */
+    uint64_t entry; /* a committed entry that the leader lacks; 0 if a vote was lost */
+    uint64_t term;  /* the leader's term */
 };
 
-/* Did such a loss break the rule? */
+/* Returns true, and fills in `forgotten`, if a loss of durable state broke the safety rule. */
 bool memory_find(const struct explain *explain, struct forgotten *forgotten);
 /* Warns of a voter that forgot entries without breaking a rule. Returns false if none did. */
 bool memory_risk_line(const struct explain *explain, struct lines *lines);

@@ -4,7 +4,7 @@
 
 #include "sim/observe/judge/holdup.h"
 
-enum { WAITS_TOLD = 4 };
+enum { WAITS_SHOWN = 4 };
 
 /* ---- one wait ---- */
 
@@ -14,13 +14,13 @@ static const char *failure_reason(enum disconnect failure)
         &(struct record){.kind = RECORD_DISCONNECTED, .detail = (uint8_t)failure});
 }
 
-static bool is_of_dial(enum disconnect failure)
+static bool is_dial_failure(enum disconnect failure)
 {
     return failure != DISCONNECT_NONE && failure != DISCONNECT_RESET &&
            failure != DISCONNECT_TIMEOUT;
 }
 
-static uint32_t dialed_of(const struct message_wait *wait)
+static uint32_t dialed_node(const struct message_wait *wait)
 {
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
@@ -47,9 +47,9 @@ void wait_predicate(const struct explain *explain, const struct message_wait *wa
         text_add(text, ". The %s never arrived", message_noun(stall->message).text);
     if (wait->end != WAIT_LOST && stall->detail != STALL_BACKOFF)
         return;
-    if (is_of_dial(wait->failure))
+    if (is_dial_failure(wait->failure))
         text_add(text, ". %s could not dial %s (%s)", name_of(explain, wait->dialer),
-                 name_of(explain, dialed_of(wait)), failure_reason(wait->failure));
+                 name_of(explain, dialed_node(wait)), failure_reason(wait->failure));
     else if (wait->failure)
         text_add(text, " (%s)", failure_reason(wait->failure));
     else if (stall->detail == STALL_NONE)
@@ -86,7 +86,8 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 
 /* ---- campaigns ---- */
 
-/* Where heartbeats are calls, the next one leaves only when the last was answered. */
+/* If heartbeats are sent as calls, a delayed reply also delays the next heartbeat, so replies count
+ * too. */
 const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
@@ -126,7 +127,8 @@ const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_
     return waits_find(&explain->watch->waits, exchange);
 }
 
-/* Of messages that wait together only the oldest is kept, which may be of an earlier campaign. */
+/* Only the oldest of the messages that wait together is recorded, so the wait may belong to an
+ * earlier campaign. */
 void ballot_wait_text(const struct explain *explain, uint32_t campaign,
                       const struct watched_vote *ballot, struct text *text)
 {
@@ -145,16 +147,17 @@ void ballot_wait_text(const struct explain *explain, uint32_t campaign,
 /* ---- leaders ---- */
 
 struct found {
-    const struct message_wait *items[WAITS_TOLD];
+    const struct message_wait *items[WAITS_SHOWN];
     uint32_t count;
 };
 
-/* One wait for each of the first voters that a leader could not exchange messages with. */
+/* Returns one wait for each of the first few voters that the leader could not exchange messages
+ * with. */
 static struct found waits_of_leader(const struct explain *explain, uint32_t leader,
                                     uint64_t from_ns, uint64_t to_ns)
 {
     struct found found = {0};
-    for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_TOLD;
+    for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_SHOWN;
          id++) {
         const struct message_wait *wait = waits_find(
             &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
@@ -166,7 +169,7 @@ static struct found waits_of_leader(const struct explain *explain, uint32_t lead
     return found;
 }
 
-static struct found waits_of_lost(const struct explain *explain, uint32_t at)
+static struct found waits_of_lost_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     uint64_t length_ns = lasted_ns(explain->run, episode);
@@ -178,7 +181,7 @@ static struct found waits_of_lost(const struct explain *explain, uint32_t at)
                            episode->begin_ns + length_ns);
 }
 
-static struct found waits_of_new(const struct explain *explain, uint32_t at)
+static struct found waits_of_new_leader(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->outcome != OUTCOME_ELECTED ||
@@ -187,7 +190,7 @@ static struct found waits_of_new(const struct explain *explain, uint32_t at)
     return waits_of_leader(explain, episode->leader, episode->elected_ns, episode->end_ns);
 }
 
-static void found_lines(const struct explain *explain, struct found found, struct lines *lines)
+static void add_wait_lines(const struct explain *explain, struct found found, struct lines *lines)
 {
     for (uint32_t i = 0; i < found.count; i++)
         wait_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
@@ -195,22 +198,23 @@ static void found_lines(const struct explain *explain, struct found found, struc
 
 void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
 {
-    struct found all = waits_of_lost(explain, episode), kept = {0};
+    struct found all = waits_of_lost_leader(explain, episode), kept = {0};
     uint64_t end_ns = explain->page.episodes[episode].end_ns;
     for (uint32_t i = 0, partitioned = 0; i < all.count; i++)
         if (unless_partitioned(explain, all.items[i], end_ns) || !partitioned++)
             kept.items[kept.count++] = all.items[i];
-    found_lines(explain, kept, lines);
+    add_wait_lines(explain, kept, lines);
 }
 
 void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines)
 {
-    found_lines(explain, waits_of_new(explain, episode), lines);
+    add_wait_lines(explain, waits_of_new_leader(explain, episode), lines);
 }
 
 /* ---- dials ---- */
 
-/* The fault that kept one node from dialing the other at some time between the two; NULL: none. */
+/* Returns the fault that kept `dialer` from dialing `dialed` at some time in the period, or
+ * NULL. */
 static const struct deed *dial_fault(const struct explain *explain, uint32_t dialer,
                                      uint32_t dialed, uint64_t from_ns, uint64_t to_ns)
 {
@@ -221,8 +225,8 @@ static const struct deed *dial_fault(const struct explain *explain, uint32_t dia
     return dialer && dialed ? fault_find(explain->cluster, query) : NULL;
 }
 
-static void side_text(const struct explain *explain, const struct raft_set *side, const char *all,
-                      struct text *text)
+static void nodes_or_all_text(const struct explain *explain, const struct raft_set *side,
+                              const char *all, struct text *text)
 {
     if (raft_set_count(side) == explain->page.scenario->node_count)
         text_add(text, "%s", all);
@@ -230,21 +234,22 @@ static void side_text(const struct explain *explain, const struct raft_set *side
         names_text(explain, side, text);
 }
 
-/* "No node could dial any other: .." False: no fault of dials explains the wait. */
-static bool dial_gist(const struct explain *explain, const struct message_wait *wait,
-                      struct text *text)
+/* Adds a sentence such as "No node could dial any other node because ...". Returns false if no dial
+ * fault explains the wait. */
+static bool dial_fault_text(const struct explain *explain, const struct message_wait *wait,
+                            struct text *text)
 {
-    if (!wait || (wait->stall.detail != STALL_DIAL && !is_of_dial(wait->failure)))
+    if (!wait || (wait->stall.detail != STALL_DIAL && !is_dial_failure(wait->failure)))
         return false;
     const struct deed *deed =
-        dial_fault(explain, wait->dialer, dialed_of(wait), wait_sent_ns(wait), wait->stall.at_ns);
+        dial_fault(explain, wait->dialer, dialed_node(wait), wait_sent_ns(wait), wait->stall.at_ns);
     if (!deed)
         return false;
     bool all = raft_set_count(&deed->from) == explain->page.scenario->node_count;
     text_add(text, " ");
-    side_text(explain, &deed->from, "No node", text);
+    nodes_or_all_text(explain, &deed->from, "No node", text);
     text_add(text, all ? " could dial " : " could not dial ");
-    side_text(explain, &deed->to, "any other node", text);
+    nodes_or_all_text(explain, &deed->to, "any other node", text);
     text_add(text, "%s because %s", deed->both ? ", or vice versa," : "", obstacle_words(deed));
     item_text(explain, deed->item + 1, text);
     text_add(text, ".");
@@ -261,16 +266,16 @@ void connections_gist(const struct explain *explain, uint32_t episode, struct te
         for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
             const struct message_wait *wait =
                 wait_of_ballot(explain, i, &explain->watch->ballots[start->first + k]);
-            if (dial_gist(explain, wait, text))
+            if (dial_fault_text(explain, wait, text))
                 return;
             vote = longer_wait(vote, unless_partitioned(explain, wait, outage->end_ns));
         }
     }
     if (outage->campaign_count)
         first = wait_before(explain, outage->campaign_first);
-    first = first ? first : waits_of_lost(explain, episode).items[0];
-    first = first ? first : waits_of_new(explain, episode).items[0];
-    if (!dial_gist(explain, first, text))
+    first = first ? first : waits_of_lost_leader(explain, episode).items[0];
+    first = first ? first : waits_of_new_leader(explain, episode).items[0];
+    if (!dial_fault_text(explain, first, text))
         wait_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
     if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
         wait_text(explain, vote, text);
@@ -278,12 +283,13 @@ void connections_gist(const struct explain *explain, uint32_t episode, struct te
 
 /* ---- the whole run, and one instant ---- */
 
-/* "n1 could not dial n2 and n3 (bad certificate), starting at 1.000 s." */
-static void failure_text(const struct explain *explain, const struct record *first,
-                         struct text *text)
+/* Describes a connection failure, as in "n1 could not dial n2 and n3 (bad certificate), starting at
+ * 1.000 s." */
+static void connection_failure_text(const struct explain *explain, const struct record *first,
+                                    struct text *text)
 {
     const struct waits *waits = &explain->watch->waits;
-    bool dials = is_of_dial(first->detail);
+    bool dials = is_dial_failure(first->detail);
     struct raft_set peers = {{0}};
     for (size_t i = 0; i < waits->disconnect_count; i++)
         if (waits->disconnects[i].node == first->node &&
@@ -302,33 +308,33 @@ static void failure_text(const struct explain *explain, const struct record *fir
         likely_cause_text(explain, deed, NULL, text);
 }
 
-static void failure_lines(const struct explain *explain, bool dials, struct lines *lines)
+static void connection_failure_lines(const struct explain *explain, bool dials, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
     const char *label = dials ? "dials" : "closed";
-    struct map told = {0};
+    struct map reported = {0};
     uint32_t count = 0;
     for (size_t i = 0; i < waits->disconnect_count; i++) {
         const struct record *record = &waits->disconnects[i];
-        if (is_of_dial(record->detail) != dials ||
-            *map_put(&told, record->node, record->detail, i) != i)
+        if (is_dial_failure(record->detail) != dials ||
+            *map_put(&reported, record->node, record->detail, i) != i)
             continue;
-        if (count < WAITS_TOLD)
-            failure_text(explain, record, lines_add(lines, count ? "" : label));
+        if (count < WAITS_SHOWN)
+            connection_failure_text(explain, record, lines_add(lines, count ? "" : label));
         count++;
     }
-    if (count > WAITS_TOLD)
+    if (count > WAITS_SHOWN)
         text_add(lines_add(lines, ".."), "The list omits %s.",
-                 short_others(count - WAITS_TOLD, "failure").text);
-    map_close(&told);
+                 short_others(count - WAITS_SHOWN, "failure").text);
+    map_close(&reported);
 }
 
 void connection_lines(const struct explain *explain, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
     const struct message_wait *longest = NULL;
-    failure_lines(explain, true, lines);
-    failure_lines(explain, false, lines);
+    connection_failure_lines(explain, true, lines);
+    connection_failure_lines(explain, false, lines);
     for (size_t i = 0; i < waits->list_count; i++)
         for (size_t k = 0; k < waits->lists[i].count; k++)
             longest = longer_wait(longest, &waits->lists[i].items[k]);
@@ -338,7 +344,7 @@ void connection_lines(const struct explain *explain, struct lines *lines)
 
 void waiting_lines(const struct explain *explain, struct lines *lines)
 {
-    enum { LINKS_TOLD = 6 };
+    enum { LINKS_SHOWN = 6 };
     const struct cluster_state *cluster = explain->cluster;
     uint32_t count = 0;
     for (uint32_t from = 1; cluster->tcp && from <= cluster->node_count; from++) {
@@ -347,13 +353,13 @@ void waiting_lines(const struct explain *explain, struct lines *lines)
             if (!waits_now(&explain->watch->waits, cluster, (uint32_t[]){from, to}, UINT64_MAX,
                            &wait))
                 continue;
-            if (count < LINKS_TOLD)
+            if (count < LINKS_SHOWN)
                 wait_text(explain, &wait, lines_add(lines, count ? "" : "held up"));
             count++;
         }
     }
-    if (count > LINKS_TOLD)
+    if (count > LINKS_SHOWN)
         text_add(lines_add(lines, ".."), "Messages are waiting on %s.",
-                 short_others(count - LINKS_TOLD, "link").text);
-    failure_lines(explain, true, lines);
+                 short_others(count - LINKS_SHOWN, "link").text);
+    connection_failure_lines(explain, true, lines);
 }

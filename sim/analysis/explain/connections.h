@@ -1,35 +1,40 @@
-/* What TCP connections did to messages, in words. Without them, nothing is found or added. */
+/* Describes how TCP connections delayed or lost messages. If the scenario does not simulate TCP,
+ * these functions find nothing and add no text. */
 #ifndef SIM_ANALYSIS_EXPLAIN_CONNECTIONS_H
 #define SIM_ANALYSIS_EXPLAIN_CONNECTIONS_H
 
 #include "sim/analysis/explain/words.h"
 
-/* Why the node of a campaign had not heard from its leader; NULL: not for a connection. */
+/* Returns the delayed message that explains why the candidate had not heard from its leader, or
+ * NULL if no connection was to blame. */
 const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign);
-/* The same for the answer of one voter. */
+/* Returns the delayed request or reply that explains a missing vote, or NULL. */
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
                                           const struct watched_vote *ballot);
 void ballot_wait_text(const struct explain *explain, uint32_t campaign,
                       const struct watched_vote *ballot, struct text *text);
 
-/* NULL if a network partition was in the message's way until then: that needs no explanation. */
+/* Returns `wait`, or NULL if a network partition blocked the message until `until_ns`, because such
+ * a delay needs no explanation. */
 const struct message_wait *unless_partitioned(const struct explain *explain,
                                               const struct message_wait *wait, uint64_t until_ns);
 
-/* "waited 1.5 s behind a packet that was lost three times" */
+/* Adds a predicate that says what happened to the message, such as "was held up for 1.5 s". */
 void wait_predicate(const struct explain *explain, const struct message_wait *wait,
                     struct text *text);
-/* The whole sentence, after those that the text has; nothing for NULL. */
+/* Adds a full sentence about the delayed message. Does nothing if `wait` is NULL. */
 void wait_text(const struct explain *explain, const struct message_wait *wait, struct text *text);
 
-/* The dials that failed in an episode, else the wait that explains most of it. */
+/* Describes the dials that failed in the episode, or else the message delay that best explains
+ * it. */
 void connections_gist(const struct explain *explain, uint32_t episode, struct text *text);
-/* What kept the lost leader of an episode from its followers, and the new one from committing. */
+/* These add a line per delayed message that cut the episode's old leader off from its followers, or
+ * that kept the new leader from committing. */
 void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
 void new_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);
-/* The messages that are held up at this instant, and the dials that failed so far. */
+/* Lists the messages that are currently delayed, and the dials that have failed so far. */
 void waiting_lines(const struct explain *explain, struct lines *lines);
-/* The dials and connections that failed in the run, and the longest wait. */
+/* Lists the dials and connections that failed during the run, and the longest message delay. */
 void connection_lines(const struct explain *explain, struct lines *lines);
 
 #endif

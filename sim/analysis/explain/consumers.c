@@ -5,7 +5,7 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"
 
-static const struct service_wait *longest_wait(const struct service *service)
+static const struct service_wait *longest_consumer_wait(const struct service *service)
 {
     const struct service_wait *longest = NULL;
     for (size_t i = 0; i < service->wait_count; i++) {
@@ -31,7 +31,8 @@ static uint64_t blocked_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
-static void replicas_text(const struct explain *explain, uint32_t partition, struct text *text)
+static void offsets_replicas_text(const struct explain *explain, uint32_t partition,
+                                  struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
@@ -43,7 +44,8 @@ static void replicas_text(const struct explain *explain, uint32_t partition, str
     text_add(text, ". ");
 }
 
-/* A deposed leader that does not know it answers fetches without an error. */
+/* Adds a sentence if the consumer is reading from a deposed leader. Until such a leader learns of
+ * its successor, it answers fetches without an error. */
 static void stale_leader_text(const struct explain *explain, const struct consumer_flow *flow,
                               struct text *text)
 {
@@ -56,8 +58,8 @@ static void stale_leader_text(const struct explain *explain, const struct consum
                  name_of(explain, flow->broker), name_of(explain, leader));
 }
 
-static void group_text(const struct explain *explain, const struct service_wait *wait,
-                       struct text *text)
+static void group_wait_text(const struct explain *explain, const struct service_wait *wait,
+                            struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct consumer_flow *flow =
@@ -82,11 +84,12 @@ static void group_text(const struct explain *explain, const struct service_wait 
     text_add(text, "It waited %s for its coordinator, the leader of %s",
              short_span(coordinator_ns).text,
              partition_name(scenario, plan->coordinator_partition).text);
-    replicas_text(explain, plan->coordinator_partition, text);
+    offsets_replicas_text(explain, plan->coordinator_partition, text);
 }
 
-/* A group can go on reading from unchanged leaders while it has no coordinator. */
-static void offsets_text(const struct explain *explain, struct text *text)
+/* Reports unavailable offsets partitions, but only if clients were unserved: a group without a
+ * coordinator can keep reading from unchanged leaders. */
+static void offsets_unavailable_text(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
@@ -101,7 +104,7 @@ static void offsets_text(const struct explain *explain, struct text *text)
 }
 
 /* Names the first group that was cut off from a coordinator for too long. */
-static void silence_text(const struct explain *explain, struct text *text)
+static void coordinator_unreachable_text(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct service *service = measures_service(explain->run->measures);
@@ -126,11 +129,12 @@ static void silence_text(const struct explain *explain, struct text *text)
 
 void consumers_gist(const struct explain *explain, struct text *text)
 {
-    const struct service_wait *wait = longest_wait(measures_service(explain->run->measures));
+    const struct service_wait *wait =
+        longest_consumer_wait(measures_service(explain->run->measures));
     if (wait)
-        group_text(explain, wait, text);
+        group_wait_text(explain, wait, text);
     if (!explain->page.scenario->offsets)
         return;
-    silence_text(explain, text);
-    offsets_text(explain, text);
+    coordinator_unreachable_text(explain, text);
+    offsets_unavailable_text(explain, text);
 }

@@ -1,4 +1,4 @@
-/* Why a consumer waited. */
+/* Explains why a Kafka consumer had to wait. */
 #ifndef SIM_ANALYSIS_EXPLAIN_CONSUMERS_H
 #define SIM_ANALYSIS_EXPLAIN_CONSUMERS_H
 

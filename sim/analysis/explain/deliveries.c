@@ -9,12 +9,12 @@
 
 struct pending_record {
     uint64_t sent_ns;
-    uint32_t next; /* of its partition; 0: none yet */
+    uint32_t next; /* the partition's next record; 0 if there is none yet */
     uint16_t broker, stage;
 };
 
 struct pending_queue {
-    uint32_t oldest, newest; /* records; oldest 0: empty */
+    uint32_t oldest, newest; /* record numbers; oldest is 0 if the queue is empty */
     struct delivery now;
 };
 
@@ -24,7 +24,8 @@ static struct pending_record *pending_at(struct deliveries *all, uint64_t record
     return packed_reach(&all->records, &type, record - 1);
 }
 
-/* A leader also waits for the replicas that are about to join the ISR. */
+/* Returns a bit mask of the followers that the leader is waiting for. These include replicas that
+ * are about to join the ISR. */
 static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t broker,
                                  uint32_t partition)
 {
@@ -47,10 +48,11 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
-/* The broker is handling a record of the partition `ahead`. If that waits for a follower that is
- * also in this partition's ISR, the follower is the reason and the order of requests is not. */
-static void wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
-                           uint32_t ahead)
+/* Sets the stage of a record while the broker is handling a record of partition `ahead`. If that
+ * record waits for a follower that is also in this partition's ISR, the follower is blamed instead
+ * of the request order. */
+static void set_stage_at_broker(const struct cluster_state *cluster, struct delivery *now,
+                                uint32_t ahead)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct replica *own = broker_replica(cluster, now->broker, now->partition);
@@ -76,8 +78,8 @@ static void wait_at_broker(const struct cluster_state *cluster, struct delivery 
     }
 }
 
-static struct delivery delivery_now(struct deliveries *all, const struct cluster_state *cluster,
-                                    uint32_t partition)
+static struct delivery current_delivery(struct deliveries *all, const struct cluster_state *cluster,
+                                        uint32_t partition)
 {
     struct delivery now = {.from_ns = cluster->now_ns, .partition = partition};
     uint32_t oldest = all->pending[partition].oldest;
@@ -100,15 +102,16 @@ static struct delivery delivery_now(struct deliveries *all, const struct cluster
     else if (!cluster->nodes[now.broker]->running)
         now.stage = DELIVERY_RECEIVED;
     else
-        wait_at_broker(cluster, &now,
-                       produced_at(cluster->brokers, blockage.request->awaited)->partition);
+        set_stage_at_broker(cluster, &now,
+                            produced_at(cluster->brokers, blockage.request->awaited)->partition);
     return now;
 }
 
-static void update(struct deliveries *all, const struct cluster_state *cluster, uint32_t partition)
+static void update_stage(struct deliveries *all, const struct cluster_state *cluster,
+                         uint32_t partition)
 {
     struct delivery *last = &all->pending[partition].now;
-    struct delivery now = delivery_now(all, cluster, partition);
+    struct delivery now = current_delivery(all, cluster, partition);
     if (deliveries_alike(last, &now)) {
         now.from_ns = last->from_ns;
     } else if (last->stage && cluster->now_ns - last->from_ns >= RESOLUTION_NS) {
@@ -129,7 +132,8 @@ static void enqueue(struct deliveries *all, struct pending_queue *queue, uint32_
     queue->newest = record;
 }
 
-/* The request of an expired record stays in flight, and the producer's next record waits for it. */
+/* Removes an acknowledged or expired record. An expired record's request stays in flight, so the
+ * producer's next record inherits its stage. */
 static void dequeue(struct deliveries *all, const struct cluster_state *cluster,
                     const struct record *outcome)
 {
@@ -146,7 +150,7 @@ static void dequeue(struct deliveries *all, const struct cluster_state *cluster,
         queue->oldest = pending_at(all, queue->oldest)->next;
 }
 
-static void see_message(struct pending_record *pending, const struct record *message)
+static void observe_message(struct pending_record *pending, const struct record *message)
 {
     bool request = message->message == RAFT_MSG_PRODUCE, sent = message->kind == RECORD_SENT;
     uint16_t broker = (uint16_t)(request == sent ? message->peer : message->node);
@@ -158,7 +162,7 @@ static void see_message(struct pending_record *pending, const struct record *mes
         return;
     if (request)
         pending->stage = sent ? DELIVERY_SENT : DELIVERY_RECEIVED;
-    else if (pending->stage != DELIVERY_SENT) /* else it replies to an earlier try */
+    else if (pending->stage != DELIVERY_SENT) /* otherwise the reply is for an earlier attempt */
         pending->stage = sent || !message->reject ? DELIVERY_REPLIED : DELIVERY_REFUSED;
 }
 
@@ -166,16 +170,16 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct deliveries *all = state;
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
-        see_message(pending_at(all, record->value), record);
+        observe_message(pending_at(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
         dequeue(all, cluster, record);
     else if (produced_at(cluster->brokers, record->value)->acks != ACKS_NONE)
         enqueue(all, &all->pending[record->index], (uint32_t)record->value);
-    update(all, cluster, (uint32_t)record->index);
+    update_stage(all, cluster, (uint32_t)record->index);
 }
 
-static void see_lookup(void *state, const struct cluster_state *cluster,
-                       const struct record *record)
+static void observe_lookup(void *state, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     enum { BACKOFF_MAX_S = 2 };
     struct deliveries *all = state;
@@ -197,8 +201,10 @@ static void see_lookup(void *state, const struct cluster_state *cluster,
     all->lookups[all->lookup_count++] = last;
 }
 
-/* No record reports a follower's progress, so it is polled; less often with many partitions. */
-static void poll_all(void *state, const struct cluster_state *cluster, const struct record *record)
+/* Polls the stages, because no record reports a follower's progress. The interval grows with the
+ * number of partitions. */
+static void poll_partitions(void *state, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     struct deliveries *all = state;
     uint32_t count = cluster->scenario->layout.partition_count;
@@ -209,7 +215,7 @@ static void poll_all(void *state, const struct cluster_state *cluster, const str
         if (record->kind == RECORD_END)
             all->pending[partition].oldest = 0;
         if (all->pending[partition].now.stage)
-            update(all, cluster, partition);
+            update_stage(all, cluster, partition);
     }
 }
 
@@ -227,12 +233,12 @@ void deliveries_open(struct deliveries *all, const struct cluster_state *cluster
                               .state = all,
                               .messages = RAFT_MSG_BIT(PRODUCE) | RAFT_MSG_BIT(PRODUCE_REPLY)});
     cluster_subscribe(cluster, KINDS(RECORD_SENT, RECORD_END),
-                      (struct subscription){.observe = poll_all, .state = all});
+                      (struct subscription){.observe = poll_partitions, .state = all});
     all->lookup_count = all->lookup_room = cluster->scenario->client_count;
     all->lookups = allocate(all->lookup_room, sizeof *all->lookups);
     cluster_subscribe(
         cluster, KINDS(RECORD_SENT, RECORD_DELIVERED),
-        (struct subscription){.observe = see_lookup,
+        (struct subscription){.observe = observe_lookup,
                               .state = all,
                               .messages = RAFT_MSG_BIT(METADATA) | RAFT_MSG_BIT(METADATA_REPLY)});
 }

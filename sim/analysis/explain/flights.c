@@ -4,7 +4,7 @@
 
 #include "sim/base/base.h"
 
-static int by_id(const void *a, const void *b)
+static int compare_message_ids(const void *a, const void *b)
 {
     const struct record *one = a, *other = b;
     return (one->value > other->value) - (one->value < other->value);
@@ -30,9 +30,9 @@ void flights_watch(struct flights *flights, const struct record *record)
         flights->items[flights->count++] = *record;
         return;
     }
-    struct record *sent = flights->count
-                              ? bsearch(record, flights->items, flights->count, sizeof *sent, by_id)
-                              : NULL;
+    struct record *sent = flights->count ? bsearch(record, flights->items, flights->count,
+                                                   sizeof *sent, compare_message_ids)
+                                         : NULL;
     if (!sent || !sent->node)
         return;
     sent->node = 0;

@@ -1,4 +1,4 @@
-/* The messages between nodes that were sent, and have neither arrived nor been lost. */
+/* Tracks the messages in flight between nodes: sent, but not yet delivered or lost. */
 #ifndef SIM_ANALYSIS_EXPLAIN_FLIGHTS_H
 #define SIM_ANALYSIS_EXPLAIN_FLIGHTS_H
 
@@ -6,13 +6,14 @@
 
 #include "sim/record.h"
 
-/* {0} is empty. */
+/* The messages in flight. A zeroed struct is empty. */
 struct flights {
-    struct record *items; /* in the order of sending, and so of their ids; `node` 0: it has ended */
+    /* sorted by message id; `node` is 0 once a message is delivered or lost */
+    struct record *items;
     size_t count, room, ended;
 };
 
-/* Takes a record of a message: sent, delivered or lost. */
+/* Updates the list with the record of a sent, delivered or lost message. */
 void flights_watch(struct flights *flights, const struct record *record);
 void flights_close(struct flights *flights);
 

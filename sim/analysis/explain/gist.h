@@ -1,25 +1,29 @@
-/* The worst part of a run, which the first sentences and the advice are about. */
+/* Writes the summary that opens an explanation, and picks the worst part of the run, which the
+ * summary and the advice are about. */
 #ifndef SIM_ANALYSIS_EXPLAIN_GIST_H
 #define SIM_ANALYSIS_EXPLAIN_GIST_H
 
 #include "sim/analysis/explain/words.h"
 
-/* The gravest harm, or else what stood out, in one line; and the gist of the run in a few
- * sentences. */
+/* headline_text names the most serious harm, or else the most notable event, in one line. gist_text
+ * summarizes the run in a few sentences. */
 void headline_text(const struct explain *explain, struct text *text);
 void gist_text(const struct explain *explain, struct text *text);
-/* Is the Raft leader the controller of a Kafka cluster? Chronik's electors are none. */
+/* Returns true if the Raft leader is the controller of a Kafka cluster. Chronik's electors do not
+ * count as controllers. */
 bool has_controller(const struct run *run);
-/* Did partitions lose acknowledged records, or harm clients for longer than the Raft leader? */
+/* Returns true if partitions lost acknowledged records, or kept clients waiting for longer than
+ * Raft's outages did. */
 bool partitions_are_worst(const struct explain *explain);
-/* Did a follower need snapshots for longer than leaders were missing, and cost no leader? */
+/* Returns true if a follower needed snapshots for longer than the cluster had no leader, and no
+ * leader was lost because of it. */
 bool catch_up_is_worst(const struct explain *explain);
-/* The episode that the summary describes: a loss of quorum that outlasts the sequel, else the
- * longest, including its time in the sequel. The start counts only if it is alone, or part of a
- * long outage. */
+/* Returns the episode that the summary describes: a quorum loss that outlasts the sequel, or else
+ * the longest episode, counting its time in the sequel. The startup is chosen only if it is the
+ * only episode or part of a long outage. */
 uint32_t worst_episode(const struct explain *explain);
 
-/* Says so if a limit stopped the run before its end; else adds nothing. */
+/* Adds a sentence if a limit stopped the run early. */
 void cut_off_text(const struct explain *explain, struct text *text);
 
 #endif

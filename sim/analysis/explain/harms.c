@@ -10,7 +10,8 @@
 
 enum { FAULTS_NAMED_MAX = 3 };
 
-/* "The problem coincided with the crash of n2 (line 6, from 0.100 s)." */
+/* Names the lasting faults that match the query, as in "The problem coincided with the crash of n2
+ * (line 6, from 0.100 s)." */
 static void faults_text(const struct explain *explain, struct fault_query query, struct text *text)
 {
     uint32_t count = 0;
@@ -29,15 +30,17 @@ static void faults_text(const struct explain *explain, struct fault_query query,
         drop_last(text, ' ');
 }
 
-/* While a state lasted; of any other harm, in the whole run. */
-static void faults_during(const struct explain *explain, enum harm_id id, struct text *text)
+/* Names the faults that were in effect during a HARM_STATE harm, or during the whole run for other
+ * harms. */
+static void faults_during_harm_text(const struct explain *explain, enum harm_id id,
+                                    struct text *text)
 {
     uint64_t length_ns = explain->run->account.signs[id].length_ns;
     uint64_t from_ns = harm_at(id)->kind == HARM_STATE ? explain->run->simulated_ns - length_ns : 0;
     faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
 }
 
-static void stranded_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void stranded_data_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     const struct fault_query down = {.running = true,
                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
@@ -67,7 +70,8 @@ static void stranded_text(const struct explain *explain, enum harm_id id, struct
 
 /* ---- clients that wait ---- */
 
-/* The last episode that had begun by then. Its leader worked at that time, or else next. */
+/* Returns the last episode that had begun by `at_ns`. Its leader was working at that time, or was
+ * the next to work. */
 static const struct episode *episode_at(const struct explain *explain, uint64_t at_ns)
 {
     uint32_t at = explain->page.episode_count - 1;
@@ -76,10 +80,10 @@ static const struct episode *episode_at(const struct explain *explain, uint64_t 
     return &explain->page.episodes[at];
 }
 
-/* Did the leader that this episode elected hold commands (new_leader_waits) from then until after
- * `at_ns`, because a voter was down, paused or cut off? */
-static bool held_commands(const struct explain *explain, const struct episode *episode,
-                          uint64_t at_ns)
+/* Returns true if the episode's new leader was still holding back commands at `at_ns` (the option
+ * new_leader_waits), because a voter was down, paused or cut off. */
+static bool was_holding_commands(const struct explain *explain, const struct episode *episode,
+                                 uint64_t at_ns)
 {
     const struct raft_set *voters = &explain->cluster->members.voters;
     struct fault_query missing = {.during = timespan_at(episode->end_ns),
@@ -95,25 +99,25 @@ static bool held_commands(const struct explain *explain, const struct episode *e
     return false;
 }
 
-/* The fault of the node with one of these effects that lasted for most of the wait; NULL: none. */
-static const struct deed *fault_through(const struct explain *explain,
-                                        const struct service_wait *wait, uint32_t node,
-                                        uint64_t effects)
+/* Returns the node's fault with one of these effects that lasted for most of the wait, or NULL. */
+static const struct deed *fault_covering_wait(const struct explain *explain,
+                                              const struct service_wait *wait, uint32_t node,
+                                              uint64_t effects)
 {
     const struct fault_query query = {
         .during = timespan(wait->from_ns, wait->to_ns), .node = node, .effects = effects};
     return node ? longest_fault(explain, query, (wait->to_ns - wait->from_ns) / 2) : NULL;
 }
 
-/* Adds `joint` and what kept the leader from answering, or the nodes beside the client. False: that
- * is not known. */
+/* Adds `joint`, followed by the reason why the leader or the nodes next to the client did not
+ * answer. Returns false if the reason is unknown. */
 static bool wait_cause_text(const struct explain *explain, const struct service_wait *wait,
                             const char *joint, struct text *text)
 {
     static const struct {
         uint64_t effects;
         const char *before, *after;
-        bool of_leader; /* else of all nodes that the client is beside */
+        bool of_leader; /* the fault is on the leader, not on all nodes next to the client */
     } causes[] = {
         {EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES), "the client could only use ",
          " (down at the time)", false},
@@ -138,7 +142,7 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
         const struct raft_set *nodes = causes[i].of_leader ? &leader : &plan->near;
         bool all = causes[i].of_leader || (plan->placed && !raft_set_has(nodes, id));
         for (uint32_t node = raft_set_next(nodes, 0); node; node = raft_set_next(nodes, node))
-            all &= fault_through(explain, wait, node, causes[i].effects) != NULL;
+            all &= fault_covering_wait(explain, wait, node, causes[i].effects) != NULL;
         if (!all)
             continue;
         text_add(text, "%s%s", joint, causes[i].before);
@@ -146,7 +150,7 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
         text_add(text, "%s", causes[i].after);
         return true;
     }
-    if (wait->flow.kind == FLOW_READS || !held_commands(explain, episode, middle_ns))
+    if (wait->flow.kind == FLOW_READS || !was_holding_commands(explain, episode, middle_ns))
         return false;
     text_add(text, "%sthe new leader %s delayed commands while it waited for a missing server",
              joint, name_of(explain, id));
@@ -181,7 +185,7 @@ static uint64_t waits_since_ns(const struct explain *explain, uint32_t client)
                    flow_waits_since_ns(&view, (struct flow_id){client, FLOW_READS}));
 }
 
-static void client_text(const struct explain *explain, uint32_t client, struct text *text)
+static void unserved_client_text(const struct explain *explain, uint32_t client, struct text *text)
 {
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
     uint64_t since_ns = waits_since_ns(explain, client);
@@ -208,7 +212,7 @@ static void client_text(const struct explain *explain, uint32_t client, struct t
     text_add(text, ". ");
 }
 
-static void clients_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void clients_unserved_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     uint32_t longest = 0;
     uint64_t first_ns = NS_MAX;
@@ -219,13 +223,13 @@ static void clients_text(const struct explain *explain, enum harm_id id, struct 
     }
     if (longest &&
         explain->run->simulated_ns - first_ns >= explain->run->account.signs[id].ordinary_ns)
-        client_text(explain, longest, text);
-    faults_during(explain, id, text);
+        unserved_client_text(explain, longest, text);
+    faults_during_harm_text(explain, id, text);
 }
 
 /* ---- other harms ---- */
 
-static void followers_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void followers_behind_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     const struct harm_sign *sign = &explain->run->account.signs[id];
     struct short_text since = short_at(explain->run->simulated_ns - sign->length_ns);
@@ -235,10 +239,10 @@ static void followers_text(const struct explain *explain, enum harm_id id, struc
     else
         text_add(text, "Since %s, some committed entries have not been applied on any node. ",
                  since.text);
-    faults_during(explain, id, text);
+    faults_during_harm_text(explain, id, text);
 }
 
-static void stall_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void apply_stall_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     const struct apply_stalls stalls = apply_stalls_of(explain->run->measures, explain->cluster);
     const struct timespan during = timespan(stalls.from_ns, stalls.from_ns + stalls.length_ns - 1);
@@ -249,13 +253,13 @@ static void stall_text(const struct explain *explain, enum harm_id id, struct te
         "Heartbeats continue during such a stall, so it does not trigger an election.",
         short_at(stalls.from_ns).text, short_at(stalls.from_ns + stalls.length_ns).text,
         name_of(explain, stalls.node));
-    if (run_long_wait(explain->run)) /* its sentences name the faults */
+    if (run_long_wait(explain->run)) /* the sentences about the long wait name the faults */
         return;
     text_add(text, " ");
     faults_text(explain, (struct fault_query){.during = during}, text);
 }
 
-static void churn_text(const struct explain *explain, enum harm_id id, struct text *text)
+static void term_churn_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     uint32_t most = 0, most_count = 0, made_up = 0;
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++) {
@@ -276,7 +280,7 @@ static void churn_text(const struct explain *explain, enum harm_id id, struct te
                  "%s of those campaigns started when %s caught up on timer ticks that it had "
                  "missed while it was blocked. ",
                  short_count(made_up).text, name_of(explain, most));
-    faults_during(explain, id, text);
+    faults_during_harm_text(explain, id, text);
 }
 
 static void not_fired_text(const struct explain *explain, enum harm_id id, struct text *text)
@@ -301,7 +305,8 @@ static bool most_terms_began_in_outages(const struct run *run)
     return in_outages * 2 > count;
 }
 
-/* Do the sections on leaders, partitions, records and snapshots explain it? */
+/* Returns true if a section on leaders, partitions, records or snapshots already explains the
+ * harm. */
 static bool has_section(const struct explain *explain, enum harm_id id)
 {
     const uint32_t always = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
@@ -312,7 +317,7 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     if (id == HARM_data_lost)
         return stream_find_loss(explain->cluster->stream) || records_lost_gist(explain, NULL) > 0;
     if (id == HARM_wrong_model)
-        return true; /* the note below the verdict does */
+        return true; /* the note below the verdict explains it */
     if (id == HARM_followers_behind)
         return catch_up && catch_up->end == CATCH_UP_OPEN;
     if (id == HARM_term_churn)
@@ -320,16 +325,19 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     return harms_have(always, id);
 }
 
-/* A harm without sentences of its own gets the faults that were in effect. */
-static void harm_gist(const struct explain *explain, enum harm_id id, struct text *text)
+/* Describes a harm. If it has no function of its own, names the faults that were in effect. */
+static void harm_details_text(const struct explain *explain, enum harm_id id, struct text *text)
 {
     static void (*const sentences[HARM_COUNT])(const struct explain *, enum harm_id,
                                                struct text *) = {
-        [HARM_data_lost] = stranded_text,         [HARM_clients_unserved] = clients_text,
-        [HARM_followers_behind] = followers_text, [HARM_term_churn] = churn_text,
-        [HARM_fault_not_fired] = not_fired_text,  [HARM_apply_stalled] = stall_text,
+        [HARM_data_lost] = stranded_data_text,
+        [HARM_clients_unserved] = clients_unserved_text,
+        [HARM_followers_behind] = followers_behind_text,
+        [HARM_term_churn] = term_churn_text,
+        [HARM_fault_not_fired] = not_fired_text,
+        [HARM_apply_stalled] = apply_stall_text,
     };
-    (sentences[id] ? sentences[id] : faults_during)(explain, id, text);
+    (sentences[id] ? sentences[id] : faults_during_harm_text)(explain, id, text);
 }
 
 void gravest_harm_gist(const struct explain *explain, struct text *text)
@@ -337,7 +345,7 @@ void gravest_harm_gist(const struct explain *explain, struct text *text)
     enum harm_id id = account_most_serious(&explain->run->account);
     if (id == HARM_COUNT || has_section(explain, id))
         return;
-    harm_gist(explain, id, text);
+    harm_details_text(explain, id, text);
     text_add(text, " ");
 }
 
@@ -351,6 +359,6 @@ void lesser_harms_gist(const struct explain *explain, struct text *text)
         text_add(text, " Also, ");
         account_harm_text(explain->run, id, text);
         text_add(text, ". ");
-        harm_gist(explain, id, text);
+        harm_details_text(explain, id, text);
     }
 }

@@ -1,19 +1,21 @@
-/* Sentences about the harms that no section of an explanation covers. */
+/* Writes the summary's sentences about harms that have no section of their own in an
+ * explanation. */
 #ifndef SIM_ANALYSIS_EXPLAIN_HARMS_H
 #define SIM_ANALYSIS_EXPLAIN_HARMS_H
 
 #include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/words.h"
 
-/* Whom the gravest harm hit, and which faults were in effect; the headline has named the harm. Ends
- * with a blank, if it adds anything. */
+/* Describes which nodes or clients the most serious harm affected, and which faults were in effect.
+ * The headline has already named the harm. Any added text ends with a space. */
 void gravest_harm_gist(const struct explain *explain, struct text *text);
-/* The same for the others, each with its name. Begins with a blank, if it adds anything. */
+/* Names and describes each of the less serious harms. Any added text begins with a space. */
 void lesser_harms_gist(const struct explain *explain, struct text *text);
-/* A client's long wait beside a working leader, with its cause if that is known. */
+/* Adds a headline for a client that waited long despite a working leader, with the cause if
+ * known. */
 void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text);
-/* The same in sentences, with the faults. Ends with a blank. */
+/* Describes such a wait in full sentences, and names the faults. The text ends with a space. */
 void long_wait_gist(const struct explain *explain, const struct service_wait *wait,
                     struct text *text);
 

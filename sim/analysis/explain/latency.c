@@ -1,10 +1,11 @@
-/* Latency that was expected to be shorter: how far the leader is from the clients and a quorum. */
+/* Explains a missed latency expectation by the leader's distance from the clients and from a
+ * quorum. */
 #include <string.h>
 
 #include "sim/analysis/explain/cause.h"
 #include "sim/cluster/world/client.h"
 
-static bool is_latency(const char *metric)
+static bool is_latency_metric(const char *metric)
 {
     static const char *const names[] = {"command.latency_ms", "read.latency_ms", "read.slowest_ms"};
     for (size_t i = 0; i < countof(names); i++)
@@ -20,7 +21,8 @@ uint32_t latency_missed(const struct run *run)
         const struct expectation_result *finding = &run->findings[i];
         if (finding->held)
             continue;
-        if (!finding->bound || !is_latency(finding->expectation->metric) || !finding->got.known)
+        if (!finding->bound || !is_latency_metric(finding->expectation->metric) ||
+            !finding->got.known)
             return UINT32_MAX;
         found = found == UINT32_MAX ? i : found;
     }
@@ -29,12 +31,14 @@ uint32_t latency_missed(const struct run *run)
 
 /* ---- distances, in round trips ---- */
 
-/* Of a command: from the client to the leader, and from there to a quorum. */
-struct way {
+/* The two round trips of a command: from the client to the leader, and from the leader to a
+ * quorum. */
+struct round_trips {
     uint64_t client_ns, quorum_ns;
 };
 
-/* From the node that the client stands beside; without a place: the usual round trip. */
+/* Returns the round-trip time to the leader from the first other node next to the client, or the
+ * default round-trip time if there is no such node. */
 static uint64_t client_trip_ns(const struct scenario *scenario, const struct client_plan *client,
                                uint32_t leader)
 {
@@ -44,21 +48,23 @@ static uint64_t client_trip_ns(const struct scenario *scenario, const struct cli
     return 2 * distribution_median(&scenario->classes[0].latency);
 }
 
-static struct way way_of(const struct explain *explain, const struct client_plan *client,
-                         uint32_t leader)
+static struct round_trips round_trips_of(const struct explain *explain,
+                                         const struct client_plan *client, uint32_t leader)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct raft_set *voters = &explain->cluster->members.voters;
-    return (struct way){
+    return (struct round_trips){
         .client_ns = client_trip_ns(scenario, client, leader),
         .quorum_ns = quorum_trip_ns(scenario, voters, leader),
     };
 }
 
-/* ---- who led ---- */
+/* ---- finding the leader ---- */
 
-/* The node that led longest in the expectation's window, and since when it had led. */
-static uint32_t leader_in(const struct explain *explain, uint32_t window, uint64_t *since_ns)
+/* Returns the node that led longest in the expectation's window, and sets *since_ns to when it
+ * began to lead. */
+static uint32_t longest_leader_in_window(const struct explain *explain, uint32_t window,
+                                         uint64_t *since_ns)
 {
     const struct page *page = &explain->page;
     uint64_t low_ns = window ? page->scenario->windows[window - 1].from_ns : 0, longest_ns = 0;
@@ -81,10 +87,10 @@ static uint32_t leader_in(const struct explain *explain, uint32_t window, uint64
 
 /* ---- in words ---- */
 
-static void way_text(const struct way *way, struct text *text)
+static void round_trips_text(const struct round_trips *trips, struct text *text)
 {
-    text_add(text, "%s to the clients and %s to a quorum", short_span(way->client_ns).text,
-             short_span(way->quorum_ns).text);
+    text_add(text, "%s to the clients and %s to a quorum", short_span(trips->client_ns).text,
+             short_span(trips->quorum_ns).text);
 }
 
 void latency_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -93,26 +99,27 @@ void latency_text(const struct explain *explain, uint32_t at, struct text *text)
     const struct raft_set *voters = &explain->cluster->members.voters;
     const struct expectation_result *finding = &explain->run->findings[at];
     uint64_t since_ns = 0;
-    uint32_t leader = leader_in(explain, finding->expectation->window, &since_ns), best = leader;
+    uint32_t leader = longest_leader_in_window(explain, finding->expectation->window, &since_ns),
+             best = leader;
     const struct client_plan *client = scenario->clients;
     text_add(text, "%s was %s, but the scenario expects %s.", finding->expectation->text,
              finding->got_text, finding->bound->text);
     if (!leader || !scenario->client_count)
         return;
-    struct way way = way_of(explain, client, leader), best_way = way;
+    struct round_trips trips = round_trips_of(explain, client, leader), best_trips = trips;
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
-        struct way other = way_of(explain, client, id);
-        if (other.client_ns + other.quorum_ns < best_way.client_ns + best_way.quorum_ns) {
+        struct round_trips other = round_trips_of(explain, client, id);
+        if (other.client_ns + other.quorum_ns < best_trips.client_ns + best_trips.quorum_ns) {
             best = id;
-            best_way = other;
+            best_trips = other;
         }
     }
     text_add(text, " %s had been the leader since %s. Its round-trip time is ",
              name_of(explain, leader), short_at(since_ns).text);
-    way_text(&way, text);
+    round_trips_text(&trips, text);
     if (best != leader) {
         text_add(text, ". From %s it would be ", name_of(explain, best));
-        way_text(&best_way, text);
+        round_trips_text(&best_trips, text);
     }
     uint64_t write_ns =
         distribution_median(&scenario->fsync) * syncs_of_entries(&scenario->nodes[leader].host);

@@ -1,4 +1,4 @@
-/* Labelled paragraphs, for the terminal and for JSON. */
+/* Collects labelled paragraphs, and prints them to the terminal or converts them to JSON. */
 #ifndef SIM_ANALYSIS_EXPLAIN_LINES_H
 #define SIM_ANALYSIS_EXPLAIN_LINES_H
 
@@ -9,21 +9,21 @@
 struct labelled_line {
     char label[16];
     struct text text;
-    bool command; /* the text is a command, which is broken as a shell allows */
+    bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */
 };
 
-/* {0} is empty. */
+/* A list of labelled paragraphs. A zeroed struct is empty. */
 struct lines {
     struct labelled_line *items;
     uint32_t count;
     size_t room;
 };
 
-/* A new line; the text is good until the next call. */
+/* Appends a line and returns its text, which is valid until the next call. */
 struct text *lines_add(struct lines *lines, const char *label);
 void lines_close(struct lines *lines);
 void lines_print(const struct page *page, const struct lines *lines);
-/* [{what, text}, ..]; the caller owns it. Empties the lines. */
+/* Moves the lines into a JSON array of {what, text} objects, which the caller owns. */
 cJSON *tree_of_lines(struct lines *lines);
 
 #endif

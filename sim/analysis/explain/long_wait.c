@@ -2,7 +2,7 @@
 
 #include "sim/observe/harms/outages.h"
 
-static uint64_t leaderless_in(const struct run *run, const struct service_wait *wait)
+static uint64_t leaderless_ns_during(const struct run *run, const struct service_wait *wait)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
@@ -14,7 +14,9 @@ static uint64_t leaderless_in(const struct run *run, const struct service_wait *
     return sum_ns;
 }
 
-/* A client whose request fails waits for its next one, and then for a usual answer. */
+/* Returns true if the wait is much longer than the time without a leader. The client's request
+ * interval and a normal response time are allowed for, because a client needs both after a failed
+ * request. */
 static bool is_unexplained(const struct run *run, const struct service_wait *wait)
 {
     if (!flow_is_of_client(wait->flow))
@@ -26,7 +28,7 @@ static bool is_unexplained(const struct run *run, const struct service_wait *wai
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
     if (plan->kind == CLIENT_PRODUCES || is_harm || length_ns < usual_ns + LONG_WAIT_NS)
         return false;
-    uint64_t leaderless_ns = leaderless_in(run, wait);
+    uint64_t leaderless_ns = leaderless_ns_during(run, wait);
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 

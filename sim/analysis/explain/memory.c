@@ -1,5 +1,5 @@
-/* Nodes that restarted without entries that they had acknowledged, or votes that they had granted.
- * Raft's safety rests on both. */
+/* Finds nodes that restarted without entries that they had acknowledged, or votes that they had
+ * granted. Raft is safe only if both survive a restart. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -23,7 +23,7 @@ void memory_watch(struct watch *watch, const struct cluster_state *cluster,
         promised->last = record->index;
         promised->released = !is_voter(cluster, record->node);
     } else if (record->kind == RECORD_LOG && record->index <= promised->last) {
-        promised->last = record->index - 1; /* a leader replaces what is not committed */
+        promised->last = record->index - 1; /* a leader may overwrite uncommitted entries */
     } else if (record->kind == RECORD_VOTED) {
         promised->term = record->term;
     } else if (record->kind == RECORD_STARTED) {
@@ -44,7 +44,7 @@ void memory_watch(struct watch *watch, const struct cluster_state *cluster,
 
 /* ---- the loss that broke a rule ---- */
 
-/* The last committed entry that the log of a leader lacks; 0: none. */
+/* Returns the last committed entry that is missing from the leader's log, or 0. */
 static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t leader)
 {
     const struct chains *chains = chains_of(cluster);
@@ -55,8 +55,8 @@ static uint64_t missing_entry(const struct cluster_state *cluster, uint32_t lead
     return index;
 }
 
-/* Its latest campaign that had won when the first rule broke; UINT32_MAX: none. */
-static uint32_t won_by(const struct explain *explain, uint32_t leader)
+/* Returns the last election that the node had won when the first rule broke, or UINT32_MAX. */
+static uint32_t last_election_won(const struct explain *explain, uint32_t leader)
 {
     for (uint32_t i = explain->page.campaign_count; i-- > 0;)
         if (explain->page.campaigns[i].node == leader && explain->page.campaigns[i].won &&
@@ -66,7 +66,8 @@ static uint32_t won_by(const struct explain *explain, uint32_t leader)
     return UINT32_MAX;
 }
 
-/* A judged node voted again in a term in which it had voted. */
+/* Returns true, and fills in `forgotten`, if a node involved in the violation lost its vote and
+ * voted again in the same term. */
 static bool voted_twice(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct cluster_state *cluster = explain->cluster;
@@ -90,7 +91,7 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
     const struct judge *judge = &cluster->stream->judge;
     for (uint32_t leader = raft_set_next(&judge->nodes, 0); leader;
          leader = raft_set_next(&judge->nodes, leader)) {
-        uint32_t won = won_by(explain, leader);
+        uint32_t won = last_election_won(explain, leader);
         uint64_t entry = won < UINT32_MAX ? missing_entry(cluster, leader) : 0;
         for (uint32_t i = watch->loss_count; won < UINT32_MAX && i-- > 0;) {
             const struct memory_loss *loss = &watch->losses[i];
@@ -110,31 +111,34 @@ bool memory_find(const struct explain *explain, struct forgotten *forgotten)
 
 /* ---- in words ---- */
 
-/* The last deed with one of these effects on the node, from a time until it started again. */
-static const struct deed *deed_on(const struct explain *explain, const struct memory_loss *loss,
-                                  uint64_t from_ns, uint64_t effects)
+/* Returns the node's last deed with one of these effects between `from_ns` and its restart, or
+ * NULL. */
+static const struct deed *fault_before_restart(const struct explain *explain,
+                                               const struct memory_loss *loss, uint64_t from_ns,
+                                               uint64_t effects)
 {
     const struct fault_query query = {
         .during = timespan(from_ns, loss->at_ns), .node = loss->node, .effects = effects};
     return fault_find(explain->cluster, query);
 }
 
-/* The fault that made the disk forget. One that was over when the process ended cannot have, unless
- * it waits for the next crash. */
+/* Returns the fault that made the disk lose data, or NULL. Faults that were over when the process
+ * ended are ignored, except those that take effect at the next crash. */
 static const struct deed *disk_fault(const struct explain *explain, const struct memory_loss *loss)
 {
-    const struct deed *ended = deed_on(explain, loss, 0, EFFECTS_ENDING_PROCESS);
+    const struct deed *ended = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     uint64_t ended_ns = ended ? ended->began_ns : 0;
-    const struct deed *deed = deed_on(explain, loss, ended_ns, EFFECT(FAKES_DURABILITY));
-    deed = deed ? deed : deed_on(explain, loss, ended_ns, EFFECTS_ON_WRITES);
-    return deed ? deed : deed_on(explain, loss, 0, EFFECT(DAMAGES_PENDING));
+    const struct deed *deed =
+        fault_before_restart(explain, loss, ended_ns, EFFECT(FAKES_DURABILITY));
+    deed = deed ? deed : fault_before_restart(explain, loss, ended_ns, EFFECTS_ON_WRITES);
+    return deed ? deed : fault_before_restart(explain, loss, 0, EFFECT(DAMAGES_PENDING));
 }
 
 static void advice_text(const struct explain *explain, const struct memory_loss *loss,
                         struct text *text)
 {
     const struct deed *deed = disk_fault(explain, loss);
-    const struct deed *wipe = deed_on(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
+    const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
     struct raft_set spared = explain->cluster->members.voters;
     if (wipe)
         set_cut(&spared, &wipe->hit);
@@ -161,7 +165,7 @@ bool memory_risk_line(const struct explain *explain, struct lines *lines)
     for (uint32_t i = 0; i < watch->loss_count && !explain->cluster->stream->judge.broken; i++) {
         const struct memory_loss *loss = &watch->losses[i];
         if (loss->before.released || loss->after.last >= loss->before.last ||
-            !deed_on(explain, loss, 0, EFFECT(ERASES_DISK) | EFFECT(FAKES_DURABILITY)))
+            !fault_before_restart(explain, loss, 0, EFFECT(ERASES_DISK) | EFFECT(FAKES_DURABILITY)))
             continue;
         struct text *text = lines_add(lines, "risk");
         text_add(text,
@@ -178,7 +182,7 @@ void memory_text(const struct explain *explain, const struct forgotten *forgotte
                  struct text *text)
 {
     const struct memory_loss *loss = forgotten->loss;
-    const struct deed *deed = deed_on(explain, loss, 0, EFFECTS_ENDING_PROCESS);
+    const struct deed *deed = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     const char *node = name_of(explain, loss->node), *leader = name_of(explain, forgotten->leader);
     if (forgotten->entry)
         text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);

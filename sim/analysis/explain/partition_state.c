@@ -16,7 +16,7 @@ uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id)
     return count;
 }
 
-/* A node has no metadata before its first start. NULL: none has started yet. */
+/* Returns the partitions in the newest metadata of any node, or NULL if no node has started yet. */
 static const struct metadata_partition *newest_metadata(const struct cluster_state *cluster)
 {
     const struct metadata *newest = &cluster->brokers->items[1].metadata;
@@ -26,9 +26,9 @@ static const struct metadata_partition *newest_metadata(const struct cluster_sta
     return newest->partitions;
 }
 
-/* What keeps the broker that the metadata names from leading; NULL: it leads. */
-static const char *obstacle_of(const struct cluster_state *cluster, uint32_t partition,
-                               uint32_t leader)
+/* Returns a phrase for why the assigned leader is not leading, or NULL if it is. */
+static const char *why_not_leading(const struct cluster_state *cluster, uint32_t partition,
+                                   uint32_t leader)
 {
     const struct replica *replica = broker_replica(cluster, leader, partition);
     if (!cluster->nodes[leader]->running)
@@ -38,7 +38,7 @@ static const char *obstacle_of(const struct cluster_state *cluster, uint32_t par
     return replica && replica->leads ? NULL : "has not taken over yet";
 }
 
-static void name_troubled(struct troubled *troubled, uint32_t partition)
+static void list_troubled_partition(struct troubled *troubled, uint32_t partition)
 {
     if (troubled->named < TROUBLED_NAMED)
         troubled->partitions[troubled->named++] = partition;
@@ -55,16 +55,16 @@ struct troubled partitions_troubled(const struct cluster_state *cluster)
     for (uint32_t i = 0; i < cluster->brokers->layout->partition_count; i++) {
         if (is_offsets_partition(cluster->scenario, i))
             continue;
-        if (!partitions[i].leader || obstacle_of(cluster, i, partitions[i].leader)) {
+        if (!partitions[i].leader || why_not_leading(cluster, i, partitions[i].leader)) {
             troubled.leaderless++;
-            name_troubled(&troubled, i);
+            list_troubled_partition(&troubled, i);
         } else if (partitions[i].has_isr && partitions[i].replicas & ~partitions[i].isr) {
             troubled.under_replicated++;
-            name_troubled(&rest, i);
+            list_troubled_partition(&rest, i);
         }
     }
     for (uint32_t i = 0; i < rest.named; i++)
-        name_troubled(&troubled, rest.partitions[i]);
+        list_troubled_partition(&troubled, rest.partitions[i]);
     return troubled;
 }
 
@@ -81,7 +81,8 @@ void partition_state_text(const struct cluster_state *cluster, uint32_t partitio
 {
     const struct metadata_layout *layout = cluster->brokers->layout;
     const struct metadata_partition *state = &newest_metadata(cluster)[partition];
-    const char *obstacle = state->leader ? obstacle_of(cluster, partition, state->leader) : NULL;
+    const char *obstacle =
+        state->leader ? why_not_leading(cluster, partition, state->leader) : NULL;
     const char *joint = ". The ISR is ";
     text_add(text, "%s ", partition_name(cluster->scenario, partition).text);
     if (!state->leader)

@@ -1,4 +1,5 @@
-/* The partitions at this instant: what each broker leads, and which partitions are in trouble. */
+/* Reports the current state of the partitions: how many each broker leads, and which are leaderless
+ * or under-replicated. */
 #ifndef SIM_ANALYSIS_EXPLAIN_PARTITION_STATE_H
 #define SIM_ANALYSIS_EXPLAIN_PARTITION_STATE_H
 
@@ -8,20 +9,21 @@
 enum { TROUBLED_NAMED = 6 };
 
 struct troubled {
-    uint32_t leaderless;       /* no broker that runs leads them */
-    uint32_t under_replicated; /* of the others: a replica is not in the ISR */
+    uint32_t leaderless;       /* partitions that no running broker leads */
+    uint32_t under_replicated; /* partitions with a leader, but with a replica outside the ISR */
     uint32_t named;
-    uint32_t partitions[TROUBLED_NAMED]; /* the first ones, those without a leader first */
+    uint32_t partitions[TROUBLED_NAMED]; /* the first `named` of them, leaderless ones first */
 };
 
-/* How many partitions the node believes that it leads. */
+/* Returns the number of partitions for which the node acts as leader. */
 uint32_t partitions_led(const struct cluster_state *cluster, uint32_t id);
-/* By the newest metadata that a node has applied. */
+/* Finds the leaderless and under-replicated partitions in the newest metadata that any node has
+ * applied. */
 struct troubled partitions_troubled(const struct cluster_state *cluster);
-/* "Of 6 partitions, 2 have no leader and 4 are under-replicated." */
+/* Adds a sentence with the numbers of leaderless and under-replicated partitions. */
 void troubled_text(const struct cluster_state *cluster, const struct troubled *troubled,
                    struct text *text);
-/* "orders/1: its leader n2 is down; ISR: n2, n3, n1." */
+/* Describes one partition, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
 void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
                           struct text *text);
 

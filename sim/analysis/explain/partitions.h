@@ -1,45 +1,49 @@
-/* What happened to the partitions of topics, in words. */
+/* Describes what happened to the partitions of Kafka topics: outages, slow replicas and lost
+ * records. */
 #ifndef SIM_ANALYSIS_EXPLAIN_PARTITIONS_H
 #define SIM_ANALYSIS_EXPLAIN_PARTITIONS_H
 
 #include "sim/analysis/explain/words.h"
 #include "sim/observe/measure/partition_outage.h"
 
-/* How often and how long partitions had no leader, in one sentence; empty if they always had.
- * `told`: how many of these losses the text has already; UINT32_MAX: it is empty. */
+/* Adds one sentence on how often and how long partitions had no leader, if that happened. `told` is
+ * the number of these leader losses that the text already describes, or UINT32_MAX if the text is
+ * empty. */
 void partition_gist(const struct explain *explain, uint32_t told, struct text *text);
 void partition_lines(const struct explain *explain, struct lines *lines);
 enum { PARTITION_OUTAGES_TOLD = 3 };
-/* Calls `tell` for each of the worst outages of partitions, which may take the lines
- * (partition_outage.c). */
+/* Calls `tell` with a title and description for each of the worst partition outages. The callback
+ * may take over the lines (partition_outage.c). */
 void partition_outages_told(const struct explain *explain,
                             void (*tell)(void *context, const char *title, struct lines *lines),
                             void *context);
-/* The few events that decided how long an outage took. */
+/* Lists the few events that determined the length of an outage. */
 void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
                         struct lines *lines);
-/* The worst outage in a few words (text NULL: not wanted), if it took longer than that; else
- * returns false. */
+/* Returns true if the worst outage took longer than `least_ns`, and then adds a headline for it
+ * unless `text` is NULL. */
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text);
-/* The same as a sentence or two with the cause. Returns how many partitions lost their leader in
- * it; UINT32_MAX: none took longer. */
+/* Describes the worst outage and its cause in a sentence or two. Returns how many partitions lost
+ * their leader in it, or UINT32_MAX if no outage took longer than `least_ns`. */
 uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text);
-/* Adds a sentence if the partition got no leader to the end because no controller was left to elect
- * one; else returns false. */
+/* Adds a sentence if the partition stayed leaderless to the end because there was no controller to
+ * elect a leader. Returns false otherwise. */
 bool no_controller_text(const struct explain *explain, const struct partition_episode *episode,
                         struct text *text);
-/* The brokers at these positions of the partition's replicas. */
+/* Returns the brokers at the given positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions);
-/* Kafka's users know its settings, others those of the scenario. */
+/* Returns Kafka's name for a setting if the scenario uses Kafka's elector, and raftsim's own name
+ * otherwise. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own);
-/* The replica for which records had to wait most, if it was much slower than all others; else 0
+/* Returns the broker that delayed records most, if it was much slower than all others, or else 0
  * (slow_replica.c). */
 uint32_t slow_replica(const struct explain *explain);
-/* Who it is, why it is slow, and what helps. */
+/* Describes which replica is slow, why, and what would help. */
 void slow_replica_lines(const struct explain *explain, struct lines *lines);
-/* How many acknowledged records were lost; adds a sentence with the reason, if there is a text. */
+/* Returns the number of acknowledged records that were lost. Also explains the loss unless `text`
+ * is NULL. */
 uint64_t records_lost_gist(const struct explain *explain, struct text *text);
-/* Acknowledged records that were lost, and how (records_lost.c). */
+/* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
 void records_lost_lines(const struct explain *explain, struct lines *lines);
 
 #endif

@@ -1,4 +1,5 @@
-/* Times without a quorum: too few voters ran, or they could not reach each other. */
+/* Tracks and describes periods without a quorum, in which too few voters were running or
+ * connected. */
 #include <string.h>
 
 #include "sim/analysis/explain/cause.h"
@@ -6,9 +7,9 @@
 
 /* ---- watching ---- */
 
-/* The nodes of a set that have links both ways to this one. */
-static struct raft_set linked(const struct cluster_state *cluster, uint32_t node,
-                              const struct raft_set *set)
+/* Returns the nodes in `set` whose links with `node` are up in both directions. */
+static struct raft_set linked_nodes(const struct cluster_state *cluster, uint32_t node,
+                                    const struct raft_set *set)
 {
     struct raft_set found = {{0}};
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
@@ -17,11 +18,12 @@ static struct raft_set linked(const struct cluster_state *cluster, uint32_t node
     return found;
 }
 
-static void survey_nodes(const struct cluster_state *cluster, struct no_quorum *now)
+static void classify_nodes(const struct cluster_state *cluster, struct no_quorum *now)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct node_state *node = cluster->nodes[id];
-        if (node->running || world_of(cluster)->nodes[id].exited) /* it ran until it was removed */
+        /* a node that exited after its removal counts as up */
+        if (node->running || world_of(cluster)->nodes[id].exited)
             raft_set_add(&now->up, id);
         if (!is_voter(cluster, id) || !node->running)
             continue;
@@ -34,19 +36,19 @@ static void survey_nodes(const struct cluster_state *cluster, struct no_quorum *
     }
 }
 
-/* True: some voter reaches a quorum of the members that it knows, as in `quorum_ns` of an episode.
- */
-static bool survey_links(const struct cluster_state *cluster, struct no_quorum *now)
+/* Returns true if some voter reaches a quorum of its own configuration, as for an episode's
+ * `quorum_ns`. Otherwise stores the best connected voter and the nodes that it reaches in `now`. */
+static bool check_quorum_links(const struct cluster_state *cluster, struct no_quorum *now)
 {
     for (uint32_t id = raft_set_next(&now->running, 0); id; id = raft_set_next(&now->running, id)) {
         if (health_has_quorum(cluster, id))
             return true;
-        struct raft_set reached = linked(cluster, id, &now->running);
+        struct raft_set reached = linked_nodes(cluster, id, &now->running);
         if (raft_set_count(&reached) <= raft_set_count(&now->most))
             continue;
         now->most = reached;
         now->hub = id;
-        now->near = linked(cluster, id, &now->up);
+        now->near = linked_nodes(cluster, id, &now->up);
     }
     return false;
 }
@@ -69,7 +71,7 @@ static void watch_members(struct watch *watch, const struct cluster_state *clust
     if (cluster->members_from == watch->members_from)
         return;
     watch->members_from = cluster->members_from;
-    watch->stirred = true;
+    watch->needs_review = true;
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         bool votes = is_voter(cluster, id);
         if (votes == raft_set_has(&watch->voters, id))
@@ -96,15 +98,16 @@ void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
         watch->slow_write_count++;
         watch->slowest_write_ns = max_u64(watch->slowest_write_ns, record->at_ns - disk->began_ns);
     }
-    watch->stirred |= kinds_have(KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED,
-                                       RECORD_RESUMED, RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING,
-                                       RECORD_DISK_HUNG, RECORD_ACTION_BEGIN, RECORD_ACTION_END),
-                                 record->kind);
+    watch->needs_review |=
+        kinds_have(KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_PAUSED, RECORD_RESUMED,
+                         RECORD_LINKS, RECORD_MEMBERS, RECORD_SERVING, RECORD_DISK_HUNG,
+                         RECORD_ACTION_BEGIN, RECORD_ACTION_END),
+                   record->kind);
 }
 
 void quorum_review(struct watch *watch, const struct cluster_state *cluster)
 {
-    if (!watch->stirred)
+    if (!watch->needs_review)
         return;
     struct no_quorum *last =
         watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
@@ -112,9 +115,9 @@ void quorum_review(struct watch *watch, const struct cluster_state *cluster)
                             .since_ns = cluster->now_ns,
                             .to_ns = NONE_NS,
                             .members = cluster->members};
-    watch->stirred = false;
-    survey_nodes(cluster, &now);
-    watch->connected = survey_links(cluster, &now);
+    watch->needs_review = false;
+    classify_nodes(cluster, &now);
+    watch->connected = check_quorum_links(cluster, &now);
     if (last && !watch->connected && same_state(last, &now))
         return;
     if (last)
@@ -132,9 +135,9 @@ const struct no_quorum *quorum_missing_now(const struct explain *explain)
     return watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
 }
 
-/* How much of the episode lies between the two times. */
-static uint64_t part_of(const struct explain *explain, uint32_t at, uint64_t from_ns,
-                        uint64_t to_ns)
+/* Returns how much of episode `at` lies between the two times. */
+static uint64_t episode_overlap_ns(const struct explain *explain, uint32_t at, uint64_t from_ns,
+                                   uint64_t to_ns)
 {
     const struct episode *episode = &explain->page.episodes[at];
     from_ns = max_u64(from_ns, episode->begin_ns);
@@ -146,12 +149,12 @@ uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
 {
     uint64_t all_ns = 0;
     for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++)
-        all_ns += part_of(explain, at, explain->watch->no_quorums[i].since_ns,
-                          explain->watch->no_quorums[i].to_ns);
+        all_ns += episode_overlap_ns(explain, at, explain->watch->no_quorums[i].since_ns,
+                                     explain->watch->no_quorums[i].to_ns);
     return all_ns;
 }
 
-/* When a quorum was connected again after this state; NONE_NS: never. */
+/* Returns when a quorum was connected again after this state, or NONE_NS if it never was. */
 static uint64_t regained_ns(const struct watch *watch, const struct no_quorum *missing)
 {
     const struct no_quorum *end = watch->no_quorums + watch->no_quorum_count;
@@ -160,15 +163,16 @@ static uint64_t regained_ns(const struct watch *watch, const struct no_quorum *m
     return missing->to_ns;
 }
 
-/* The longest state of the episode's longest time without a quorum; NULL: it had none. */
-static const struct no_quorum *longest_missing(const struct explain *explain, uint32_t at)
+/* Returns the longest state within the episode's longest period without a quorum, or NULL. */
+static const struct no_quorum *longest_quorum_loss(const struct explain *explain, uint32_t at)
 {
     const struct no_quorum *all = explain->watch->no_quorums, *found = NULL;
     uint64_t longest_ns = 0, state_ns = 0, whole_ns = 0;
     for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++) {
         if (i == 0 || all[i].from_ns != all[i - 1].from_ns)
-            whole_ns = part_of(explain, at, all[i].from_ns, regained_ns(explain->watch, &all[i]));
-        uint64_t part_ns = part_of(explain, at, all[i].since_ns, all[i].to_ns);
+            whole_ns = episode_overlap_ns(explain, at, all[i].from_ns,
+                                          regained_ns(explain->watch, &all[i]));
+        uint64_t part_ns = episode_overlap_ns(explain, at, all[i].since_ns, all[i].to_ns);
         if (whole_ns < longest_ns || (whole_ns == longest_ns && part_ns <= state_ns))
             continue;
         found = &all[i];
@@ -178,25 +182,28 @@ static const struct no_quorum *longest_missing(const struct explain *explain, ui
     return found;
 }
 
-/* The state that has lasted to the end of the run for an election timeout or more; else the
- * longest, if the quorum was missing for a quarter of the episode. */
+/* Prefers the state that has lasted for at least an election timeout at the end of the run.
+ * Otherwise returns the longest state, if the quorum was missing for at least a quarter of the
+ * episode. */
 const struct no_quorum *quorum_missing(const struct explain *explain, uint32_t at)
 {
     enum { PART = 4 };
     const struct episode *episode = &explain->page.episodes[at];
     const struct no_quorum *now = quorum_missing_now(explain);
     if (now && episode->outcome == OUTCOME_OPEN &&
-        part_of(explain, at, now->since_ns, NONE_NS) >= longest_timeout_ns(explain->page.scenario))
+        episode_overlap_ns(explain, at, now->since_ns, NONE_NS) >=
+            longest_timeout_ns(explain->page.scenario))
         return now;
     bool explains = quorum_missing_ns(explain, at) * PART >= lasted_ns(explain->run, episode);
-    return explains ? longest_missing(explain, at) : NULL;
+    return explains ? longest_quorum_loss(explain, at) : NULL;
 }
 
 /* ---- in words ---- */
 
-/* The node's last change up to that time, and before that position; NULL: none. */
-static const struct membership *last_change(const struct watch *watch, uint32_t node,
-                                            uint64_t by_ns, uint32_t before)
+/* Returns the node's last membership change up to `by_ns` whose index is below `before`, or
+ * NULL. */
+static const struct membership *last_membership_change(const struct watch *watch, uint32_t node,
+                                                       uint64_t by_ns, uint32_t before)
 {
     for (uint32_t i = before; i-- > 0;)
         if (watch->memberships[i].node == node && watch->memberships[i].at_ns <= by_ns)
@@ -204,14 +211,14 @@ static const struct membership *last_change(const struct watch *watch, uint32_t 
     return NULL;
 }
 
-/* The last change of members that named the node while it had its vote. */
-static const struct deed *deed_removing(const struct explain *explain,
-                                        const struct membership *removal)
+/* Returns the last membership action that targeted the node while it was a voter, or NULL. */
+static const struct deed *removal_deed(const struct explain *explain,
+                                       const struct membership *removal)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct membership *joined =
-        last_change(explain->watch, removal->node, removal->at_ns,
-                    (uint32_t)(removal - explain->watch->memberships));
+        last_membership_change(explain->watch, removal->node, removal->at_ns,
+                               (uint32_t)(removal - explain->watch->memberships));
     const struct deed *deed =
         fault_find(cluster, (struct fault_query){.during = timespan_until(removal->at_ns),
                                                  .node = removal->node,
@@ -219,9 +226,9 @@ static const struct deed *deed_removing(const struct explain *explain,
     return deed && (!joined || deed->began_ns >= joined->at_ns) ? deed : NULL;
 }
 
-/* Voters that joined after the last one had left: since then more votes are needed. */
-static void joined_text(const struct explain *explain, const struct no_quorum *missing,
-                        struct text *text)
+/* Adds a sentence if the quorum grew because voters joined after the last voter had left. */
+static void quorum_growth_text(const struct explain *explain, const struct no_quorum *missing,
+                               struct text *text)
 {
     const struct membership *all = explain->watch->memberships;
     struct raft_set joined = {{0}};
@@ -243,11 +250,11 @@ static void joined_text(const struct explain *explain, const struct no_quorum *m
     text_add(text, " joined.");
 }
 
-/* Who took its vote, and why. */
-static void remover_text(const struct explain *explain, const struct membership *removal,
-                         struct text *text)
+/* Adds a clause that says how and why the node stopped being a voter. */
+static void removal_reason_text(const struct explain *explain, const struct membership *removal,
+                                struct text *text)
 {
-    const struct deed *deed = deed_removing(explain, removal);
+    const struct deed *deed = removal_deed(explain, removal);
     if (removal->departure == DEPARTURE_LEAVES) {
         text_add(text, ", when it left the cluster after SIGTERM (stop_leaves)");
     } else if (removal->departure == DEPARTURE_DEAD) {
@@ -264,23 +271,25 @@ static void remover_text(const struct explain *explain, const struct membership 
     }
 }
 
-/* The last nodes that were removed or demoted: with their votes there might have been a quorum. */
-static void removed_text(const struct explain *explain, const struct no_quorum *missing,
-                         struct text *text)
+/* Names the last voters that were removed or demoted, because their votes might have made a
+ * quorum. */
+static void removed_voters_text(const struct explain *explain, const struct no_quorum *missing,
+                                struct text *text)
 {
-    enum { TOLD = 2 };
+    enum { SHOWN_MAX = 2 };
     const struct watch *watch = explain->watch;
-    uint32_t with = raft_set_count(&missing->most) + 1, told = 0;
+    uint32_t with = raft_set_count(&missing->most) + 1, described = 0;
     uint32_t voters = raft_set_count(&missing->members.voters) + 1;
-    for (uint32_t i = watch->membership_count; i-- > 0 && told < TOLD;) {
+    for (uint32_t i = watch->membership_count; i-- > 0 && described < SHOWN_MAX;) {
         const struct membership *removal = &watch->memberships[i];
-        if (removal->votes || removal != last_change(watch, removal->node, missing->since_ns,
-                                                     watch->membership_count))
+        if (removal->votes ||
+            removal != last_membership_change(watch, removal->node, missing->since_ns,
+                                              watch->membership_count))
             continue;
-        told++;
+        described++;
         text_add(text, " %s stopped being a voter at %s", name_of(explain, removal->node),
                  short_at(removal->at_ns).text);
-        remover_text(explain, removal, text);
+        removal_reason_text(explain, removal, text);
         text_add(text, ".");
         if (raft_set_has(&missing->near, removal->node) && with * 2 > voters)
             text_add(text, " Otherwise, %u of %u voters would have formed a quorum.", with, voters);
@@ -301,10 +310,10 @@ enum absent {
 
 struct absence {
     enum absent how;
-    const struct deed *deed; /* NULL: not the scenario's doing */
+    const struct deed *deed; /* NULL if no action of the scenario caused it */
 };
 
-/* What keeps a voter from taking part in this way, if it is not its links. */
+/* Returns the effects that can cause this kind of absence. `how` must not be ABSENT_CUT. */
 static uint64_t effects_of_absence(enum absent how)
 {
     must(how != ABSENT_CUT);
@@ -314,8 +323,8 @@ static uint64_t effects_of_absence(enum absent how)
                                    : EFFECT(SLOWS_STEPS);
 }
 
-/* A write or a step blocks its node an election timeout after its beginning, when the deed that
- * slowed it may be over. */
+/* Returns the deed that caused the absence, or NULL. A slow write or step counts as blocking only
+ * after an election timeout, when its deed may be over, so the search looks back that far. */
 static const struct deed *deed_of_absence(const struct explain *explain,
                                           const struct no_quorum *missing, uint32_t voter,
                                           enum absent how)
@@ -359,7 +368,7 @@ static struct absence absence_of(const struct explain *explain, const struct no_
     return (struct absence){how, deed};
 }
 
-static const char *absent_words(enum absent how)
+static const char *absence_phrase(enum absent how)
 {
     static const char *const words[] = {
         [ABSENT_UNSTARTED] = "never started",
@@ -374,23 +383,24 @@ static const char *absent_words(enum absent how)
     return words[how];
 }
 
-/* "n2 and n3 were down because of a crash (line 20)." */
-static void absent_text(const struct explain *explain, const struct no_quorum *missing,
-                        struct text *text)
+/* Explains why each voter was missing, as in "n2 and n3 were down because of a crash (line 20)." */
+static void absent_voters_text(const struct explain *explain, const struct no_quorum *missing,
+                               struct text *text)
 {
-    struct raft_set told = missing->most;
+    struct raft_set described = missing->most;
     const struct raft_set *voters = &missing->members.voters;
     for (uint32_t id = raft_set_next(voters, 0); id; id = raft_set_next(voters, id)) {
-        if (raft_set_has(&told, id))
+        if (raft_set_has(&described, id))
             continue;
         struct absence absence = absence_of(explain, missing, id);
         struct raft_set alike = {{0}};
         for (uint32_t other = id; other; other = raft_set_next(voters, other)) {
             struct absence its = absence_of(explain, missing, other);
-            if (raft_set_has(&told, other) || its.how != absence.how || its.deed != absence.deed)
+            if (raft_set_has(&described, other) || its.how != absence.how ||
+                its.deed != absence.deed)
                 continue;
             raft_set_add(&alike, other);
-            raft_set_add(&told, other);
+            raft_set_add(&described, other);
         }
         /* If no two voters are connected, the hub is as cut off as the others. */
         bool all_apart = absence.how == ABSENT_CUT && raft_set_count(&missing->most) == 1 &&
@@ -400,7 +410,7 @@ static void absent_text(const struct explain *explain, const struct no_quorum *m
         text_add(text, " ");
         names_text(explain, &alike, text);
         text_add(text, " %s %s", raft_set_count(&alike) > 1 ? "were" : "was",
-                 absent_words(absence.how));
+                 absence_phrase(absence.how));
         if (absence.how == ABSENT_CUT && missing->hub)
             text_add(text, " from %s", all_apart ? "each other" : name_of(explain, missing->hub));
         if (absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT)
@@ -411,8 +421,8 @@ static void absent_text(const struct explain *explain, const struct no_quorum *m
     }
 }
 
-static void ran_too_text(const struct explain *explain, const struct raft_set *nodes,
-                         const char *one, const char *many, struct text *text)
+static void cannot_vote_text(const struct explain *explain, const struct raft_set *nodes,
+                             const char *one, const char *many, struct text *text)
 {
     if (!raft_set_count(nodes))
         return;
@@ -421,24 +431,26 @@ static void ran_too_text(const struct explain *explain, const struct raft_set *n
     text_add(text, " %s and cannot vote.", raft_set_count(nodes) > 1 ? many : one);
 }
 
-/* Servers that run and could vote, but only learn, or never joined. Brokers are not meant to. */
-static void voteless_text(const struct explain *explain, const struct no_quorum *missing,
-                          struct text *text)
+/* Names the servers that were up but could not vote, because they were learners or never joined.
+ * Brokers are skipped because they are not meant to vote. */
+static void non_voters_text(const struct explain *explain, const struct no_quorum *missing,
+                            struct text *text)
 {
     const struct watch *watch = explain->watch;
-    struct raft_set learners = {{0}}, strangers = {{0}};
+    struct raft_set learners = {{0}}, non_members = {{0}};
     for (uint32_t id = raft_set_next(&missing->up, 0); id; id = raft_set_next(&missing->up, id)) {
         if (explain->cluster->brokers && raft_set_has(&explain->page.scenario->brokers, id))
             continue;
         if (raft_set_has(&missing->members.learners, id))
             raft_set_add(&learners, id);
         else if (!members_have(&missing->members, id) &&
-                 !last_change(watch, id, missing->since_ns, watch->membership_count))
-            raft_set_add(&strangers, id);
+                 !last_membership_change(watch, id, missing->since_ns, watch->membership_count))
+            raft_set_add(&non_members, id);
     }
-    ran_too_text(explain, &learners, "was up, but is a learner", "were up, but are learners", text);
-    ran_too_text(explain, &strangers, "was up, but is not a member", "were up, but are not members",
-                 text);
+    cannot_vote_text(explain, &learners, "was up, but is a learner", "were up, but are learners",
+                     text);
+    cannot_vote_text(explain, &non_members, "was up, but is not a member",
+                     "were up, but are not members", text);
 }
 
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing)
@@ -446,8 +458,8 @@ uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_
     return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
 }
 
-static void writes_text(const struct explain *explain, const struct no_quorum *missing,
-                        struct text *text)
+static void slow_writes_text(const struct explain *explain, const struct no_quorum *missing,
+                             struct text *text)
 {
     uint64_t longest_ns = quorum_slowest_write_ns(explain, missing);
     if (longest_ns)
@@ -469,8 +481,9 @@ static void span_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
         text_add(text, " to %s", short_at(to_ns).text);
 }
 
-/* "From 2.000 s to 5.000 s, ", unless that is all of the episode. False: it is. */
-static bool during_text(const struct explain *explain, const struct no_quorum *missing, uint32_t at,
+/* Adds a phrase such as "From 2.000 s to 5.000 s, ". Adds nothing and returns false if the state
+ * covers the whole episode. */
+static bool period_text(const struct explain *explain, const struct no_quorum *missing, uint32_t at,
                         struct text *text)
 {
     const struct episode *episode = &explain->page.episodes[at];
@@ -478,10 +491,11 @@ static bool during_text(const struct explain *explain, const struct no_quorum *m
     if (missing->since_ns <= episode->begin_ns && to_ns == episode->end_ns)
         return false;
     uint64_t whole_to_ns = min_u64(regained_ns(explain->watch, missing), episode->end_ns);
-    uint64_t whole_ns = part_of(explain, at, missing->from_ns, whole_to_ns);
+    uint64_t whole_ns = episode_overlap_ns(explain, at, missing->from_ns, whole_to_ns);
     if (is_much_longer(quorum_missing_ns(explain, at), whole_ns)) {
         text_add(text, "The quorum was lost more than once. ");
-    } else if (is_much_longer(whole_ns, part_of(explain, at, missing->since_ns, to_ns))) {
+    } else if (is_much_longer(whole_ns,
+                              episode_overlap_ns(explain, at, missing->since_ns, to_ns))) {
         text_add(text, "There was no quorum from ");
         span_text(max_u64(missing->from_ns, episode->begin_ns), whole_to_ns, text);
         text_add(text, ". ");
@@ -503,19 +517,19 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
     if (quorum_is_unsettled(missing)) {
-        bool timed = episode != NO_EPISODE && during_text(explain, missing, episode, text);
+        bool timed = episode != NO_EPISODE && period_text(explain, missing, episode, text);
         text_add(text,
                  "%s membership change was in progress, and no voter could reach a quorum of its "
                  "own configuration.",
                  timed ? "a" : "A");
-        absent_text(explain, missing, text);
+        absent_voters_text(explain, missing, text);
         return;
     }
     if (raft_set_count(voters) == 1) {
         names_text(explain, voters, text);
         text_add(text, " is the only voter.");
     } else {
-        bool timed = episode != NO_EPISODE && during_text(explain, missing, episode, text);
+        bool timed = episode != NO_EPISODE && period_text(explain, missing, episode, text);
         if (run >= needed) {
             text_add(text, timed ? "no " : "No ");
             text_add(text, needed == 2 ? "two" : "group of %u", needed);
@@ -532,9 +546,9 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
         names_text(explain, voters, text);
         text_add(text, ").");
     }
-    absent_text(explain, missing, text);
-    voteless_text(explain, missing, text);
-    writes_text(explain, missing, text);
-    joined_text(explain, missing, text);
-    removed_text(explain, missing, text);
+    absent_voters_text(explain, missing, text);
+    non_voters_text(explain, missing, text);
+    slow_writes_text(explain, missing, text);
+    quorum_growth_text(explain, missing, text);
+    removed_voters_text(explain, missing, text);
 }

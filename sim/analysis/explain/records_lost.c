@@ -1,13 +1,14 @@
-/* Records that clients had been told are stored, and that are gone: how each takeover lost them. */
+/* Explains how acknowledged records were lost when a partition's leader changed. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/partitions.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_log.h"
 
-enum { TOLD_MAX = 6 };
+enum { SHOWN_MAX = 6 };
 
-/* Did the broker that lacks them catch up with a leader after that time? Then it lost nothing. */
+/* Returns true if the broker that lacks the records rejoined the ISR after `since_ns`. An earlier
+ * loss of its data is then not the cause. */
 static bool caught_up_since(const struct explain *explain, const struct records_lost *lost,
                             uint64_t since_ns)
 {
@@ -21,9 +22,9 @@ static bool caught_up_since(const struct explain *explain, const struct records_
     return false;
 }
 
-/* Had the broker that lacks them lost records of the partition from its page cache? */
-static const struct cache_lost *cache_of(const struct explain *explain,
-                                         const struct records_lost *lost)
+/* Returns the page cache loss that explains why the broker lacks the records, or NULL. */
+static const struct cache_lost *find_cache_loss(const struct explain *explain,
+                                                const struct records_lost *lost)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
     for (size_t i = seen->cache_count; i-- > 0;)
@@ -33,16 +34,16 @@ static const struct cache_lost *cache_of(const struct explain *explain,
     return NULL;
 }
 
-/* The last wipe of the broker's disk before the loss; NULL: none. */
-static const struct deed *wipe_of(const struct explain *explain, const struct records_lost *lost,
-                                  uint32_t broker)
+/* Returns the last wipe of the broker's disk before the loss, or NULL. */
+static const struct deed *last_disk_wipe(const struct explain *explain,
+                                         const struct records_lost *lost, uint32_t broker)
 {
     const struct fault_query query = {
         .during = timespan_until(lost->at_ns), .node = broker, .effects = EFFECT(ERASES_DISK)};
     return broker ? fault_find(explain->cluster, query) : NULL;
 }
 
-static struct raft_set replicas_in(const struct explain *explain, const struct records_lost *lost)
+static struct raft_set all_replicas(const struct explain *explain, const struct records_lost *lost)
 {
     return replicas_of(explain, lost->partition,
                        metadata_all(&explain->page.scenario->layout, lost->partition));
@@ -51,10 +52,10 @@ static struct raft_set replicas_in(const struct explain *explain, const struct r
 static void wipe_text(const struct explain *explain, const struct records_lost *lost,
                       const struct deed *wipe, struct text *text)
 {
-    const struct raft_set replicas = replicas_in(explain, lost);
+    const struct raft_set replicas = all_replicas(explain, lost);
     bool all = true;
     for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id)) {
-        const struct deed *its = wipe_of(explain, lost, id);
+        const struct deed *its = last_disk_wipe(explain, lost, id);
         struct records_lost own = *lost;
         own.to = (uint16_t)id;
         all &= its && !caught_up_since(explain, &own, its->began_ns);
@@ -70,8 +71,8 @@ static void wipe_text(const struct explain *explain, const struct records_lost *
              all ? "it was the only replica" : "no other in-sync replica was left");
 }
 
-/* The last leader is down for good, and no broker took over. Whether its disk has the records makes
- * no difference then. */
+/* Returns true if the last leader is permanently down and no broker took over. The records then
+ * count as lost even if its disk has them. */
 static bool is_stranded(const struct explain *explain, const struct records_lost *lost)
 {
     return lost->from == lost->to && lost->at_ns == explain->run->simulated_ns &&
@@ -81,7 +82,7 @@ static bool is_stranded(const struct explain *explain, const struct records_lost
 static void stranded_text(const struct explain *explain, const struct records_lost *lost,
                           struct text *text)
 {
-    const struct raft_set replicas = replicas_in(explain, lost);
+    const struct raft_set replicas = all_replicas(explain, lost);
     struct raft_set gone = {{0}};
     for (uint32_t id = raft_set_next(&replicas, 0); id; id = raft_set_next(&replicas, id))
         if (never_returns(explain, id))
@@ -93,7 +94,7 @@ static void stranded_text(const struct explain *explain, const struct records_lo
              all ? ", so the partition has no replica left" : "");
 }
 
-static bool acknowledges_early(const struct scenario *scenario, uint32_t partition)
+static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partition)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES &&
@@ -103,14 +104,14 @@ static bool acknowledges_early(const struct scenario *scenario, uint32_t partiti
     return false;
 }
 
-static void reason_text(const struct explain *explain, const struct records_lost *lost,
-                        struct text *text)
+static void loss_reason_text(const struct explain *explain, const struct records_lost *lost,
+                             struct text *text)
 {
     const struct isr_change *change =
         isr_at(explain->watch->brokers.isr, lost->partition, lost->at_ns);
-    const struct cache_lost *cache = cache_of(explain, lost);
+    const struct cache_lost *cache = find_cache_loss(explain, lost);
     const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
-    const struct deed *wipe = wipe_of(explain, lost, lost->to);
+    const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !caught_up_since(explain, lost, wipe->began_ns))
         wipe_text(explain, lost, wipe, text);
     else if (is_stranded(explain, lost))
@@ -129,7 +130,7 @@ static void reason_text(const struct explain *explain, const struct records_lost
         text_add(text, "%s was elected although it was not in sync.", to);
     else
         text_add(text, "%sThe old leader, %s, had not yet replicated these records to %s.",
-                 acknowledges_early(explain->page.scenario, lost->partition)
+                 has_acks_1_producer(explain->page.scenario, lost->partition)
                      ? "With acks=1, a leader acknowledges a record before any follower has it. "
                      : "",
                  from, lost->from == lost->to ? "its followers" : to);
@@ -151,7 +152,7 @@ uint64_t records_lost_gist(const struct explain *explain, struct text *text)
     if (worst->count < sum)
         text_add(text, "%s of them were in %s. ", short_count(worst->count).text,
                  partition_name(explain->page.scenario, worst->partition).text);
-    reason_text(explain, worst, text);
+    loss_reason_text(explain, worst, text);
     text_add(text, " ");
     return sum;
 }
@@ -163,7 +164,7 @@ void records_lost_lines(const struct explain *explain, struct lines *lines)
     uint64_t more = 0;
     for (size_t i = 0; i < count; i++) {
         const struct records_lost *lost = &losses[i];
-        if (i >= TOLD_MAX) {
+        if (i >= SHOWN_MAX) {
             more += lost->count;
             continue;
         }
@@ -176,7 +177,7 @@ void records_lost_lines(const struct explain *explain, struct lines *lines)
         if (lost->from != lost->to)
             text_add(text, ", which took over from %s", name_of(explain, lost->from));
         text_add(text, ". ");
-        reason_text(explain, lost, text);
+        loss_reason_text(explain, lost, text);
     }
     if (more)
         text_add(lines_add(lines, ".."), "The list omits %s.",

@@ -1,4 +1,4 @@
-/* The sections about Raft that the page, the JSON and the picture share. */
+/* Builds the sections about Raft that the terminal page, the JSON output and the picture share. */
 #ifndef SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 #define SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 
@@ -8,22 +8,22 @@
 void episode_lines(const struct explain *explain, uint32_t episode, struct lines *lines);
 /* Prints the campaigns that decided an episode, one per row. */
 void campaign_table(const struct explain *explain, uint32_t episode);
-/* What ended the episode, or that the run ended first. */
+/* Adds a line that says how the episode ended, or that the run ended first. */
 void ended_line(const struct explain *explain, uint32_t at, struct lines *lines);
-/* Campaigns while a leader served. */
+/* Describes the campaigns that took place while a leader was working. */
 void idle_lines(const struct explain *explain, struct lines *lines);
-/* What an operator can do about a lost quorum that lasts, and about partitions that have no replica
- * left to lead (trouble.c). */
+/* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
+ * partitions that have no replica left to lead them (trouble.c). */
 void recovery_ladder(const struct explain *explain, struct ladder *ladder);
 const char *recovery_title(const struct explain *explain);
-/* The records that break the rule, and those that led to them. */
+/* Lists the records that broke the safety rule, and the records that led to them. */
 void violation_lines(const struct explain *explain, struct lines *lines);
-/* A chain's record as a sentence. */
+/* Describes one record of a causal chain in a sentence. */
 void seen_sentence(const struct explain *explain, const struct record *record, struct text *text);
-/* The state of each node at this instant, and why there is no working leader. */
+/* Describes the current state of each node, and why there is no working leader. */
 void state_lines(const struct explain *explain, struct lines *lines);
-/* The next campaign and the next working leader; call it when the run is over, with the lines of
- * state_lines, whose first it may correct. */
+/* Describes the next campaign and the next working leader. Call it after the run, with the lines
+ * from state_lines; it may correct the first of them. */
 void next_lines(const struct explain *explain, struct lines *lines);
 
 #endif

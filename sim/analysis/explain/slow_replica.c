@@ -1,5 +1,5 @@
-/* A replica that is slow but stays in the ISR: records with acks=all wait for it, each for a short
- * time, so there is no outage to explain. */
+/* Finds a replica that is slow but stays in the ISR. Each record with acks=all waits for it only
+ * briefly, so the run shows no outage. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/blame.h"
@@ -18,7 +18,7 @@ uint32_t slow_replica(const struct explain *explain)
     return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
 }
 
-static void reason_text(const struct explain *explain, uint32_t slow, struct text *text)
+static void slowness_reason_text(const struct explain *explain, uint32_t slow, struct text *text)
 {
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
     struct node_fault fault =
@@ -51,7 +51,7 @@ void slow_replica_lines(const struct explain *explain, struct lines *lines)
                  ? "It was the leader and took %s on average to store a record."
                  : "On average, its next fetch came %s after the leader's reply.",
              short_span(slowness->sum_ns / slowness->count).text);
-    reason_text(explain, slow, text);
+    slowness_reason_text(explain, slow, text);
     text_add(lines_add(lines, "settings"),
              "No setting makes a slow replica faster. With acks=all, a write waits for every "
              "replica in the ISR, regardless of %s. %s stays in the ISR as long as it catches up "

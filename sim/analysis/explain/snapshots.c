@@ -2,9 +2,9 @@
 
 #include "sim/analysis/explain/explain.h"
 
-enum { SHIPMENTS_TOLD = 4 };
+enum { SHIPMENTS_SHOWN = 4 };
 
-static const struct catch_ups *all_of(const struct explain *explain)
+static const struct catch_ups *catch_ups_of(const struct explain *explain)
 {
     return measures_catch_ups(explain->run->measures);
 }
@@ -23,21 +23,21 @@ static struct short_text size_text(uint64_t bytes)
 
 /* ---- heartbeats behind a snapshot ---- */
 
-static uint64_t tighter(uint64_t a, uint64_t b)
+static uint64_t lower_limit(uint64_t a, uint64_t b)
 {
     return a && b ? min_u64(a, b) : a + b;
 }
 
-/* The least bandwidth on the snapshot's way that the leader's messages to `node` pass too, in bits
- * a second; 0: they share no limit. */
+/* Returns the lowest bandwidth, in bits per second, that the snapshot shares with the leader's
+ * messages to `node`, or 0 if they share no limit. */
 static uint64_t shared_bandwidth(const struct scenario *scenario, const struct shipment *shipment,
                                  uint32_t node)
 {
     size_t link = (size_t)shipment->from * (scenario->node_count + 1) + shipment->to;
     uint64_t sender = scenario->nodes[shipment->from].bandwidth;
-    uint64_t rest = tighter(scenario->classes[scenario->link_classes[link]].bandwidth,
-                            scenario->nodes[shipment->to].bandwidth);
-    return node == shipment->to ? tighter(sender, rest) : sender;
+    uint64_t rest = lower_limit(scenario->classes[scenario->link_classes[link]].bandwidth,
+                                scenario->nodes[shipment->to].bandwidth);
+    return node == shipment->to ? lower_limit(sender, rest) : sender;
 }
 
 static uint64_t sending_ns(const struct shipment *shipment, uint64_t bandwidth)
@@ -45,11 +45,12 @@ static uint64_t sending_ns(const struct shipment *shipment, uint64_t bandwidth)
     return (uint64_t)((double)shipment->bytes * 8 / (double)bandwidth * (double)NS_PER_S);
 }
 
-/* A snapshot of `leader` that filled the way to `node` at that time, for long enough to matter. */
-static const struct shipment *in_the_way(const struct explain *explain, uint32_t leader,
-                                         uint32_t node, uint64_t at_ns)
+/* Returns a snapshot from `leader` that was using the bandwidth to `node` at `at_ns` and needs it
+ * for at least half an election timeout, or NULL. */
+static const struct shipment *blocking_snapshot(const struct explain *explain, uint32_t leader,
+                                                uint32_t node, uint64_t at_ns)
 {
-    const struct catch_ups *all = all_of(explain);
+    const struct catch_ups *all = catch_ups_of(explain);
     uint64_t timeout_ns = explain->cluster->shortest_timeout_ns;
     for (size_t i = all->shipment_count; i-- > 0;) {
         const struct shipment *shipment = &all->shipments[i];
@@ -61,15 +62,17 @@ static const struct shipment *in_the_way(const struct explain *explain, uint32_t
     return NULL;
 }
 
-/* Without a challenger the leader has lost its quorum, which only its own interface explains. */
+/* If no challenger deposed the leader, episode->by is 0, so only the bandwidth of the leader's own
+ * interface can explain the loss. */
 const struct shipment *starving_shipment(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_UNPLANNED)
         return NULL;
     const struct shipment *shipment =
-        in_the_way(explain, episode->lost, episode->by, episode->noticed_ns);
-    return shipment ? shipment : in_the_way(explain, episode->lost, episode->by, episode->begin_ns);
+        blocking_snapshot(explain, episode->lost, episode->by, episode->noticed_ns);
+    return shipment ? shipment
+                    : blocking_snapshot(explain, episode->lost, episode->by, episode->begin_ns);
 }
 
 void starved_text(const struct explain *explain, uint32_t at, struct text *text)
@@ -95,7 +98,7 @@ const struct catch_up *troubled_catch_up(const struct run *run)
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
 }
 
-static bool is_of(const struct shipment *shipment, const struct catch_up *one)
+static bool belongs_to_catch_up(const struct shipment *shipment, const struct catch_up *one)
 {
     return shipment->to == one->node && shipment->sent_ns >= one->begin_ns &&
            shipment->sent_ns <= one->end_ns;
@@ -106,7 +109,7 @@ const struct shipment *most_outdated(const struct catch_ups *all, const struct c
     const struct shipment *most = NULL;
     for (size_t i = 0; i < all->shipment_count; i++) {
         const struct shipment *shipment = &all->shipments[i];
-        if (is_of(shipment, one) && shipment->outdated_by &&
+        if (belongs_to_catch_up(shipment, one) && shipment->outdated_by &&
             (!most || shipment->written > most->written))
             most = shipment;
     }
@@ -119,7 +122,7 @@ void catch_up_gist(const struct explain *explain, struct text *text)
     const struct catch_up *one = troubled_catch_up(run);
     if (!one)
         return;
-    const struct shipment *outdated = most_outdated(all_of(explain), one);
+    const struct shipment *outdated = most_outdated(catch_ups_of(explain), one);
     text_add(text, " ");
     catch_up_text(run->cluster, one, text);
     if (outdated)
@@ -160,13 +163,13 @@ static void shipment_text(const struct explain *explain, const struct shipment *
 
 void snapshot_lines(const struct explain *explain, struct lines *lines)
 {
-    const struct catch_ups *all = all_of(explain);
+    const struct catch_ups *all = catch_ups_of(explain);
     const struct catch_up *one = catch_ups_worst(all);
     uint32_t starved = 0;
     if (!one)
         return;
-    for (size_t i = 0; i < all->shipment_count && lines->count < SHIPMENTS_TOLD; i++)
-        if (is_of(&all->shipments[i], one))
+    for (size_t i = 0; i < all->shipment_count && lines->count < SHIPMENTS_SHOWN; i++)
+        if (belongs_to_catch_up(&all->shipments[i], one))
             shipment_text(explain, &all->shipments[i], lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
     catch_up_text(explain->cluster, one, text);

@@ -1,11 +1,12 @@
-/* Why the votes of KRaft's controllers split. */
+/* Explains a split vote among KRaft controllers whose fetch timeouts expired together. */
 #include "sim/analysis/explain/campaign.h"
 
-enum { TOGETHER = 10 }; /* two timeouts within this part of their length */
+enum { TOGETHER = 10 }; /* timeouts count as simultaneous within 1/10 of their length */
 
-/* The node's first campaign of the episode, if a fetch timeout began it. */
-static uint32_t timed_out(const struct explain *explain, const struct episode *episode,
-                          uint32_t node)
+/* Returns the node's first campaign in the episode if a fetch timeout started it, or else
+ * NO_CAMPAIGN. */
+static uint32_t fetch_timeout_campaign(const struct explain *explain, const struct episode *episode,
+                                       uint32_t node)
 {
     for (uint32_t i = 0; i < episode->campaign_count; i++) {
         uint32_t at = episode->campaign_first + i;
@@ -17,7 +18,8 @@ static uint32_t timed_out(const struct explain *explain, const struct episode *e
     return NO_CAMPAIGN;
 }
 
-/* The first two candidates of the episode's first epoch, if its vote was split. */
+/* Stores the episode's first two campaigns in `rivals`. Returns true if they split the vote of one
+ * epoch. */
 static bool find_rivals(const struct explain *explain, const struct episode *episode,
                         const struct campaign *rivals[2])
 {
@@ -37,8 +39,8 @@ bool split_text(const struct explain *explain, uint32_t at, struct text *text)
     const struct campaign *campaigns = explain->page.campaigns, *rivals[2];
     if (!scenario_is_kraft(explain->page.scenario) || !find_rivals(explain, episode, rivals))
         return false;
-    uint32_t one = timed_out(explain, episode, rivals[0]->node);
-    uint32_t other = timed_out(explain, episode, rivals[1]->node);
+    uint32_t one = fetch_timeout_campaign(explain, episode, rivals[0]->node);
+    uint32_t other = fetch_timeout_campaign(explain, episode, rivals[1]->node);
     if (one == NO_CAMPAIGN || other == NO_CAMPAIGN)
         return false;
     uint64_t apart_ns = max_u64(campaigns[one].at_ns, campaigns[other].at_ns) -

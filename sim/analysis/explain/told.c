@@ -1,4 +1,4 @@
-/* Parts of an explanation for pictures, which show each beside what it is about. */
+/* Provides single parts of an explanation, so that a picture can show each next to its subject. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/campaign.h"
@@ -10,7 +10,7 @@
 #include "sim/observe/judge/holdup.h"
 #include "sim/scenario/epochs.h"
 
-static struct explain explain_told(const struct told *told)
+static struct explain make_explain(const struct told *told)
 {
     struct explain explain = explain_of(told->report, told->watch, NULL);
     explain_episodes(&explain);
@@ -19,13 +19,13 @@ static struct explain explain_told(const struct told *told)
 
 void told_gist(const struct told *told, struct text *text)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     gist_text(&explain, text);
 }
 
 void told_cause(const struct told *told, uint32_t episode, struct text *text)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     if (!episode)
         return;
     const struct lost_leader *former = &told->watch->lost_leaders[episode];
@@ -39,7 +39,7 @@ void told_cause(const struct told *told, uint32_t episode, struct text *text)
 
 void told_campaign(const struct told *told, uint32_t campaign, struct text *text)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     campaign_text(&explain, campaign, text);
 }
 
@@ -50,7 +50,7 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
     measures_campaigns(told->report->run->measures, &campaigns);
     if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
-    /* A node that has led since then waited only after it had stepped down. */
+    /* If the node has been the leader since then, its wait began only when it stepped down. */
     for (uint32_t i = campaign; start->heard && i-- > 0 && campaigns[i].at_ns >= start->heard_ns;)
         if (campaigns[i].node == campaigns[campaign].node && campaigns[i].won &&
             !campaigns[i].prevote)
@@ -60,7 +60,7 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
 
 void told_silence(const struct told *told, uint32_t campaign, struct text *text)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     const struct message_wait *wait = wait_before(&explain, campaign);
     if (!wait)
         return;
@@ -70,7 +70,7 @@ void told_silence(const struct told *told, uint32_t campaign, struct text *text)
 
 void told_record(const struct told *told, const struct record *record, struct text *text)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     seen_sentence(&explain, record, text);
 }
 
@@ -82,7 +82,7 @@ size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
 
 cJSON *told_episode(const struct told *told, uint32_t episode)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     struct lines lines = {0};
     episode_lines(&explain, episode, &lines);
     return tree_of_lines(&lines);
@@ -90,7 +90,7 @@ cJSON *told_episode(const struct told *told, uint32_t episode)
 
 cJSON *told_violation(const struct told *told)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     struct lines lines = {0};
     violation_lines(&explain, &lines);
     return tree_of_lines(&lines);
@@ -98,7 +98,7 @@ cJSON *told_violation(const struct told *told)
 
 cJSON *told_partitions(const struct told *told)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     struct lines lines = {0};
     partition_lines(&explain, &lines);
     return tree_of_lines(&lines);
@@ -112,7 +112,7 @@ static void add_outage(void *list, const char *title, struct lines *lines)
 
 cJSON *told_partition_outages(const struct told *told)
 {
-    struct explain explain = explain_told(told);
+    struct explain explain = make_explain(told);
     cJSON *list = cJSON_CreateArray();
     partition_outages_told(&explain, add_outage, list);
     return list;

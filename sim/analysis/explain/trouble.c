@@ -1,5 +1,5 @@
-/* What a run shows of an outage that lasts, as evidence for the ladder of remedies: a quorum that
- * is missing, and partitions that have no replica left to lead. */
+/* Collects the evidence on a lasting outage, from which recovery steps are chosen: a missing
+ * quorum, or partitions that have no replica left to lead them. */
 #include <string.h>
 
 #include "sim/analysis/explain/blame.h"
@@ -11,8 +11,9 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"
 
-/* An outage that ended by itself within a few timeouts needs no operator. */
-static const struct no_quorum *lasting(const struct explain *explain)
+/* Returns the quorum loss that needs an operator, or NULL. An outage that ended by itself within a
+ * few timeouts needs none. */
+static const struct no_quorum *lasting_quorum_loss(const struct explain *explain)
 {
     enum { TIMEOUTS = 4 };
     const struct page *page = &explain->page;
@@ -20,8 +21,8 @@ static const struct no_quorum *lasting(const struct explain *explain)
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
     uint32_t at = open ? last : worst_episode(explain);
     const struct no_quorum *missing = quorum_missing(explain, at);
-    /* However short an open outage is so far, its voters are still missing, unless they have come
-     * back by the end. Slow disks block them on and off. */
+    /* An open outage counts however short it is, unless its voters are back by the end. Slow disks
+     * are the exception, because they block voters only intermittently. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
         return quorum_missing_now(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
@@ -29,8 +30,8 @@ static const struct no_quorum *lasting(const struct explain *explain)
     return lasts && (open || quorum_missing_ns(explain, at) * 2 >= least_ns) ? missing : NULL;
 }
 
-/* Voters that are not among the most that reach each other. */
-static struct raft_set absent_of(const struct no_quorum *missing)
+/* Returns the voters outside the largest connected group. */
+static struct raft_set absent_voters(const struct no_quorum *missing)
 {
     struct raft_set absent = missing->members.voters;
     for (uint32_t id = raft_set_next(&missing->most, 0); id; id = raft_set_next(&missing->most, id))
@@ -38,7 +39,7 @@ static struct raft_set absent_of(const struct no_quorum *missing)
     return absent;
 }
 
-static uint32_t count_in(const struct raft_set *set, const struct raft_set *other)
+static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
 {
     uint32_t count = 0;
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
@@ -46,7 +47,7 @@ static uint32_t count_in(const struct raft_set *set, const struct raft_set *othe
     return count;
 }
 
-static void add_hung_disks(const struct explain *explain, struct ladder *ladder)
+static void add_hung_disk_step(const struct explain *explain, struct ladder *ladder)
 {
     uint32_t at = worst_episode(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[at];
@@ -59,7 +60,7 @@ static void add_hung_disks(const struct explain *explain, struct ladder *ladder)
                    "written it to disk.");
 }
 
-static bool all_run(const struct explain *explain, const struct raft_set *nodes)
+static bool all_running(const struct explain *explain, const struct raft_set *nodes)
 {
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
         if (!explain->cluster->nodes[id]->running)
@@ -67,9 +68,9 @@ static bool all_run(const struct explain *explain, const struct raft_set *nodes)
     return true;
 }
 
-/* Takes the nodes that had no disk at that time out of `nodes`, and returns them. */
-static struct raft_set take_erased(const struct explain *explain, uint64_t at_ns,
-                                   struct raft_set *nodes)
+/* Removes the nodes whose disks were lost at `at_ns` from `nodes`, and returns them. */
+static struct raft_set extract_erased_nodes(const struct explain *explain, uint64_t at_ns,
+                                            struct raft_set *nodes)
 {
     struct fault_query query = {.during = timespan_at(at_ns), .effects = EFFECT(ERASES_DISK)};
     struct raft_set erased = {{0}};
@@ -81,21 +82,22 @@ static struct raft_set take_erased(const struct explain *explain, uint64_t at_ns
     return erased;
 }
 
-/* Voters that are only cut off or paused still have their data, and may form a quorum again. */
+/* Returns true if no majority of the voters is up. Voters that are only cut off or paused count as
+ * up, because they still have their data and may form a quorum again. */
 static bool are_too_few_up(const struct no_quorum *missing)
 {
     const struct raft_set *voters = &missing->members.voters;
-    return count_in(voters, &missing->up) <= raft_set_count(voters) / 2;
+    return count_common(voters, &missing->up) <= raft_set_count(voters) / 2;
 }
 
-static void add_absent(const struct explain *explain, const struct no_quorum *missing,
-                       struct ladder *ladder)
+static void add_absent_voter_steps(const struct explain *explain, const struct no_quorum *missing,
+                                   struct ladder *ladder)
 {
     const struct scenario *scenario = explain->page.scenario;
     const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
     const char *dash = system ? strrchr(system, '-') : NULL;
-    struct raft_set absent = absent_of(missing);
-    const struct raft_set erased = take_erased(explain, missing->from_ns, &absent);
+    struct raft_set absent = absent_voters(missing);
+    const struct raft_set erased = extract_erased_nodes(explain, missing->from_ns, &absent);
     uint32_t count = raft_set_count(&absent);
     bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
     struct text names = {0}, erased_names = {0};
@@ -108,12 +110,12 @@ static void add_absent(const struct explain *explain, const struct no_quorum *mi
         .voters = raft_set_count(&missing->members.voters),
         .absent = text_of(&names),
         .absent_count = count,
-        .absence = !count_in(&absent, &missing->up)                ? ABSENT_DOWN
-                   : count_in(&absent, &missing->running) == count ? ABSENT_CUT_OFF
-                                                                   : ABSENT_MIXED,
+        .absence = !count_common(&absent, &missing->up)                ? ABSENT_DOWN
+                   : count_common(&absent, &missing->running) == count ? ABSENT_CUT_OFF
+                                                                       : ABSENT_MIXED,
         .erased = text_of(&erased_names),
         .erased_count = raft_set_count(&erased),
-        .stays_away = !is_over || !set_empty(&erased) || !all_run(explain, &absent),
+        .stays_away = !is_over || !set_empty(&erased) || !all_running(explain, &absent),
         .majority = is_over                                   ? MAJORITY_UNKNOWN
                     : are_too_few_up(missing) && missing->hub ? MAJORITY_LOST
                                                               : MAJORITY_MISSING};
@@ -122,10 +124,10 @@ static void add_absent(const struct explain *explain, const struct no_quorum *mi
     text_close(&names);
 }
 
-static void add_quorum(const struct explain *explain, struct ladder *ladder)
+static void add_quorum_steps(const struct explain *explain, struct ladder *ladder)
 {
-    const struct no_quorum *missing = lasting(explain);
-    add_hung_disks(explain, ladder);
+    const struct no_quorum *missing = lasting_quorum_loss(explain);
+    add_hung_disk_step(explain, ladder);
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing))
@@ -137,22 +139,23 @@ static void add_quorum(const struct explain *explain, struct ladder *ladder)
                  "Until the membership change is complete, a majority of both the old and the new "
                  "voters must be up and able to reach each other.");
     else
-        add_absent(explain, missing, ladder);
+        add_absent_voter_steps(explain, missing, ladder);
 }
 
 /* ---- partitions ---- */
 
-/* The partitions that end without a leader, because no replica that may lead has a session. */
+/* The partitions that are leaderless at the end, because no eligible replica has a session. */
 struct offline {
     uint32_t count, first;
-    uint32_t first_with_others; /* NO_PARTITION: none has a replica that may not lead */
-    struct raft_set eligible;   /* replicas that may lead, and are away */
-    struct raft_set others;     /* replicas that may not lead */
-    bool unclean;               /* all their topics allow unclean elections */
+    /* the first partition with an ineligible replica, or NO_PARTITION */
+    uint32_t first_with_others;
+    struct raft_set eligible; /* replicas that may become leader, but are unavailable */
+    struct raft_set others;   /* replicas that may not become leader */
+    bool unclean;             /* all their topics allow unclean elections */
 };
 #define NO_PARTITION UINT32_MAX
 
-static struct raft_set running_of(const struct explain *explain, struct raft_set nodes)
+static struct raft_set running_nodes(const struct explain *explain, struct raft_set nodes)
 {
     for (uint32_t id = raft_set_next(&nodes, 0); id; id = raft_set_next(&nodes, id))
         if (!explain->cluster->nodes[id]->running)
@@ -171,10 +174,11 @@ static void add_offline(const struct explain *explain, const struct partition_ep
     uint16_t may = last->isr | last->elr;
     may = may ? may : metadata_bit(layout, partition, episode->lost);
     struct raft_set eligible = replicas_of(explain, partition, may);
-    struct raft_set running = running_of(explain, eligible);
+    struct raft_set running = running_nodes(explain, eligible);
     struct raft_set others =
         replicas_of(explain, partition, (uint16_t)(metadata_all(layout, partition) & ~may));
-    /* One that runs is about to be elected, unless a fault keeps it from the controller. */
+    /* An eligible replica that is running is about to be elected, unless a fault cuts it off from
+     * the controller. */
     for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id)) {
         const struct timespan now = timespan_at(explain->run->simulated_ns);
         if (last->agreed ||
@@ -190,7 +194,7 @@ static void add_offline(const struct explain *explain, const struct partition_ep
     offline->unclean &= metadata_topic(layout, partition)->unclean;
 }
 
-static struct offline offline_of(const struct explain *explain)
+static struct offline find_offline_partitions(const struct explain *explain)
 {
     const struct partition_episode *episodes;
     struct offline offline = {.first_with_others = NO_PARTITION, .unclean = true};
@@ -202,16 +206,17 @@ static struct offline offline_of(const struct explain *explain)
     return offline;
 }
 
-static void add_partitions(const struct explain *explain, struct ladder *ladder)
+static void add_partition_steps(const struct explain *explain, struct ladder *ladder)
 {
     const struct scenario *scenario = explain->page.scenario;
-    struct offline offline = offline_of(explain);
+    struct offline offline = find_offline_partitions(explain);
     if (!offline.count)
         return;
     struct text names = {0}, in_sync = {0}, others = {0}, erased_names = {0};
-    struct raft_set erased = take_erased(explain, explain->run->simulated_ns, &offline.eligible);
+    struct raft_set erased =
+        extract_erased_nodes(explain, explain->run->simulated_ns, &offline.eligible);
     const struct raft_set erased_others =
-        take_erased(explain, explain->run->simulated_ns, &offline.others);
+        extract_erased_nodes(explain, explain->run->simulated_ns, &offline.others);
     set_join(&erased, &erased_others);
     names_text(explain, &erased, &erased_names);
     text_add(&names, "%s", partition_name(scenario, offline.first).text);
@@ -219,26 +224,27 @@ static void add_partitions(const struct explain *explain, struct ladder *ladder)
         text_add(&names, " and %s", short_others(offline.count - 1, "partition").text);
     names_text(explain, &offline.eligible, &in_sync);
     names_text(explain, &offline.others, &others);
-    const struct raft_set in_sync_running = running_of(explain, offline.eligible);
-    const struct raft_set others_running = running_of(explain, offline.others);
-    struct offline_partitions told = {.names = text_of(&names),
-                                      .in_sync = text_of(&in_sync),
-                                      .others = text_of(&others),
-                                      .erased = set_empty(&erased) ? NULL : text_of(&erased_names),
-                                      .in_sync_count = raft_set_count(&offline.eligible),
-                                      .other_count = raft_set_count(&offline.others),
-                                      .in_sync_run = !set_empty(&in_sync_running),
-                                      .others_run = !set_empty(&others_running),
-                                      .allows_unclean = offline.unclean};
+    const struct raft_set in_sync_running = running_nodes(explain, offline.eligible);
+    const struct raft_set others_running = running_nodes(explain, offline.others);
+    struct offline_partitions evidence = {.names = text_of(&names),
+                                          .in_sync = text_of(&in_sync),
+                                          .others = text_of(&others),
+                                          .erased =
+                                              set_empty(&erased) ? NULL : text_of(&erased_names),
+                                          .in_sync_count = raft_set_count(&offline.eligible),
+                                          .other_count = raft_set_count(&offline.others),
+                                          .in_sync_run = !set_empty(&in_sync_running),
+                                          .others_run = !set_empty(&others_running),
+                                          .allows_unclean = offline.unclean};
     for (size_t i = 0; i < explain->watch->brokers.cache_count; i++)
-        told.lost_cache |=
+        evidence.lost_cache |=
             raft_set_has(&offline.eligible, explain->watch->brokers.caches[i].broker);
-    if (told.other_count && scenario->elector == &elector_kraft) {
+    if (evidence.other_count && scenario->elector == &elector_kraft) {
         uint32_t topic = scenario->layout.topic_of[offline.first_with_others];
-        told.topic = scenario->topic_names[topic];
-        told.partition = offline.first_with_others - scenario->layout.topics[topic].first;
+        evidence.topic = scenario->topic_names[topic];
+        evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
     }
-    ladder_add_partitions(ladder, &told);
+    ladder_add_partitions(ladder, &evidence);
     text_close(&names);
     text_close(&in_sync);
     text_close(&others);
@@ -247,11 +253,12 @@ static void add_partitions(const struct explain *explain, struct ladder *ladder)
 
 void recovery_ladder(const struct explain *explain, struct ladder *ladder)
 {
-    add_quorum(explain, ladder);
-    add_partitions(explain, ladder);
+    add_quorum_steps(explain, ladder);
+    add_partition_steps(explain, ladder);
 }
 
 const char *recovery_title(const struct explain *explain)
 {
-    return offline_of(explain).count ? "HOW TO GET LEADERS AGAIN" : "HOW TO GET A QUORUM AGAIN";
+    return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"
+                                                  : "HOW TO GET A QUORUM AGAIN";
 }

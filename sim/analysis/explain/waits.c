@@ -11,16 +11,17 @@ static uint64_t link_key(uint32_t from, uint32_t to)
 
 /* ---- watching ---- */
 
-static bool both_run(const struct cluster_state *cluster, const struct record *record)
+static bool both_running(const struct cluster_state *cluster, const struct record *record)
 {
     return record->node && record->peer && cluster->nodes[record->node]->running &&
            cluster->nodes[record->peer]->running;
 }
 
-/* A message takes the next channel while a stream is down, so the last failed channel counts. No
- * message waits for the dial of a stream. */
-static struct message_wait wait_of(const struct waits *waits, const struct cluster_state *cluster,
-                                   struct record stall)
+/* Builds a wait from a stall record. While a stream is down, messages fall back to the next
+ * channel, so the last failed channel is reported. A message never waits for a stream to be
+ * dialed. */
+static struct message_wait wait_from_stall(const struct waits *waits,
+                                           const struct cluster_state *cluster, struct record stall)
 {
     const struct connections *connections = &cluster->scenario->connections;
     bool reply = connections->replies >> stall.message & 1;
@@ -51,9 +52,9 @@ static struct wait_list *list_for(struct waits *waits, const struct record *reco
     return &waits->lists[at];
 }
 
-/* A later look at a message replaces the earlier one. Of messages that stop waiting together, the
- * first stands for all. */
-static void keep(struct waits *waits, struct message_wait wait)
+/* Stores a wait, replacing an earlier observation of the same message. If several messages stop
+ * waiting at the same time, only the first is stored. */
+static void store_wait(struct waits *waits, struct message_wait wait)
 {
     struct wait_list *list = list_for(waits, &wait.stall);
     struct message_wait *last = list->count ? &list->items[list->count - 1] : NULL;
@@ -77,13 +78,14 @@ bool waits_now(const struct waits *waits, const struct cluster_state *cluster,
     if (!oldest || oldest->stall.reason == STALL_NONE ||
         cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
-    *wait = wait_of(waits, cluster, stall_record(world_of(cluster), oldest));
-    return both_run(cluster, &wait->stall);
+    *wait = wait_from_stall(waits, cluster, stall_record(world_of(cluster), oldest));
+    return both_running(cluster, &wait->stall);
 }
 
-/* A message that outlasts the run, or one of its two nodes, is known only by looking. */
-static void look(struct waits *waits, const struct cluster_state *cluster, uint32_t from,
-                 uint32_t to)
+/* Stores the messages that are currently delayed on a link. Polling is needed because a message
+ * that outlasts the run, its sender or its receiver produces no record. */
+static void poll_link(struct waits *waits, const struct cluster_state *cluster, uint32_t from,
+                      uint32_t to)
 {
     const uint32_t link[] = {from, to};
     struct message_wait wait;
@@ -91,37 +93,37 @@ static void look(struct waits *waits, const struct cluster_state *cluster, uint3
         return;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
         if (waits_now(waits, cluster, link, UINT64_C(1) << kind, &wait))
-            keep(waits, wait);
+            store_wait(waits, wait);
 }
 
-static void look_around(struct waits *waits, const struct cluster_state *cluster, uint32_t node)
+static void poll_links_of(struct waits *waits, const struct cluster_state *cluster, uint32_t node)
 {
     for (uint32_t other = 1; other <= cluster->node_count; other++) {
-        look(waits, cluster, node, other);
-        look(waits, cluster, other, node);
+        poll_link(waits, cluster, node, other);
+        poll_link(waits, cluster, other, node);
     }
 }
 
-static void see_connection(struct waits *waits, const struct cluster_state *cluster,
-                           const struct record *record)
+static void observe_connection(struct waits *waits, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     *map_put(&waits->failures, link_key(record->node, record->peer), record->index, 0) =
         record->detail;
-    if (record->kind == RECORD_CONNECTED || !both_run(cluster, record))
+    if (record->kind == RECORD_CONNECTED || !both_running(cluster, record))
         return;
     waits->disconnects = make_room(waits->disconnects, &waits->disconnect_room,
                                    waits->disconnect_count + 1, sizeof *waits->disconnects);
     waits->disconnects[waits->disconnect_count++] = *record;
-    look(waits, cluster, record->node, record->peer);
-    look(waits, cluster, record->peer, record->node);
+    poll_link(waits, cluster, record->node, record->peer);
+    poll_link(waits, cluster, record->peer, record->node);
 }
 
-static void see_message(struct waits *waits, const struct cluster_state *cluster,
-                        const struct record *record)
+static void observe_message(struct waits *waits, const struct cluster_state *cluster,
+                            const struct record *record)
 {
     bool lost = record->kind == RECORD_LOST;
     struct record stall = *record;
-    if (!both_run(cluster, record) ||
+    if (!both_running(cluster, record) ||
         (lost && record->detail != LOSS_CONNECTION && record->detail != LOSS_CUT))
         return;
     if (lost) {
@@ -129,23 +131,23 @@ static void see_message(struct waits *waits, const struct cluster_state *cluster
         stall.detail = STALL_NONE;
         stall.index = stall.value = 0;
     }
-    struct message_wait wait = wait_of(waits, cluster, stall);
+    struct message_wait wait = wait_from_stall(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
-    keep(waits, wait);
+    store_wait(waits, wait);
 }
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct waits *waits = state;
     if (record->kind == RECORD_STALLED || record->kind == RECORD_LOST)
-        see_message(waits, cluster, record);
+        observe_message(waits, cluster, record);
     else if (record->kind == RECORD_DISCONNECTED || record->kind == RECORD_CONNECTED)
-        see_connection(waits, cluster, record);
+        observe_connection(waits, cluster, record);
     else if (record->kind == RECORD_END)
         for (uint32_t node = 1; node <= cluster->node_count; node++)
-            look_around(waits, cluster, node);
+            poll_links_of(waits, cluster, node);
     else
-        look_around(waits, cluster, record->node);
+        poll_links_of(waits, cluster, record->node);
 }
 
 void waits_open(struct waits *waits, const struct cluster_state *cluster)
@@ -170,7 +172,7 @@ void waits_close(struct waits *waits)
     *waits = (struct waits){0};
 }
 
-/* ---- looking back ---- */
+/* ---- queries ---- */
 
 static uint64_t overlap_ns(const struct message_wait *wait, const struct exchange *exchange)
 {
@@ -178,7 +180,8 @@ static uint64_t overlap_ns(const struct message_wait *wait, const struct exchang
            max_u64(wait_sent_ns(wait), exchange->from_ns);
 }
 
-/* A message that arrived after a small part of the time does not explain it. */
+/* Returns true if `wait` explains the exchange's period better than `best`. A message that arrived
+ * after a small part of the period does not explain it. */
 static bool explains_more(const struct message_wait *wait, const struct message_wait *best,
                           const struct exchange *exchange)
 {
@@ -193,9 +196,9 @@ static bool explains_more(const struct message_wait *wait, const struct message_
     return wait->stall.value > best->stall.value;
 }
 
-static const struct message_wait *best_of(const struct wait_list *list,
-                                          const struct exchange *exchange,
-                                          const struct message_wait *best)
+static const struct message_wait *best_wait_in(const struct wait_list *list,
+                                               const struct exchange *exchange,
+                                               const struct message_wait *best)
 {
     size_t low = 0, high = list->count;
     while (low < high) {
@@ -228,7 +231,7 @@ const struct message_wait *waits_find(const struct waits *waits, struct exchange
             there ? link_key(exchange.node, exchange.peer) : link_key(exchange.peer, exchange.node);
         const uint64_t *at = map_find(&waits->list_of, link, kind);
         if (at)
-            best = best_of(&waits->lists[*at], &exchange, best);
+            best = best_wait_in(&waits->lists[*at], &exchange, best);
     }
     return best;
 }

@@ -70,7 +70,7 @@ struct fault_name {
     const char *before_nodes; /* NULL: the fault is on links */
 };
 
-/* The first row whose effects the action has all. */
+/* Returns the name from the first row whose effects are all effects of the deed's action. */
 static struct fault_name fault_name_of(const struct deed *deed)
 {
     static const struct fault_name names[] = {
@@ -129,7 +129,7 @@ const char *deed_noun(const struct deed *deed)
     return fault_name_of(deed).noun;
 }
 
-static bool is_everyone(const struct explain *explain, const struct raft_set *nodes)
+static bool is_all_nodes(const struct explain *explain, const struct raft_set *nodes)
 {
     return raft_set_count(nodes) > 1 && raft_set_count(nodes) == explain->page.scenario->node_count;
 }
@@ -138,7 +138,7 @@ static void nodes_text(const struct explain *explain, const char *before,
                        const struct raft_set *nodes, struct text *text)
 {
     text_add(text, " %s ", before);
-    if (is_everyone(explain, nodes))
+    if (is_all_nodes(explain, nodes))
         text_add(text, "all nodes");
     else
         names_text(explain, nodes, text);
@@ -199,7 +199,7 @@ void deed_words(const struct explain *explain, const struct deed *deed, struct t
                  deed->partition_count == 1
                      ? partition_name(scenario, first).text
                      : scenario->topic_names[scenario->layout.topic_of[first]]);
-    } else if (is_everyone(explain, &deed->from) && is_everyone(explain, &deed->to)) {
+    } else if (is_all_nodes(explain, &deed->from) && is_all_nodes(explain, &deed->to)) {
         text_add(text, " between all nodes");
     } else if (raft_set_count(&deed->from)) {
         bool is_pair = deed->both && raft_set_count(&deed->from) + raft_set_count(&deed->to) == 2;
@@ -230,7 +230,7 @@ void deed_timed_words(const struct explain *explain, const struct deed *deed,
     text_add(text, ")");
 }
 
-/* With several faults, the full page says of each outage which one it was. */
+/* If a run has several faults, the verbose page names the fault again for each outage. */
 bool is_repeated(const struct explain *explain, const struct deed *deed)
 {
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&

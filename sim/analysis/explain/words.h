@@ -1,4 +1,5 @@
-/* The run that is being explained, and the names of its nodes and faults. */
+/* Defines the context of the run being explained, and helpers that name its nodes and faults in
+ * text. */
 #ifndef SIM_ANALYSIS_EXPLAIN_WORDS_H
 #define SIM_ANALYSIS_EXPLAIN_WORDS_H
 
@@ -11,14 +12,15 @@
 
 struct explain {
     struct page page;
-    const struct run *run;               /* that of the page's report */
-    const struct cluster_state *cluster; /* that of the run */
+    const struct run *run;               /* same as page.report->run */
+    const struct cluster_state *cluster; /* same as run->cluster */
     const struct watch *watch;
     const struct explain_options *options;
-    struct map *named; /* the faults that the page has named; NULL: every paragraph stands alone */
+    /* the faults that the page has already named; NULL if each paragraph must stand alone */
+    struct map *named;
 };
 
-/* Is this the page without -v? */
+/* Returns true for the short explanation, which is printed without -v. */
 static inline bool is_brief(const struct explain *explain)
 {
     return explain->options && !explain->options->verbose;
@@ -26,46 +28,50 @@ static inline bool is_brief(const struct explain *explain)
 
 struct explain explain_of(const struct report *report, const struct watch *watch,
                           const struct explain_options *options);
-/* Looks up what was measured so far. */
+/* Refreshes the page's episodes and campaigns from the run's measures. */
 void explain_episodes(struct explain *explain);
 
-/* "n1, n2 and n3" */
+/* Lists the names of the nodes, as in "n1, n2 and n3". */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
 const char *name_of(const struct explain *explain, uint32_t node);
-/* What shows followers that their leader is alive, in the plural; and what runs out without it. */
+/* leader_signs returns the name of the messages that show a leader is alive, such as "heartbeats".
+ * timeout_name returns the name of the timeout that expires without them. */
 const char *leader_signs(const struct explain *explain);
 const char *timeout_name(const struct campaign_start *start);
-/* " (line 24)": where the item of the plan stands; 1 + its position. */
+/* Adds the location of a scenario item, such as " (line 24)". `item` is 1 + its index; 0 adds
+ * nothing. */
 void item_text(const struct explain *explain, uint32_t item, struct text *text);
-/* "3 other partitions" */
+/* Formats a count of other things, such as "3 other partitions". */
 struct short_text short_others(uint64_t count, const char *noun);
-/* Removes the text's last character, if it is this one. */
+/* Removes the last character of the text if it equals `last`. */
 void drop_last(struct text *text, char last);
-/* "crash", "packet loss" */
+/* Returns a noun for the fault, such as "crash" or "packet loss". */
 const char *deed_noun(const struct deed *deed);
-/* Why a fault makes new connections fail: "the certificate was rejected". */
+/* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *obstacle_words(const struct deed *deed);
-/* "the crash of n1 (line 24)" */
+/* Names the fault with its nodes and location, as in "the crash of n1 (line 24)". */
 void deed_words(const struct explain *explain, const struct deed *deed, struct text *text);
-/* The same with its time in effect on the node or link of the query. */
+/* Like deed_words, but adds when the fault was in effect on the query's node or link. */
 void deed_timed_words(const struct explain *explain, const struct deed *deed,
                       const struct fault_query *query, struct text *text);
-/* Would naming the fault repeat what the page has said? */
+/* Returns true if the page has already named the fault and should not name it again. */
 bool is_repeated(const struct explain *explain, const struct deed *deed);
-/* A sentence that blames the fault, unless it is repeated. With a query, it has the times. */
+/* Adds a sentence that blames the fault, unless the page has already named it. If `query` is not
+ * NULL, the sentence includes the fault's times. */
 void likely_cause_text(const struct explain *explain, const struct deed *deed,
                        const struct fault_query *query, struct text *text);
-/* " because of a crash (line 24)", after words that name the node; nothing for NULL. */
+/* Adds a clause such as " because of a crash (line 24)" to a sentence that already names the node.
+ * Does nothing if `deed` is NULL. */
 void because_text(const struct explain *explain, const struct deed *deed, struct text *text);
 /* Adds the fault's line to the last sentence, which has said what the fault did. */
 void cite_deed(const struct explain *explain, const struct deed *deed, struct text *text);
-/* The deed that was in effect longest in the time of the query, and at least for `least_ns`; NULL:
- * none. */
+/* Returns the deed that was in effect longest during the query's period, or NULL if none lasted
+ * `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns);
-/* Is the node down, and does nothing in the scenario start it again? */
+/* Returns true if the node is down and nothing in the scenario restarts it. */
 bool never_returns(const struct explain *explain, uint32_t node);
-/* How long an episode lasted: an open one, up to the end of the run. */
+/* Returns the duration of an episode. An open episode counts up to the end of the run. */
 uint64_t lasted_ns(const struct run *run, const struct episode *episode);
 
 #endif

@@ -1,5 +1,5 @@
-/* What was necessary for a run's harm, and what would have helped. Both are found by running
- * variants of its scenario; docs/explain.md has the rules. */
+/* Finds which faults were necessary for a run's harm, and which changes would have helped, by
+ * running variants of the scenario. docs/explain.md describes the rules. */
 #ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_ADVICE_H
 #define SIM_ANALYSIS_EXPLAIN_ADVICE_ADVICE_H
 
@@ -11,46 +11,49 @@ enum { TRIALS_MAX = 101 };
 /* Which run the advice is about. */
 enum subject {
     SUBJECT_SHOWN,
-    SUBJECT_BEGINNING, /* of a long run, as far as it shows the same harm */
-    SUBJECT_PROBED,    /* with a client that writes, which shows a more serious harm */
-    SUBJECT_CALM /* a long one without faults, in which the cluster's own delays cost leaders */
+    SUBJECT_BEGINNING, /* the beginning of a long run, which shows the same harm */
+    SUBJECT_PROBED,    /* the run with a writing client added, which shows a more serious harm */
+    SUBJECT_FAULT_FREE /* a long run without faults, in which the cluster's own delays cost leaders
+                        */
 };
 
 struct advice {
     enum subject subject;
-    struct trial_variant staging; /* the changes that make the subject of the shown scenario */
-    struct scenario scenario;     /* with them */
+    struct trial_variant staging; /* the changes that turn the shown scenario into the subject */
+    struct scenario scenario;     /* the scenario with those changes */
     struct trials trials;
     struct trial_variant before;
-    const char *buggy; /* the user's code that is at fault, so no cure was tried; or NULL */
-    bool at_floor;     /* no more was lost than in an ordinary failover */
-    /* The faults and conditions without any one of which the harm does not happen. */
+    /* names the user's code if it has a bug, and no fix is tried then; else NULL */
+    const char *buggy;
+    bool at_floor; /* the impact was no worse than an ordinary failover */
+    /* The faults and conditions that were each necessary for the harm. */
     struct lines necessary;
-    bool partly_known;                 /* the budget did not allow to take all away */
-    bool needs_faults, needs_no_fault; /* where no single one is necessary; neither: not known */
-    struct cures cures;                /* all that were run, the best first */
-    uint32_t untried;                  /* for lack of budget */
-    struct text veto;                  /* why shorter timeouts are not advised */
+    bool partly_known; /* the budget was too small to test each fault */
+    /* used if no single fault is necessary; both are false if unknown */
+    bool needs_faults, needs_no_fault;
+    struct cures cures; /* all fixes that were run, best first */
+    uint32_t untried;   /* the number of fixes skipped for lack of budget */
+    struct text veto;   /* why shorter timeouts are not advised */
 };
 
-/* The caller closes it. */
+/* Runs the search and fills in `advice`. The caller releases it with advice_close. */
 void advice_find(const struct explain *explain, struct advice *advice);
 void advice_close(struct advice *advice);
 
 /* ---- in words (words.c) ---- */
 
-/* The sentence that names what was necessary; nothing if no harm has to be explained. */
+/* Adds a sentence that names the necessary faults and conditions, if there is a harm to explain. */
 void necessary_text(const struct advice *advice, struct text *text);
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines);
 
-/* ---- for this folder ---- */
+/* ---- internal to this folder ---- */
 
-/* Compares the trials that both have run (judge.c). */
-struct judgement cure_judge(const struct trials *trials, const struct trial_variant *before,
-                            const struct cure *cure);
-/* Is `a` to be advised before `b`? */
+/* Judges a fix by comparing the trials that were run both with and without it (judge.c). */
+struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
+                           const struct cure *cure);
+/* Returns true if fix `a` should be advised before fix `b`. */
 bool ranks_before(const struct cure *a, const struct cure *b);
-/* Fills `necessary` with faults. `run` is trial 0 (necessary.c). */
+/* Adds the necessary faults to advice->necessary. `run` is trial 0 (necessary.c). */
 void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,
                     uint64_t budget);
 

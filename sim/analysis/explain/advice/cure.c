@@ -1,4 +1,5 @@
-/* The list of cures for a scenario: those that its users could apply, in their system's words. */
+/* Builds the list of fixes that a system's users could apply, described with that system's setting
+ * names. */
 #include "sim/analysis/explain/advice/cure.h"
 
 #include <ctype.h>
@@ -9,33 +10,33 @@
 #include "sim/analysis/batch/shorter.h"
 #include "sim/scenario/system_settings.h"
 
-/* Of cures with the same effort, that of the earlier file comes first. */
-typedef void cure_maker(struct cures *cures);
-static cure_maker *const makers[] = {
-    cures_of_switches, cures_of_timers,  cures_of_steps,  cures_of_members,
-    cures_of_topics,   cures_of_clients, cures_of_faults, cures_of_snapshots,
+/* Fixes with the same effort are listed in the order of these functions. */
+typedef void fix_proposer(struct cures *cures);
+static fix_proposer *const makers[] = {
+    propose_switch_fixes, propose_timer_fixes,  propose_procedure_fixes, propose_membership_fixes,
+    propose_topic_fixes,  propose_client_fixes, propose_fault_removals,  propose_snapshot_fixes,
 };
 
-struct cure *cure_add(struct cures *cures, const struct cure_kind *kind)
+struct cure *fix_add(struct cures *cures, const struct fix_kind *kind)
 {
     cures->items = make_room(cures->items, &cures->room, cures->count + 1, sizeof *cures->items);
     struct cure *cure = &cures->items[cures->count++];
     *cure = (struct cure){.kind = kind, .effort = kind->effort, .traits = kind->traits};
-    cure_say(cure, does, "%s", kind->does);
-    cure_say(cure, condition, "%s", kind->condition ? kind->condition : "");
+    fix_format(cure, does, "%s", kind->does);
+    fix_format(cure, condition, "%s", kind->condition ? kind->condition : "");
     return cure;
 }
 
-void cure_reason_text(const char *colon, struct text *text)
+void fix_reason_text(const char *colon, struct text *text)
 {
     if (*colon)
         text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
 }
 
-void cure_pair(struct cures *pairs, const struct cure *first, const struct cure *second)
+void fix_add_pair(struct cures *pairs, const struct cure *first, const struct cure *second)
 {
-    struct cure *pair = cure_add(pairs, first->kind);
-    /* A change of the cluster is described before the steps that are taken in it. */
+    struct cure *pair = fix_add(pairs, first->kind);
+    /* Describe a change to the cluster before an operation that moves its leader. */
     bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
     const struct cure *const both[] = {swaps ? second : first, swaps ? first : second};
     struct text does = {0};
@@ -46,30 +47,30 @@ void cure_pair(struct cures *pairs, const struct cure *first, const struct cure 
                  both[i]->does + 1);
         if (*both[i]->own)
             text_add(&does, " (%s)", both[i]->own);
-        cure_reason_text(both[i]->does + length, &does);
+        fix_reason_text(both[i]->does + length, &does);
 
         pair->traits |= both[i]->traits;
         pair->shortens |= both[i]->shortens;
-        pair->outnumbers |= both[i]->outnumbers;
+        pair->adds_extra_copies |= both[i]->adds_extra_copies;
         pair->is_setting |= both[i]->is_setting;
-        pair->softens |= both[i]->softens;
+        pair->only_mitigates |= both[i]->only_mitigates;
     }
     variant_add(&pair->variant, &first->variant);
     variant_add(&pair->variant, &second->variant);
     pair->second = second->kind;
     pair->effort = first->effort > second->effort ? first->effort : second->effort;
-    cure_say(pair, does, "%s", text_of(&does));
-    cure_say(pair, condition, "%s", *first->condition ? first->condition : second->condition);
+    fix_format(pair, does, "%s", text_of(&does));
+    fix_format(pair, condition, "%s", *first->condition ? first->condition : second->condition);
     text_close(&does);
 }
 
-void cure_set_nodes(struct cure *cure, const char *path, const struct scenario *scenario,
-                    const struct raft_set *nodes)
+void fix_set_nodes(struct cure *cure, const char *path, const struct scenario *scenario,
+                   const struct raft_set *nodes)
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
         text_add(&list, "%s\"%s\"", list.count ? "," : "", scenario->nodes[id].name);
-    cure_set(cure, "%s=[%s]", path, text_of(&list));
+    fix_set(cure, "%s=[%s]", path, text_of(&list));
     text_close(&list);
 }
 
@@ -132,7 +133,7 @@ uint32_t isolated_node(const struct cures *cures, const struct deed *deed)
     return 0;
 }
 
-struct raft_set hit_together(const struct cures *cures, const struct deed *deed)
+struct raft_set nodes_hit_together(const struct cures *cures, const struct deed *deed)
 {
     const struct fault_query now = {.during = timespan_at(deed->began_ns)};
     struct raft_set nodes = deed->hit;
@@ -143,7 +144,7 @@ struct raft_set hit_together(const struct cures *cures, const struct deed *deed)
     return nodes;
 }
 
-static uint32_t position_of(const struct scenario *scenario, const struct item *item)
+static uint32_t item_index(const struct scenario *scenario, const struct item *item)
 {
     return (uint32_t)(item - scenario->items) - (item->chaos ? timeline_count(scenario) : 0);
 }
@@ -152,19 +153,19 @@ struct short_text item_path(const struct scenario *scenario, const struct item *
 {
     struct short_text path;
     snprintf(path.text, sizeof path.text, "%s[%u]", item->chaos ? "chaos" : "timeline",
-             position_of(scenario, item));
+             item_index(scenario, item));
     return path;
 }
 
 const cJSON *item_tree(const struct cures *cures, const struct item *item)
 {
     return cJSON_GetArrayItem(json_member(cures->tree, item->chaos ? "chaos" : "timeline"),
-                              (int)position_of(cures->scenario, item));
+                              (int)item_index(cures->scenario, item));
 }
 
-/* ---- which cures are possible ---- */
+/* ---- which fixes are possible ---- */
 
-/* Can the users of the system make the change on every node, and would the system start then? */
+/* Returns true if the real system allows the change on every node, and would still start. */
 static bool can_be_set(const struct scenario *was, const struct scenario *is,
                        const struct cure *cure)
 {
@@ -183,54 +184,57 @@ static bool is_setting(const struct cure *cure)
 {
     const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
                               1U << EFFORT_LONGER | 1U << EFFORT_SHORTER;
-    if (cure->traits & MENDS || cure->names_version)
+    if (cure->traits & REMOVES_FAULTS || cure->names_version)
         return false;
     return settings >> cure->effort & 1 || (cure->effort == EFFORT_VERSION && *cure->own);
 }
 
-/* Names the changed settings as the system does, unless the cure has such words already. */
-static void describe(const struct scenario *was, const struct scenario *is, struct cure *cure)
+/* Sets the fix's flags, and names the changed settings as the real system does unless the fix
+ * already names them. */
+static void complete_description(const struct scenario *was, const struct scenario *is,
+                                 struct cure *cure)
 {
     const struct node_options from = node_options_of(usual_node(was)),
                               to = node_options_of(usual_node(is));
     struct text own = {0};
     system_add_changes(is->preset, &from, &to, &own);
     if (!*cure->own)
-        cure_say(cure, own, "%s", text_of(&own));
+        fix_format(cure, own, "%s", text_of(&own));
     text_close(&own);
     cure->is_setting = is_setting(cure);
     cure->shortens |= shortens_timeouts(was, is);
     cure->lengthens = least_election_ns(&to.raft) > least_election_ns(&from.raft);
-    cure->softens |= cure->effort >= EFFORT_LONGER && cure->traits & TIMERS;
+    cure->only_mitigates |= cure->effort >= EFFORT_LONGER && cure->traits & TIMERS;
 }
 
-static bool may_cure(const struct cure *cure, const struct cures *cures)
+static bool can_address_harm(const struct cure *cure, const struct cures *cures)
 {
     const struct aim *aim = cures->aim;
     if (aim->harm >= HARM_clients_unserved &&
         harms_have(cures->run->account.harms, HARM_apply_stalled))
-        return cure->traits & (MENDS | AVOIDS_STALLS);
+        return cure->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
     if (aim->harm == HARM_safety || aim->harm == HARM_data_lost)
         return cure->traits & (aim->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);
     return true;
 }
 
-/* `kept` cures come before it, which may have the same changes. */
+/* Returns true if the fix applies, changes the scenario, and is no duplicate of the first `kept`
+ * fixes. Also completes its description. */
 static bool is_possible(const struct cures *cures, size_t kept, struct cure *cure)
 {
     struct scenario changed = {0};
-    bool ok = cure->variant.count > 0 && may_cure(cure, cures);
+    bool ok = cure->variant.count > 0 && can_address_harm(cure, cures);
     for (size_t i = 0; ok && i < kept; i++)
         ok = !variant_equals(&cures->items[i].variant, &cure->variant);
     ok = ok && variant_scenario(&cure->variant, cures->scenario, &changed) &&
          changed.digest != cures->scenario->digest && can_be_set(cures->scenario, &changed, cure);
     if (ok)
-        describe(cures->scenario, &changed, cure);
+        complete_description(cures->scenario, &changed, cure);
     scenario_close(&changed);
     return ok;
 }
 
-static void keep_possible(struct cures *cures)
+static void keep_possible_fixes(struct cures *cures)
 {
     struct cure *all = cures->items;
     size_t count = cures->count;
@@ -249,7 +253,7 @@ static void keep_possible(struct cures *cures)
     free(all);
 }
 
-void cures_list(struct cures *cures, const struct run *run, const struct aim *aim)
+void fixes_list(struct cures *cures, const struct run *run, const struct aim *aim)
 {
     const struct scenario *scenario = run->scenario;
     struct json json;
@@ -258,12 +262,12 @@ void cures_list(struct cures *cures, const struct run *run, const struct aim *ai
     *cures = (struct cures){scenario, &usual_node(scenario)->options, json.root, run, .aim = aim};
     for (size_t i = 0; ok && i < countof(makers); i++)
         makers[i](cures);
-    keep_possible(cures);
+    keep_possible_fixes(cures);
     *cures = (struct cures){.items = cures->items, .count = cures->count, .room = cures->room};
     json_close(&json);
 }
 
-void cures_close(struct cures *cures)
+void fixes_close(struct cures *cures)
 {
     for (size_t i = 0; i < cures->count; i++)
         variant_close(&cures->items[i].variant);

@@ -1,5 +1,5 @@
-/* Cures that take faults and standing conditions away: better disks, processors, clocks and links.
- * Each mends all faults of its kind, because another seed has another leader. */
+/* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
+ * Each fix removes all faults of its kind, because other seeds have other leaders. */
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_tools.h"
@@ -11,7 +11,7 @@
 enum part {
     DISKS,
     DISK_SPACE,
-    HONEST_DISKS,
+    DURABLE_DISKS,
     CPU,
     STATE_MACHINES,
     CLOCKS,
@@ -22,32 +22,33 @@ enum part {
     NO_PART
 };
 
-static const struct cure_kind kinds[] = {
+static const struct fix_kind kinds[] = {
     [DISKS] =
-        {EFFORT_DISKS, MENDS,
+        {EFFORT_DISKS, REMOVES_FAULTS,
          "Use faster, healthy disks: every write must finish well within the election timeout",
          .price = "you may need new disks, or to move other I/O elsewhere"},
-    [DISK_SPACE] = {EFFORT_DISKS, MENDS, .does = "Keep the disks from filling up"},
-    [HONEST_DISKS] = {EFFORT_DISKS, MENDS | KEEPS_SAFE | KEEPS_DATA,
-                      .does = "Use disks that report a write as durable only when it is: keep "
-                              "fsync on, and avoid write caches that have no battery"},
-    [CPU] = {EFFORT_MACHINES, MENDS,
+    [DISK_SPACE] = {EFFORT_DISKS, REMOVES_FAULTS, .does = "Keep the disks from filling up"},
+    [DURABLE_DISKS] = {EFFORT_DISKS, REMOVES_FAULTS | KEEPS_SAFE | KEEPS_DATA,
+                       .does = "Use disks that report a write as durable only when it is: keep "
+                               "fsync on, and avoid write caches that have no battery"},
+    [CPU] = {EFFORT_MACHINES, REMOVES_FAULTS,
              .does = "Give the servers enough CPU and memory: avoid long pauses, such as those "
                      "caused by garbage collection or VM snapshots"},
-    [STATE_MACHINES] = {EFFORT_MACHINES, MENDS,
+    [STATE_MACHINES] = {EFFORT_MACHINES, REMOVES_FAULTS,
                         .does = "Keep the state machine from stalling: look for maintenance, log "
                                 "replay or large requests that block it"},
-    [CLOCKS] = {EFFORT_MACHINES, MENDS, .does = "Keep the clocks from jumping and drifting"},
-    [ADDRESSES] = {EFFORT_NETWORK, MENDS,
+    [CLOCKS] = {EFFORT_MACHINES, REMOVES_FAULTS,
+                .does = "Keep the clocks from jumping and drifting"},
+    [ADDRESSES] = {EFFORT_NETWORK, REMOVES_FAULTS,
                    .does = "Give the servers stable addresses, or update their peers as soon as an "
                            "address changes"},
-    [CLIENT_LINKS] = {EFFORT_SETTING, MENDS,
+    [CLIENT_LINKS] = {EFFORT_SETTING, REMOVES_FAULTS,
                       .does = "Fix the path from clients to servers: check load balancers, "
                               "firewalls and advertised addresses"},
-    [LINKS] = {EFFORT_NETWORK, MENDS,
+    [LINKS] = {EFFORT_NETWORK, REMOVES_FAULTS,
                .does = "Fix the network: all servers must reach each other in both directions, "
                        "without long delays"},
-    [DISTANCE] = {EFFORT_SERVERS, MENDS, "Move the servers closer together",
+    [DISTANCE] = {EFFORT_SERVERS, REMOVES_FAULTS, "Move the servers closer together",
                   .price = "you need other sites or a faster network"},
 };
 
@@ -70,7 +71,8 @@ static bool is_temporary(const struct cures *cures, const struct item *item)
     return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
 }
 
-/* A delay without an end is the distance between servers, not a fault of the network. */
+/* Returns the part of the infrastructure that the item's fault affects. A permanent delay counts as
+ * distance between servers, not as a network fault. */
 static enum part part_of_item(const struct cures *cures, const struct item *item)
 {
     const struct action *action = item->action;
@@ -85,7 +87,7 @@ static enum part part_of_item(const struct cures *cures, const struct item *item
     if (action_does(action, EFFECT(CHANGES_ADDRESS)))
         return ADDRESSES;
     if (action->cause == CAUSE_DISK)
-        return action_does(action, EFFECT(FAKES_DURABILITY)) ? HONEST_DISKS
+        return action_does(action, EFFECT(FAKES_DURABILITY)) ? DURABLE_DISKS
                : action_does(action, EFFECT(FAILS_WRITES))   ? DISK_SPACE
                                                              : DISKS;
     if (action->cause == CAUSE_PAUSE || action_does(action, EFFECT(SILENCES_BROKER)))
@@ -94,12 +96,13 @@ static enum part part_of_item(const struct cures *cures, const struct item *item
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Items are removed from the last on, so that positions hold. A network that splits cleanly and
- * heals is an accident like a crash: a cluster should bear it. */
-static struct cure *mend_items(struct cures *cures, enum part part)
+/* Adds a fix that removes all faults of one part, last item first so that indexes stay valid. A
+ * clean, temporary network partition counts as an accident like a crash, which a cluster should
+ * tolerate. */
+static struct cure *add_fault_removal(struct cures *cures, enum part part)
 {
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &kinds[part]);
+    struct cure *cure = fix_add(cures, &kinds[part]);
     bool accidents = true;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct item *item = &scenario->items[i];
@@ -108,21 +111,21 @@ static struct cure *mend_items(struct cures *cures, enum part part)
         const struct deed *deed = first_deed(cures, item);
         accidents &= !deed || (splits_network(scenario, deed) && is_temporary(cures, item));
         bool lasts = item->action->ends_by && part != ADDRESSES;
-        cure_set(cure, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
+        fix_set(cure, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
     }
-    cure->softens = accidents && cure->variant.count;
+    cure->only_mitigates = accidents && cure->variant.count;
     return cure;
 }
 
-/* ---- standing conditions ---- */
+/* ---- permanent conditions ---- */
 
-/* Does the delay take a quarter of an election timeout or more, if only now and then? */
+/* Returns true if the delay at least occasionally reaches a quarter of the election timeout. */
 static bool is_slow(const struct cures *cures, const struct distribution *delay)
 {
     return distribution_high(delay) * 4 >= least_election_ns(cures->options);
 }
 
-/* Slow only now and then: others use the disk or the link too. */
+/* Returns true if the delay is slow only occasionally, as on a shared disk or link. */
 static bool has_spikes(const struct cures *cures, const struct distribution *delay)
 {
     return is_slow(cures, delay) &&
@@ -130,51 +133,54 @@ static bool has_spikes(const struct cures *cures, const struct distribution *del
            distribution_median(delay) * 10 < distribution_high(delay);
 }
 
-static struct short_text rounded(uint64_t ns)
+static struct short_text rounded_duration(uint64_t ns)
 {
     return duration_write(round_near(ns, 2));
 }
 
-static void say_slow(struct cure *cure, const char *what, const struct distribution *delay)
+static void set_slow_condition(struct cure *cure, const char *what,
+                               const struct distribution *delay)
 {
-    cure_say(cure, condition, "%s that take up to %s", what,
-             short_duration(round_near(distribution_high(delay), 2)).text);
+    fix_format(cure, condition, "%s that take up to %s", what,
+               short_duration(round_near(distribution_high(delay), 2)).text);
 }
 
-static void mend_disks(struct cures *cures)
+static void add_disk_fix(struct cures *cures)
 {
     const struct distribution *fsync = &cures->scenario->fsync;
-    struct cure *cure = mend_items(cures, DISKS);
+    struct cure *cure = add_fault_removal(cures, DISKS);
     if (cures->aim->of_partitions)
-        cure_say(cure, does, "Use faster, healthy disks: a slow or stalled disk holds up its node");
-    /* Such a leader can put off its replies for many writes in a row. */
+        fix_format(cure, does,
+                   "Use faster, healthy disks: a slow or stalled disk holds up its node");
+    /* A leader that applies entries between writes can delay its replies for many writes in a
+     * row. */
     bool adds_up = cures->scenario->nodes[1].host.applies_between_writes &&
                    distribution_median(fsync) > FAST_COMMIT_NS / 2;
     if (!is_slow(cures, fsync) && !adds_up)
         return;
     uint64_t fast_ns = min_u64(least_election_ns(cures->options) / 10, FAST_WRITE_NS);
-    cure_set(cure, "disk.fsync=%s",
-             rounded(has_spikes(cures, fsync) ? distribution_median(fsync) : fast_ns).text);
-    say_slow(cure, "disk writes", fsync);
+    fix_set(cure, "disk.fsync=%s",
+            rounded_duration(has_spikes(cures, fsync) ? distribution_median(fsync) : fast_ns).text);
+    set_slow_condition(cure, "disk writes", fsync);
     if (has_spikes(cures, fsync))
-        cure_say(cure, does,
-                 "Give the Raft log a dedicated, faster disk: write latency must not spike");
+        fix_format(cure, does,
+                   "Give the Raft log a dedicated, faster disk: write latency must not spike");
 }
 
-static void mend_machines(struct cures *cures)
+static void add_machine_fixes(struct cures *cures)
 {
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = mend_items(cures, CPU);
+    struct cure *cure = add_fault_removal(cures, CPU);
     /* A leader takes a step for each message, so short steps add up. */
     if (distribution_high(&scenario->step_time) * 100 >= least_election_ns(cures->options)) {
-        cure_set(cure, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
-        say_slow(cure, "processing steps", &scenario->step_time);
+        fix_set(cure, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
+        set_slow_condition(cure, "processing steps", &scenario->step_time);
     }
-    cure = mend_items(cures, CLOCKS);
+    cure = add_fault_removal(cures, CLOCKS);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
-            cure_set(cure, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name).text);
-            cure_say(cure, condition, "clock drift");
+            fix_set(cure, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name).text);
+            fix_format(cure, condition, "clock drift");
         }
 }
 
@@ -185,28 +191,28 @@ static void set_in_network(const struct cures *cures, struct cure *cure, const c
     static const char *const lists[] = {"links", "interfaces"};
     const cJSON *network = json_member(cures->tree, "network");
     if (json_member(network, key))
-        cure_set(cure, "network.%s=%s", key, value);
+        fix_set(cure, "network.%s=%s", key, value);
     for (size_t i = 0; i < countof(lists); i++) {
         const cJSON *list = json_member(network, lists[i]);
         uint32_t position = 0;
         for (const cJSON *rule = list ? list->child : NULL; rule; rule = rule->next, position++)
             if (json_member(rule, key))
-                cure_set(cure, "network.%s[%u].%s=%s", lists[i], position, key, value);
+                fix_set(cure, "network.%s[%u].%s=%s", lists[i], position, key, value);
     }
 }
 
 static void set_latency(const struct cures *cures, struct cure *cure,
                         const struct distribution *latency, uint64_t wanted_ns)
 {
-    set_in_network(cures, cure, "latency", rounded(wanted_ns).text);
-    set_in_network(cures, cure, "rtt", rounded(2 * wanted_ns).text);
-    say_slow(cure, "messages", latency);
+    set_in_network(cures, cure, "latency", rounded_duration(wanted_ns).text);
+    set_in_network(cures, cure, "rtt", rounded_duration(2 * wanted_ns).text);
+    set_slow_condition(cure, "messages", latency);
 }
 
-static void mend_network(struct cures *cures)
+static void add_network_fixes(struct cures *cures)
 {
-    static const struct cure_kind wider = {
-        EFFORT_NETWORK, MENDS,
+    static const struct fix_kind wider = {
+        EFFORT_NETWORK, REMOVES_FAULTS,
         "Provide more bandwidth, or send less at once: heartbeats and snapshots must not queue "
         "behind other data",
         .condition = "limited bandwidth"};
@@ -219,37 +225,37 @@ static void mend_network(struct cures *cures)
         if (distribution_high(&class->latency) > distribution_high(slowest))
             slowest = &class->latency;
     }
-    struct cure *cure = mend_items(cures, LINKS);
-    if (loss >= UINT64_MAX / 101) { /* about 1 % or more is a fault */
+    struct cure *cure = add_fault_removal(cures, LINKS);
+    if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
         set_in_network(cures, cure, "loss", "0");
-        cure_say(cure, condition, "%s %% packet loss",
-                 short_number(100 * probability_number(loss), 1).text);
+        fix_format(cure, condition, "%s %% packet loss",
+                   short_number(100 * probability_number(loss), 1).text);
     }
     if (has_spikes(cures, slowest))
         set_latency(cures, cure, slowest, distribution_median(slowest));
-    cure->softens &= !*cure->condition;
-    set_in_network(cures, cure_add(cures, &wider), "bandwidth", "10Gbit/s");
-    cure = mend_items(cures, DISTANCE);
+    cure->only_mitigates &= !*cure->condition;
+    set_in_network(cures, fix_add(cures, &wider), "bandwidth", "10Gbit/s");
+    cure = add_fault_removal(cures, DISTANCE);
     if (is_slow(cures, slowest) && !has_spikes(cures, slowest))
         set_latency(cures, cure, slowest, least_election_ns(cures->options) / 100);
 }
 
-void cures_of_faults(struct cures *cures)
+void propose_fault_removals(struct cures *cures)
 {
-    mend_disks(cures);
-    mend_items(cures, DISK_SPACE);
-    mend_items(cures, HONEST_DISKS);
-    mend_machines(cures);
-    struct cure *cure = mend_items(cures, STATE_MACHINES);
+    add_disk_fix(cures);
+    add_fault_removal(cures, DISK_SPACE);
+    add_fault_removal(cures, DURABLE_DISKS);
+    add_machine_fixes(cures);
+    struct cure *cure = add_fault_removal(cures, STATE_MACHINES);
     if (cures->scenario->elector)
-        cure_say(cure, does,
-                 "Keep the state machine from stalling: brokers and controllers must apply "
-                 "metadata changes immediately");
+        fix_format(cure, does,
+                   "Keep the state machine from stalling: brokers and controllers must apply "
+                   "metadata changes immediately");
     else if (system_commands(system_of(cures->scenario)).defragments)
-        cure_say(cure, does,
-                 "Keep the state machine from stalling: defragment only followers that serve no "
-                 "clients, and split large requests");
-    mend_items(cures, ADDRESSES);
-    mend_items(cures, CLIENT_LINKS);
-    mend_network(cures);
+        fix_format(cure, does,
+                   "Keep the state machine from stalling: defragment only followers that serve no "
+                   "clients, and split large requests");
+    add_fault_removal(cures, ADDRESSES);
+    add_fault_removal(cures, CLIENT_LINKS);
+    add_network_fixes(cures);
 }

@@ -1,14 +1,15 @@
-/* Screens a cure: it must lower the most serious harm, and add none. The judge of a change has the
- * last word on those that pass. */
+/* Screens a fix: it must reduce the most serious harm and add no other. Fixes that pass are checked
+ * again by the comparison in sim/analysis/change. */
 #include <stdlib.h>
 
 #include "sim/analysis/change/harms.h"
 #include "sim/analysis/explain/advice/advice.h"
 
-/* The trials in which the same faults fired with and without the cure. */
+/* Totals over the trials in which the same faults fired with and without the fix. */
 struct sums {
     uint32_t runs, better, worse;
-    uint32_t harmed[2][HARM_COUNT]; /* [0]: before, with the harms that they imply; [1]: after */
+    /* runs per harm; [0]: before the fix, including implied harms; [1]: after */
+    uint32_t harmed[2][HARM_COUNT];
     uint32_t ordinary[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX];
@@ -18,7 +19,7 @@ static void add_trial(struct sums *sums, const struct score *const scores[2], bo
 {
     for (size_t side = 0; side < 2; side++) {
         uint32_t harms = scores[side]->harms;
-        if (side == 0) /* a broken rule has stopped the run, so any harm may have been ahead */
+        if (side == 0) /* a broken rule stops the run, so it may hide any later harm */
             harms |= is_broken(scores[0]) ? scores[1]->harms : harms_implied(harms);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
             sums->harmed[side][id] += harms_have(harms, id);
@@ -33,55 +34,58 @@ static void add_trial(struct sums *sums, const struct score *const scores[2], bo
     sums->worse += counts && scores[1]->amount > scores[0]->amount;
 }
 
-/* Whatever the aim is, neither time may grow, except by the failover that is the cure. */
-static bool costs_time(const struct sums *sums, const struct cure *cure)
+/* Returns true if the fix noticeably increases the time without a leader or the clients' wait. A
+ * fix that moves the leader is allowed one failover. */
+static bool increases_downtime(const struct sums *sums, const struct cure *cure)
 {
     uint64_t allowed_ns = cure->traits & MOVES_LEADER ? sums->failover_ns : sums->failover_ns / 20;
     return sums->leaderless_ns[1] > sums->leaderless_ns[0] / 4 * 5 + allowed_ns ||
            sums->wait_ns[1] > sums->wait_ns[0] / 4 * 5 + max_u64(allowed_ns, sums->failover_ns / 4);
 }
 
-static bool is_at_most(const uint64_t sum[2], uint64_t percent)
+static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
 {
     return (double)sum[1] * 100 <= (double)sum[0] * (double)percent;
 }
 
-/* A state at the end of a run comes and goes with luck while elections fail, so time must show the
- * gain too. */
-static enum level level_of_count(const struct sums *sums, enum harm_id harm)
+/* Rates a fix for a harm that is counted. While elections fail, the state at the end of a run
+ * depends on luck, so the measured times must improve too. */
+static enum level remaining_count_level(const struct sums *sums, enum harm_id harm)
 {
     bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
                    harm == HARM_step_unfinished ||
                    sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
-                   (sums->leaderless_ns[0] && is_at_most(sums->leaderless_ns, 85)) ||
-                   (sums->wait_ns[0] && is_at_most(sums->wait_ns, 85));
+                   (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
+                   (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));
     if (harm == HARM_safety)
         return sums->harmed[1][harm] ? LEVEL_SAME : LEVEL_GONE;
-    if (!in_time || !is_at_most(sums->amount, 70))
+    if (!in_time || !is_at_most_percent(sums->amount, 70))
         return LEVEL_SAME;
-    return is_at_most(sums->amount, 10) ? LEVEL_GONE : LEVEL_LOWER;
+    return is_at_most_percent(sums->amount, 10) ? LEVEL_GONE : LEVEL_LOWER;
 }
 
-/* One ordinary failover is the floor: a cure that leaves no more has done all that can be done. */
-static enum level level_of(const struct sums *sums, const struct aim *aim,
-                           const struct judgement *judgement)
+/* Rates how much harm the fix leaves. One ordinary failover is unavoidable, so a fix that leaves no
+ * more than that counts as complete. */
+static enum level remaining_harm_level(const struct sums *sums, const struct aim *aim,
+                                       const struct judgement *judgement)
 {
     enum { CHANGES_LEAST = 3 };
     uint32_t extraordinary = sums->runs - sums->ordinary[0];
     if (!sums->amount[0])
         return LEVEL_SAME;
     if (aim->gauge == GAUGE_COUNT)
-        return level_of_count(sums, aim->harm);
-    if (is_at_most(sums->amount, 85) && sums->better > 2 * sums->worse)
-        return is_at_most(sums->amount, 33) ||
+        return remaining_count_level(sums, aim->harm);
+    if (is_at_most_percent(sums->amount, 85) && sums->better > 2 * sums->worse)
+        return is_at_most_percent(sums->amount, 33) ||
                        (extraordinary * 2 > sums->runs &&
                         (sums->runs - sums->ordinary[1]) * 4 <= extraordinary)
                    ? LEVEL_GONE
                    : LEVEL_LOWER;
     bool steadier = judgement->changes_before >= (uint64_t)CHANGES_LEAST * sums->runs / 2 &&
                     judgement->changes * 2 <= judgement->changes_before;
-    return steadier && aim->harm == HARM_COUNT && is_at_most(sums->amount, 100) ? LEVEL_LOWER
-                                                                                : LEVEL_SAME;
+    return steadier && aim->harm == HARM_COUNT && is_at_most_percent(sums->amount, 100)
+               ? LEVEL_LOWER
+               : LEVEL_SAME;
 }
 
 static uint64_t median(uint64_t *numbers, uint32_t count)
@@ -90,8 +94,8 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
-struct judgement cure_judge(const struct trials *trials, const struct trial_variant *before,
-                            const struct cure *cure)
+struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
+                           const struct cure *cure)
 {
     const struct aim *aim = &trials->aim;
     const struct trial_variant *after = &cure->variant;
@@ -101,13 +105,14 @@ struct judgement cure_judge(const struct trials *trials, const struct trial_vari
     for (uint32_t i = 0; i < count; i++) {
         const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
         bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
-                           is_broken(scores[1]) || after->without || cure->traits & MENDS ||
-                           !scores[1]->losses;
+                           is_broken(scores[1]) || after->without ||
+                           cure->traits & REMOVES_FAULTS || !scores[1]->losses;
         if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
             judgement.other_faults |= i == 0;
             continue;
         }
-        /* With any leader, a cure gains or loses by whom the faults hit: only its harms count. */
+        /* If the first leader is left to chance, the amount depends on which node the faults hit,
+         * so only the trial's harms count. */
         bool counts = !trials->first_leader || !trial_has_any_leader(i);
         add_trial(&sums, scores, counts);
         judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
@@ -127,10 +132,10 @@ struct judgement cure_judge(const struct trials *trials, const struct trial_vari
         judgement.added = harm_is_added(&change, id, sums.runs) ? id : judgement.added;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
-    judgement.level = level_of(&sums, aim, &judgement);
-    if (sums.runs * 2 < count || (aim->harm > HARM_data_lost && costs_time(&sums, cure)))
+    judgement.level = remaining_harm_level(&sums, aim, &judgement);
+    if (sums.runs * 2 < count || (aim->harm > HARM_data_lost && increases_downtime(&sums, cure)))
         judgement.level = LEVEL_SAME;
-    if (cure->softens && judgement.level == LEVEL_GONE)
+    if (cure->only_mitigates && judgement.level == LEVEL_GONE)
         judgement.level = LEVEL_LOWER;
     return judgement;
 }
@@ -146,8 +151,8 @@ bool ranks_before(const struct cure *a, const struct cure *b)
         return of_a->level < of_b->level;
     if (a->prevents_loss != b->prevents_loss)
         return a->prevents_loss;
-    if (a->outnumbers != b->outnumbers)
-        return b->outnumbers;
+    if (a->adds_extra_copies != b->adds_extra_copies)
+        return b->adds_extra_copies;
     if (of_a->left != of_b->left)
         return of_a->left > of_b->left;
     return a->effort != b->effort ? a->effort < b->effort : !a->second && b->second;

@@ -1,11 +1,11 @@
-/* Cures that change the shape of the cluster: who votes, and where. */
+/* Proposes fixes that change which nodes vote, and which zones they are in. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/analysis/explain/gist.h"
 
-/* A cluster's members; new nodes have the next ids. */
+/* The members of a cluster. New nodes get the next free ids. */
 struct shape {
     uint32_t count;
     struct raft_set voters, learners, brokers;
@@ -17,7 +17,8 @@ static struct shape shape_of(const struct scenario *scenario)
                           scenario->members.learners, scenario->brokers};
 }
 
-/* That of a new node is "n" and its id, or a longer one if that is taken. */
+/* Appends the node's quoted name to a list. A new node is named "n" plus its id, with a suffix if
+ * that name is taken. */
 static void add_name(const struct scenario *scenario, uint32_t id, struct text *text)
 {
     struct text name = {0};
@@ -31,17 +32,17 @@ static void add_name(const struct scenario *scenario, uint32_t id, struct text *
     text_close(&name);
 }
 
-static void set_list(const struct cures *cures, struct cure *cure, const char *key,
-                     const struct raft_set *nodes)
+static void set_node_list(const struct cures *cures, struct cure *cure, const char *key,
+                          const struct raft_set *nodes)
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
         add_name(cures->scenario, id, &list);
-    cure_set(cure, "cluster.%s=[%s]", key, text_of(&list));
+    fix_set(cure, "cluster.%s=[%s]", key, text_of(&list));
     text_close(&list);
 }
 
-/* Writes the shape with the keys that the scenario uses, whichever these are. */
+/* Adds the changes that give the cluster this shape, using the same keys as the scenario. */
 static void set_shape(const struct cures *cures, struct cure *cure, const struct shape *shape)
 {
     const cJSON *cluster = json_member(cures->tree, "cluster");
@@ -51,20 +52,20 @@ static void set_shape(const struct cures *cures, struct cure *cure, const struct
     for (uint32_t id = 1; id <= shape->count; id++)
         raft_set_add(&all, id);
     if (shape->count > cures->scenario->node_count && json_number(json_member(cluster, "nodes")))
-        cure_set(cure, "cluster.nodes=%u", shape->count);
+        fix_set(cure, "cluster.nodes=%u", shape->count);
     else if (shape->count > cures->scenario->node_count)
-        set_list(cures, cure, "nodes", &all);
+        set_node_list(cures, cure, "nodes", &all);
     if (by_roles || json_member(cluster, "voters") || raft_set_count(&shape->voters) < shape->count)
-        set_list(cures, cure, by_roles ? "controllers" : "voters", &shape->voters);
+        set_node_list(cures, cure, by_roles ? "controllers" : "voters", &shape->voters);
     if (by_roles || json_member(cluster, "brokers"))
-        set_list(cures, cure, "brokers", &shape->brokers);
+        set_node_list(cures, cure, "brokers", &shape->brokers);
     if (json_member(cluster, "learners"))
-        set_list(cures, cure, "learners", &shape->learners);
+        set_node_list(cures, cure, "learners", &shape->learners);
 }
 
 /* ---- zones ---- */
 
-static uint32_t count_in(const struct raft_set *set, const struct raft_set *other)
+static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
 {
     uint32_t count = 0;
     for (uint32_t id = raft_set_next(set, 0); id; id = raft_set_next(set, id))
@@ -72,22 +73,23 @@ static uint32_t count_in(const struct raft_set *set, const struct raft_set *othe
     return count;
 }
 
-/* Puts the node into the zone with the fewest of its peers. Two zones cannot share a quorum so that
- * either may fail: there a voter stays outside, at a site of its own. */
-static void place(const struct scenario *scenario, struct raft_set *zones, uint32_t id,
-                  const struct shape *shape)
+/* Puts the node into the zone with the fewest of its peers. With only two zones, one always holds
+ * half the voters or more, so a voter is left outside both, at a site of its own. */
+static void assign_zone(const struct scenario *scenario, struct raft_set *zones, uint32_t id,
+                        const struct shape *shape)
 {
     bool votes = raft_set_has(&shape->voters, id);
     const struct raft_set *peers = votes ? &shape->voters : &shape->brokers;
     uint32_t best = 0;
     for (uint32_t zone = 1; zone < scenario->zone_count; zone++)
-        best = count_in(&zones[zone], peers) < count_in(&zones[best], peers) ? zone : best;
+        best = count_common(&zones[zone], peers) < count_common(&zones[best], peers) ? zone : best;
     if (scenario->zone_count > (votes ? 2 : 0))
         raft_set_add(&zones[best], id);
 }
 
-/* Would a list of the zones' names place the nodes like this? */
-static bool are_in_turn(const struct raft_set *zones, uint32_t zone_count, uint32_t node_count)
+/* Returns true if the nodes are assigned to zones round-robin, as a plain list of zone names would
+ * assign them. */
+static bool is_round_robin(const struct raft_set *zones, uint32_t zone_count, uint32_t node_count)
 {
     for (uint32_t id = 1; id <= node_count; id++)
         if (!raft_set_has(&zones[(id - 1) % zone_count], id))
@@ -95,7 +97,7 @@ static bool are_in_turn(const struct raft_set *zones, uint32_t zone_count, uint3
     return true;
 }
 
-/* Places the new nodes, and the `moved` ones anew. */
+/* Assigns zones to the new nodes and to the `moved` nodes. */
 static void set_zones(const struct cures *cures, struct cure *cure, const struct shape *shape,
                       const struct raft_set *moved)
 {
@@ -108,52 +110,52 @@ static void set_zones(const struct cures *cures, struct cure *cure, const struct
     }
     for (uint32_t id = 1; id <= shape->count; id++)
         if (raft_set_has(moved, id) || id > scenario->node_count)
-            place(scenario, zones, id, shape);
+            assign_zone(scenario, zones, id, shape);
     bool listed = cJSON_IsArray(json_member(json_member(cures->tree, "cluster"), "zones"));
-    bool replaces = listed && !are_in_turn(zones, scenario->zone_count, shape->count);
+    bool replaces = listed && !is_round_robin(zones, scenario->zone_count, shape->count);
     if (replaces)
-        cure_set(cure, "cluster.zones={}");
+        fix_set(cure, "cluster.zones={}");
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
         struct text key = {0};
         text_add(&key, "zones%s", path_key(scenario->zones[zone].name).text);
         if (listed ? replaces
                    : memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
-            set_list(cures, cure, text_of(&key), &zones[zone]);
+            set_node_list(cures, cure, text_of(&key), &zones[zone]);
         text_close(&key);
     }
     free(zones);
 }
 
-/* A fault that hits all nodes of a zone at once means the zone, however it is written: a voter that
- * has moved out is spared. */
-static void spare(const struct cures *cures, struct cure *cure, const struct raft_set *zone,
-                  const struct raft_set *moved)
+/* Removes the moved voters from faults that hit all nodes of their old zone at once. Such a fault
+ * stands for a zone failure, even if it lists the nodes by name. */
+static void exempt_moved_voters(const struct cures *cures, struct cure *cure,
+                                const struct raft_set *zone, const struct raft_set *moved)
 {
     const struct scenario *scenario = cures->scenario;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct deed *deed =
             fault_find(cures->run->cluster, (struct fault_query){.item = i + 1});
         const cJSON *target = json_member(item_tree(cures, &scenario->items[i]), "node");
-        if (!deed || !target || !count_in(&deed->hit, moved) ||
+        if (!deed || !target || !count_common(&deed->hit, moved) ||
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
-        struct raft_set hit = hit_together(cures, deed), rest = deed->hit;
+        struct raft_set hit = nodes_hit_together(cures, deed), rest = deed->hit;
         struct text path = {0};
         for (uint32_t id = 0; (id = raft_set_next(moved, id));)
             raft_set_remove(&rest, id);
         text_add(&path, "%s.node", item_path(scenario, &scenario->items[i]).text);
         if (memcmp(&hit, zone, sizeof hit) == 0 && raft_set_count(&rest))
-            cure_set_nodes(cure, text_of(&path), scenario, &rest);
+            fix_set_nodes(cure, text_of(&path), scenario, &rest);
         else if (memcmp(&hit, zone, sizeof hit) == 0)
-            cure_set(cure, "%s=null", item_path(scenario, &scenario->items[i]).text);
+            fix_set(cure, "%s=null", item_path(scenario, &scenario->items[i]).text);
         text_close(&path);
     }
 }
 
-/* The last voters of a zone without which there is no quorum go elsewhere. */
-static void add_spread(struct cures *cures)
+/* Proposes to move voters out of each zone whose failure would leave no quorum. */
+static void add_zone_spread(struct cures *cures)
 {
-    static const struct cure_kind spread = {
+    static const struct fix_kind spread = {
         EFFORT_SHAPE, KEEPS_DATA,
         "Move a voter to another zone: no single zone then has a majority",
         "a majority of the voters in one zone", "commits may wait for the other zone"};
@@ -166,20 +168,20 @@ static void add_spread(struct cures *cures)
         for (uint32_t id = 0, stay = 0; (id = raft_set_next(nodes, id));)
             if (raft_set_has(&shape.voters, id) && ++stay > most)
                 raft_set_add(&moved, id);
-        struct cure *cure = cure_add(cures, &spread);
+        struct cure *cure = fix_add(cures, &spread);
         set_zones(cures, cure, &shape, &moved);
-        spare(cures, cure, nodes, &moved);
+        exempt_moved_voters(cures, cure, nodes, &moved);
         if (raft_set_count(&moved) > 1)
-            cure_say(cure, does,
-                     "Spread the voters over three zones or sites: no single location then has a "
-                     "majority");
+            fix_format(cure, does,
+                       "Spread the voters over three zones or sites: no single location then has a "
+                       "majority");
         else if (scenario->zone_count < 3)
-            cure_say(cure, does,
-                     "Move a voter to a third site: no single site then has a majority");
+            fix_format(cure, does,
+                       "Move a voter to a third site: no single site then has a majority");
     }
 }
 
-/* The largest group of brokers that crashed or were isolated at one instant. */
+/* Returns the largest group of brokers that crashed or were isolated at one instant. */
 static struct raft_set brokers_lost_together(const struct cures *cures)
 {
     const struct fault_query query = {.causes = CAUSE_BIT(CRASH) | CAUSE_BIT(ISOLATE)};
@@ -188,7 +190,7 @@ static struct raft_set brokers_lost_together(const struct cures *cures)
         const struct item *item = &cures->scenario->items[deed->item];
         if (item->planned || !targets_are_named(item->subject))
             continue;
-        struct raft_set hit = hit_together(cures, deed);
+        struct raft_set hit = nodes_hit_together(cures, deed);
         for (uint32_t id = 0; (id = raft_set_next(&hit, id));)
             if (!raft_set_has(&cures->scenario->brokers, id))
                 raft_set_remove(&hit, id);
@@ -198,10 +200,11 @@ static struct raft_set brokers_lost_together(const struct cures *cures)
     return most;
 }
 
-/* Brokers that fail together may share a rack. The others are divided between two more racks. */
-static void add_racks(struct cures *cures)
+/* Proposes rack awareness, on the guess that brokers that failed together share a rack. The other
+ * brokers are divided between two more racks. */
+static void add_rack_awareness(struct cures *cures)
 {
-    static const struct cure_kind aware = {
+    static const struct fix_kind aware = {
         EFFORT_SHAPE, KEEPS_DATA,
         "If the brokers that failed together share a rack, spread each partition over three racks: "
         "the partition then survives the loss of a rack",
@@ -217,16 +220,17 @@ static void add_racks(struct cures *cures)
             raft_set_add(&racks[1 + others++ % 2], id);
     if (raft_set_count(&racks[0]) < 2 || others < 2)
         return;
-    struct cure *cure = cure_add(cures, &aware);
+    struct cure *cure = fix_add(cures, &aware);
     for (size_t i = 0; i < countof(keys); i++)
-        set_list(cures, cure, keys[i], &racks[i]);
-    cure_say(cure, own, "broker.rack, then kafka-reassign-partitions.sh");
+        set_node_list(cures, cure, keys[i], &racks[i]);
+    fix_format(cure, own, "broker.rack, then kafka-reassign-partitions.sh");
 }
 
 /* ---- more voters and brokers ---- */
 
-/* Would a new peer be spared only because the faults cannot name it? So it is if one kind of fault
- * hits all of three or more, or if links are cut between named nodes. */
+/* Returns true if a new peer would be spared only because the faults do not name it. That is
+ * assumed for three or more peers if one kind of fault hits them all, or if links are cut between
+ * named nodes. */
 static bool escapes_by_name(const struct cures *cures, const struct raft_set *peers)
 {
     const struct scenario *scenario = cures->scenario;
@@ -242,7 +246,7 @@ static bool escapes_by_name(const struct cures *cures, const struct raft_set *pe
         for (uint32_t id = 0; !isolated && (id = raft_set_next(&deed->hit, id));)
             raft_set_add(all, id);
         if (deed->action->cause && !scenario->items[deed->item].chaos &&
-            raft_set_count(peers) > 2 && count_in(peers, all) == raft_set_count(peers))
+            raft_set_count(peers) > 2 && count_common(peers, all) == raft_set_count(peers))
             return true;
     }
     return false;
@@ -261,9 +265,9 @@ static void isolate_from_new_nodes(const struct cures *cures, struct cure *cure)
         const struct short_text path = item_path(scenario, &scenario->items[i]);
         const char *peers = raft_set_count(&deed->from) == 1 ? "to" : "from";
         if (deed->side_count)
-            cure_set(cure, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
+            fix_set(cure, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
         else if (json_member(item_tree(cures, &scenario->items[i]), peers))
-            cure_set(cure, "%s.%s=null", path.text, peers);
+            fix_set(cure, "%s.%s=null", path.text, peers);
     }
 }
 
@@ -280,7 +284,8 @@ bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count)
     return !escapes_by_name(cures, &cures->scenario->brokers);
 }
 
-/* Against other faults, other voters would only make it less likely that one hits the leader. */
+/* Returns true if some outage lacked a quorum or never ended. Otherwise, more voters would only
+ * lower the chance that a fault hits the leader. */
 static bool lacked_quorum(const struct cures *cures)
 {
     const struct episode *episodes;
@@ -290,16 +295,17 @@ static bool lacked_quorum(const struct cures *cures)
     return false;
 }
 
-/* An even number of voters survives no more failures than one fewer, so the number becomes odd. */
+/* Proposes the next larger odd number of voters, because an even number survives no more failures
+ * than one fewer. */
 static void add_voters(struct cures *cures)
 {
-    static const struct cure_kind more = {EFFORT_SERVERS, KEEPS_DATA, "",
-                                          .price =
-                                              "more servers, and a larger quorum for each commit"};
+    static const struct fix_kind more = {EFFORT_SERVERS, KEEPS_DATA, "",
+                                         .price =
+                                             "more servers, and a larger quorum for each commit"};
     const struct scenario *scenario = cures->scenario;
     struct shape shape = shape_of(scenario);
     uint32_t count = raft_set_count(&shape.voters), wanted = count + 1 + count % 2;
-    bool combined = count_in(&shape.voters, &shape.brokers) == count;
+    bool combined = count_common(&shape.voters, &shape.brokers) == count;
     if (escapes_by_name(cures, &shape.voters) || shape.count + 2 > RAFT_NODES_MAX)
         return;
     while (raft_set_count(&shape.voters) < wanted) {
@@ -307,28 +313,29 @@ static void add_voters(struct cures *cures)
         if (combined)
             raft_set_add(&shape.brokers, shape.count);
     }
-    struct cure *cure = cure_add(cures, &more);
+    struct cure *cure = fix_add(cures, &more);
     set_shape(cures, cure, &shape);
     set_zones(cures, cure, &shape, &(struct raft_set){0});
     isolate_from_new_nodes(cures, cure);
     const char *voters = has_controller(cures->run) ? "controller" : "voter";
-    cure_say(cure, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
-             count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
-             short_counted(wanted / 2, "failure").text);
-    cure->outnumbers = count > 2 && count % 2;
-    if (cure->outnumbers)
+    fix_format(cure, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted,
+               voters, count,
+               scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
+               short_counted(wanted / 2, "failure").text);
+    cure->adds_extra_copies = count > 2 && count % 2;
+    if (cure->adds_extra_copies)
         return;
     cure->effort = count > 2 ? EFFORT_SHAPE : EFFORT_STEP;
-    cure_say(cure, condition, "a cluster of %s, which %s", short_counted(count, voters).text,
-             count > 2 ? "survives no more failures than the next smaller size"
-                       : "cannot survive any failure");
+    fix_format(cure, condition, "a cluster of %s, which %s", short_counted(count, voters).text,
+               count > 2 ? "survives no more failures than the next smaller size"
+                         : "cannot survive any failure");
 }
 
-/* Servers that run without a vote: from the start, or added as learners. Dedicated brokers are not
- * meant to vote. */
+/* Proposes to promote servers that run without a vote, whether from the start or added as learners.
+ * Dedicated brokers are not meant to vote, so they are left alone. */
 static void add_promotion(struct cures *cures)
 {
-    static const struct cure_kind promoted = {
+    static const struct fix_kind promoted = {
         EFFORT_STEP, KEEPS_DATA,
         "Promote the non-voting servers to voters: the cluster then survives more failures",
         "servers that are up but cannot vote", "a larger quorum for each commit"};
@@ -336,9 +343,9 @@ static void add_promotion(struct cures *cures)
     const struct fault_query adds = {.effects = EFFECT(ADDS_MEMBER)};
     struct shape shape = shape_of(scenario);
     struct raft_set added = {0};
-    struct cure *cure = cure_add(cures, &promoted);
+    struct cure *cure = fix_add(cures, &promoted);
     bool any = false;
-    if (scenario->elector && !count_in(&shape.voters, &shape.brokers))
+    if (scenario->elector && !count_common(&shape.voters, &shape.brokers))
         return;
     for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &adds, deed));) {
         const struct item *item = &scenario->items[deed->item];
@@ -346,8 +353,8 @@ static void add_promotion(struct cures *cures)
         for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
             raft_set_add(&added, id);
         if (!item->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
-            count_in(&deed->hit, &cures->run->cluster->members.learners))
-            cure_set(cure, "%s.as=voter", item_path(scenario, item).text);
+            count_common(&deed->hit, &cures->run->cluster->members.learners))
+            fix_set(cure, "%s.as=voter", item_path(scenario, item).text);
     }
     for (uint32_t id = 1; id <= shape.count && raft_set_count(&shape.voters) < 7; id++) {
         if (raft_set_has(&shape.voters, id) || raft_set_has(&added, id) ||
@@ -361,12 +368,12 @@ static void add_promotion(struct cures *cures)
         set_shape(cures, cure, &shape);
 }
 
-void cures_of_members(struct cures *cures)
+void propose_membership_fixes(struct cures *cures)
 {
     add_promotion(cures);
-    add_racks(cures);
+    add_rack_awareness(cures);
     if (!lacked_quorum(cures))
         return;
-    add_spread(cures);
+    add_zone_spread(cures);
     add_voters(cures);
 }

@@ -1,4 +1,5 @@
-/* Finds the cause by taking things away: each item of the scenario, and each node that it hit. */
+/* Finds the cause of a harm by removing each item of the scenario in turn, and then each node that
+ * the item hit. */
 #include <stdlib.h>
 
 #include "sim/analysis/explain/advice/advice.h"
@@ -6,14 +7,15 @@
 
 enum { NODES_MAX = 8 };
 
-/* Is the harm gone without the part? Closes the variant. */
+/* Returns true if the harm disappears in the variant, which lacks one fault or target. Closes the
+ * variant. */
 static bool was_necessary(struct advice *advice, struct trial_variant variant, uint64_t budget)
 {
-    struct cure cure = {.variant = variant, .traits = MENDS | MOVES_LEADER};
+    struct cure cure = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
     struct trial_variant *const variants[] = {&cure.variant};
     trials_screen(&advice->trials, variants, 1, &advice->before, budget);
     advice->partly_known |= !cure.variant.tried || !cure.variant.scores->decided;
-    struct judgement judgement = cure_judge(&advice->trials, &advice->before, &cure);
+    struct judgement judgement = fix_judge(&advice->trials, &advice->before, &cure);
     /* A more serious harm hides a lesser one, but does not end it. */
     bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.aim.harm &&
                 cure.variant.scores[0].amount < advice->before.scores[0].amount;
@@ -21,7 +23,7 @@ static bool was_necessary(struct advice *advice, struct trial_variant variant, u
     return gone;
 }
 
-/* Those of the deed's nodes that it must hit for the harm to happen. */
+/* Returns the nodes that the deed must hit for the harm to occur. */
 static struct raft_set necessary_nodes(struct advice *advice, const struct deed *deed,
                                        uint64_t budget)
 {
@@ -36,7 +38,7 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
         struct raft_set others = deed->hit;
         struct cure fewer = {0};
         raft_set_remove(&others, id);
-        cure_set_nodes(&fewer, text_of(&path), scenario, &others);
+        fix_set_nodes(&fewer, text_of(&path), scenario, &others);
         if (was_necessary(advice, fewer.variant, budget))
             raft_set_add(&necessary, id);
     }
@@ -78,9 +80,10 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
     measures_episodes(run->measures, &episodes);
     for (const struct deed *deed = NULL; (deed = fault_next(run->cluster, &any, deed));) {
         const struct item *item = &scenario->items[deed->item];
-        /* What is staged before the first leader works only chooses that leader. */
-        bool stages = is_staging(item) && (deed->began_ns <= episodes[0].end_ns ||
-                                           action_does(item->action, EFFECT(HEALS)));
+        /* A setup action before the first leader works only selects that leader, so it is no
+         * cause. */
+        bool stages = is_setup_item(item) && (deed->began_ns <= episodes[0].end_ns ||
+                                              action_does(item->action, EFFECT(HEALS)));
         if (seen[deed->item] || stages)
             continue;
         seen[deed->item] = any_fault = true;
@@ -90,13 +93,14 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
     free(seen);
     if (advice->necessary.count)
         return;
-    struct cure calm = {.variant.without = WITHOUT_ANY_FAULT, .traits = MENDS | MOVES_LEADER};
+    struct cure fault_free = {.variant.without = WITHOUT_ANY_FAULT,
+                              .traits = REMOVES_FAULTS | MOVES_LEADER};
 
     if (any_fault)
-        trials_run(&advice->trials, &calm.variant, advice->before.tried);
-    enum level level = cure_judge(&advice->trials, &advice->before, &calm).level;
+        trials_run(&advice->trials, &fault_free.variant, advice->before.tried);
+    enum level level = fix_judge(&advice->trials, &advice->before, &fault_free).level;
     advice->needs_faults = !advice->partly_known && level == LEVEL_GONE;
     advice->needs_no_fault =
-        !any_fault || (level == LEVEL_SAME && calm.variant.scores[0].amount > 0);
-    variant_close(&calm.variant);
+        !any_fault || (level == LEVEL_SAME && fault_free.variant.scores[0].amount > 0);
+    variant_close(&fault_free.variant);
 }

@@ -1,5 +1,5 @@
-/* The search for advice. All cures get a few trials; the best of them get all. It ends within a
- * budget of events, which is the same on every machine. */
+/* Searches for advice. Every fix gets a few trials, and the best fixes get all trials. The budget
+ * is counted in simulated events, so the result is the same on every machine. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,31 +11,32 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/objectives.h"
 
-/* The budget grows with --seeds, and allows a long run a few others. */
-enum { EVENTS_A_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
-/* How much of it, in percent, may be spent by the end of each stage. */
+/* The budget grows with --seeds. For a long run, it is raised to allow at least RUNS_LEAST runs. */
+enum { EVENTS_PER_SEED = 400000, EVENTS_LEAST = 2000000, RUNS_LEAST = 12 };
+/* These are the percentages of the budget that may be spent by the end of each stage. */
 enum { NECESSARY_SHARE = 15, SINGLES_SHARE = 55, PAIRS_SHARE = 70 };
 enum { SCREENING_TRIALS = 4, CONFIRMED_MAX = 6, ADVISED_MAX = 3, FIRSTS_MAX = 4 };
 enum { EXTRA_SETTINGS_MAX = 2 };
-/* A rule must have broken in so many trials, or a cure may have held by luck. */
+/* A fix must prevent a broken rule in at least this many trials, or its success may be luck. */
 enum { BROKEN_LEAST = 5 };
 
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run; /* of trial 0 */
+    struct run *run; /* the run of trial 0 */
     uint64_t budget;
 };
 
 /* ---- which run the advice is about ---- */
 
-/* Runs the shown scenario with these changes. If `is_better` then, it becomes the subject. */
+/* Runs the shown scenario with the changes in `staging`. Makes it the subject of the advice, and
+ * returns true, if `is_better` is NULL or accepts the run. */
 static bool try_subject(struct search *search, struct trial_variant staging,
                         bool (*is_better)(const struct run *run, const struct aim *shown))
 {
     struct advice *advice = search->advice;
     const struct run *shown = search->explain->run;
-    const struct aim aim = aim_of(shown);
+    const struct aim aim = goal_of_run(shown);
     if (!shown->scenario->duration_given && !staging.count)
         variant_set(&staging, "duration=%s",
                     duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
@@ -52,10 +53,11 @@ static bool try_subject(struct search *search, struct trial_variant staging,
     return false;
 }
 
-/* Entries that only the dead nodes have are no news where no quorum is left. */
-static bool shows_more(const struct run *run, const struct aim *shown)
+/* Returns true if the run shows a more serious problem than the shown one. Lost Raft entries do not
+ * count, because they are expected once no quorum is left. */
+static bool shows_worse_problem(const struct run *run, const struct aim *shown)
 {
-    struct aim aim = aim_of(run);
+    struct aim aim = goal_of_run(run);
     if (aim.harm == HARM_data_lost && !aim.of_partitions)
         return false;
     return aim.harm < shown->harm || (aim.gauge != GAUGE_NOTHING && shown->gauge == GAUGE_NOTHING &&
@@ -67,9 +69,9 @@ static bool loses_leaders(const struct run *run, const struct aim *shown)
     return score_of(run, shown).changes >= 2;
 }
 
-/* The scenario's own cluster, disks, network and clients, for as long as a fortieth of the budget
- * lasts. It is not worth running unless a disk, a processor or the network could be mended. */
-static bool set_calm(const struct search *search, struct trial_variant *calm)
+/* Builds a fault-free variant that runs for about a fortieth of the budget. Returns false if that
+ * is too short, or if there is no slow disk, CPU or network to fix. */
+static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
 {
     static const char *const keys[] = {"timeline", "chaos",   "until",
                                        "expect",   "windows", OBJECTIVES_KEY};
@@ -77,30 +79,31 @@ static bool set_calm(const struct search *search, struct trial_variant *calm)
     const struct run *shown = search->explain->run;
     const struct aim any = {.harm = HARM_COUNT};
     struct cures cures;
-    bool mendable = false;
-    cures_list(&cures, shown, &any);
+    bool fixable = false;
+    fixes_list(&cures, shown, &any);
     for (size_t i = 0; i < cures.count; i++)
-        mendable |= cures.items[i].traits & MENDS && *cures.items[i].condition;
-    cures_close(&cures);
+        fixable |= cures.items[i].traits & REMOVES_FAULTS && *cures.items[i].condition;
+    fixes_close(&cures);
     uint64_t length_ns = min_u64(
         shown->simulated_ns / (shown->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
-    if (!mendable || length_ns < 2 * shown->simulated_ns)
+    if (!fixable || length_ns < 2 * shown->simulated_ns)
         return false;
     for (size_t i = 0; i < countof(keys); i++)
         if (strstr(shown->scenario->text, keys[i]))
-            variant_set(calm, "%s=null", keys[i]);
-    variant_set(calm, "duration=%s", duration_write(round_down(length_ns, 1)).text);
+            variant_set(fault_free, "%s=null", keys[i]);
+    variant_set(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
     return true;
 }
 
-static bool shows_the_same(const struct run *run, const struct aim *shown)
+static bool shows_same_problem(const struct run *run, const struct aim *shown)
 {
-    struct aim aim = aim_of(run);
+    struct aim aim = goal_of_run(run);
     return aim.harm == shown->harm && aim.gauge == shown->gauge && !score_of(run, &aim).ordinary;
 }
 
-/* A long run ends some time after its timeline and its first few losses. */
-static bool set_shorter(const struct search *search, struct trial_variant *shorter)
+/* Builds a variant of a long run that ends some time after its timeline and its first few leader
+ * losses. Returns false if that would save little. */
+static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
 {
     enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
     const struct run *shown = search->explain->run;
@@ -124,38 +127,42 @@ static bool is_beyond_objective(const struct run *run)
     return objectives_beyond(&answers) != NULL;
 }
 
-/* False: the scenario cannot be run again. */
+/* Chooses the run that the advice is about. Returns false if the scenario cannot be run again. */
 static bool choose_subject(struct search *search)
 {
     const struct run *shown = search->explain->run;
-    const struct aim aim = aim_of(shown);
-    struct trial_variant probe = {0}, calm = {0}, shorter = {0};
+    const struct aim aim = goal_of_run(shown);
+    struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
-    if (aim.gauge != GAUGE_NOTHING && set_shorter(search, &shorter) &&
-        try_subject(search, shorter, shows_the_same))
+    if (aim.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
+        try_subject(search, shorter, shows_same_problem))
         *subject = SUBJECT_BEGINNING;
     else if (aim.harm > HARM_data_lost && shown->scenario->duration_given &&
              shown->events < search->budget / RUNS_LEAST &&
-             listening_set(shown->scenario, &probe) && try_subject(search, probe, shows_more))
+             add_waiting_client(shown->scenario, &probe) &&
+             try_subject(search, probe, shows_worse_problem))
         *subject = SUBJECT_PROBED;
     else if (score_of(shown, &aim).ordinary && !is_beyond_objective(shown) &&
-             set_calm(search, &calm) && try_subject(search, calm, loses_leaders))
-        *subject = SUBJECT_CALM;
+             make_fault_free_variant(search, &fault_free) &&
+             try_subject(search, fault_free, loses_leaders))
+        *subject = SUBJECT_FAULT_FREE;
     return *subject != SUBJECT_SHOWN || try_subject(search, (struct trial_variant){0}, NULL);
 }
 
-/* Fewer trials for a long run. A broken rule gets twice as many, with the faults moved in time. */
+/* Sets up the trials and runs the first ones without a fix. A long run gets fewer trials. A broken
+ * rule gets twice as many, with the faults shifted in time. */
 static void plan_trials(struct search *search)
 {
-    enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, CURES_EXPECTED = 40 };
+    enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
     struct advice *advice = search->advice;
     const struct run *run = search->run;
     const struct episode *episodes;
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &episodes);
-    *trials = (struct trials){
-        &advice->scenario, aim_of(run), run->seed, .jobs = (uint32_t)search->explain->options->jobs,
-        .event_limit = max_u64(run->events * EVENTS_TIMES, search->budget / 10)};
+    *trials =
+        (struct trials){&advice->scenario, goal_of_run(run), run->seed,
+                        .jobs = (uint32_t)search->explain->options->jobs,
+                        .event_limit = max_u64(run->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->aim.harm == HARM_safety;
     uint64_t events = score_of(run, &trials->aim).events + 1;
     search->budget = max_u64(search->budget, RUNS_LEAST * events);
@@ -170,14 +177,14 @@ static void plan_trials(struct search *search)
                               EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT));
     if (!broken && !staged && !trials->aim.with_start && advice->scenario.item_count)
         trials->first_leader = episodes[0].leader;
-    affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / CURES_EXPECTED / events;
+    affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
     trials_run(trials, &advice->before,
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
 }
 
 /* ---- screening ---- */
 
-static void sort(struct cures *cures)
+static void sort_by_rank(struct cures *cures)
 {
     for (size_t i = 1; i < cures->count; i++)
         for (size_t k = i; k > 0 && ranks_before(&cures->items[k], &cures->items[k - 1]); k--) {
@@ -187,8 +194,9 @@ static void sort(struct cures *cures)
         }
 }
 
-/* A shorter timeout replaces live leaders more often, and runs cannot be left to show that: a
- * scenario has only a few of the real cluster's faults. `cheaply`: without the veto's long run. */
+/* Returns true if the fix shortens a timeout too much. Shorter timeouts depose healthy leaders more
+ * often, which the trials cannot show because a scenario has few of the real cluster's faults.
+ * `cheaply` skips the veto's long run. */
 static bool is_vetoed(struct advice *advice, const struct cure *cure, bool cheaply)
 {
     struct scenario changed = {0};
@@ -205,15 +213,17 @@ static bool is_vetoed(struct advice *advice, const struct cure *cure, bool cheap
     return vetoed;
 }
 
-/* A leader that was lost although it ran shows that the timeouts are not too long. */
+/* Returns true if the fix should not even be tried. If a running leader was deposed, the timeouts
+ * are not too long, so shorter ones are withheld. */
 static bool is_withheld(struct advice *advice, const struct cure *cure)
 {
     return (advice->at_floor && cure->effort > EFFORT_MACHINES) || is_vetoed(advice, cure, true) ||
            (cure->shortens && advice->before.scores[0].deposed);
 }
 
-/* Moves the cures that change the run to those of the advice. */
-static void screen(struct search *search, struct cures *cures, uint64_t share)
+/* Gives each fix a few trials, and moves those that change the run into the advice. Closes
+ * the list. */
+static void screen_fixes(struct search *search, struct cures *cures, uint64_t share)
 {
     struct advice *advice = search->advice;
     struct trial_variant **variants = allocate(cures->count, sizeof(struct trial_variant *));
@@ -229,38 +239,40 @@ static void screen(struct search *search, struct cures *cures, uint64_t share)
         const struct score *after = cure->variant.scores, *before = advice->before.scores;
         if (!after || (after->hash == before->hash && after->amount == before->amount))
             continue;
-        cure->judgement = cure_judge(&advice->trials, &advice->before, cure);
-        *cure_add(&advice->cures, cure->kind) = *cure;
+        cure->judgement = fix_judge(&advice->trials, &advice->before, cure);
+        *fix_add(&advice->cures, cure->kind) = *cure;
         cure->variant = (struct trial_variant){0};
     }
     free((void *)variants);
-    cures_close(cures);
-    sort(&advice->cures);
+    fixes_close(cures);
+    sort_by_rank(&advice->cures);
 }
 
-static bool is_sound(const struct judgement *judgement)
+static bool is_safe_improvement(const struct judgement *judgement)
 {
     return judgement->level != LEVEL_SAME && judgement->added == HARM_COUNT &&
            !judgement->single_voter && !judgement->other_faults;
 }
 
-/* Does it end every harm, by something that is within an operator's reach? */
+/* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
 static bool is_complete(const struct cure *cure)
 {
-    return is_sound(&cure->judgement) && cure->judgement.level == LEVEL_GONE &&
+    return is_safe_improvement(&cure->judgement) && cure->judgement.level == LEVEL_GONE &&
            cure->judgement.left == HARM_COUNT && cure->effort <= EFFORT_SHAPE;
 }
 
-/* Mending a fault is part of a pair only if it lowers the harm by itself: faults may be
- * independent. */
+/* Returns true if the fix may be combined with `first`. Removing a fault is paired only with
+ * another removal that reduces the harm by itself, because faults may be independent. */
 static bool may_be_paired(const struct cure *cure, const struct cure *first)
 {
-    if (cure->traits & MENDS)
-        return first->traits & MENDS && is_sound(&first->judgement) && !cure->softens;
+    if (cure->traits & REMOVES_FAULTS)
+        return first->traits & REMOVES_FAULTS && is_safe_improvement(&first->judgement) &&
+               !cure->only_mitigates;
     return cure->effort <= EFFORT_SHAPE && !cure->shortens;
 }
 
-/* The second cure is made for the cluster as the first leaves it. */
+/* Applies `first`, lists the fixes for the resulting scenario, and pairs `first` with each suitable
+ * one. */
 static void list_pairs(struct search *search, const struct cure *first, struct cures *pairs)
 {
     struct advice *advice = search->advice;
@@ -270,13 +282,13 @@ static void list_pairs(struct search *search, const struct cure *first, struct c
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->events;
-        const struct aim left = aim_of(search->run);
-        cures_list(&seconds, search->run, &left);
+        const struct aim left = goal_of_run(search->run);
+        fixes_list(&seconds, search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
         if (may_be_paired(&seconds.items[i], first) && seconds.items[i].kind != first->kind)
-            cure_pair(pairs, first, &seconds.items[i]);
-    cures_close(&seconds);
+            fix_add_pair(pairs, first, &seconds.items[i]);
+    fixes_close(&seconds);
     scenario_close(&changed);
 }
 
@@ -293,27 +305,27 @@ static void screen_pairs(struct search *search)
          i++) {
         const struct cure *first = &advice->cures.items[i];
         if (!may_be_paired(first, first) ||
-            (first->traits & TIMERS && !is_sound(&first->judgement)))
+            (first->traits & TIMERS && !is_safe_improvement(&first->judgement)))
             continue;
         list_pairs(search, first, &pairs);
         firsts++;
     }
-    screen(search, &pairs, PAIRS_SHARE);
+    screen_fixes(search, &pairs, PAIRS_SHARE);
     advice->untried = untried;
 }
 
 /* ---- confirming ---- */
 
-/* Another form of it is advised already. A pair must also leave less harm than each of its parts.
- */
-static bool adds_nothing(const struct cures *cures, const struct cure *cure)
+/* Returns true if another form of the fix is already advised, or if it is a pair that does no
+ * better than one of its parts. */
+static bool is_redundant(const struct cures *cures, const struct cure *cure)
 {
     for (size_t i = 0; i < cures->count; i++) {
         const struct cure *other = &cures->items[i];
         bool shares =
             other->kind == cure->kind || other->kind == cure->second ||
             (other->second && (other->second == cure->kind || other->second == cure->second));
-        bool does_as_much = !other->second && is_sound(&other->judgement) &&
+        bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
                             other->judgement.level <= cure->judgement.level &&
                             other->judgement.left >= cure->judgement.left;
         if (other != cure && ((shares && (other->helps || (cure->second && does_as_much))) ||
@@ -323,22 +335,23 @@ static bool adds_nothing(const struct cures *cures, const struct cure *cure)
     return false;
 }
 
-/* By the order of the harms before the change: a harm that remains is not new when it comes first.
- */
+/* Returns true if the fix introduces a more serious harm. Harms are ranked as before the fix, so an
+ * old harm that now comes first does not count as new. */
 static bool is_more_serious(const struct score *after, const struct score *before)
 {
     return harms_most_serious(before->harms | after->harms, before->outweighed) !=
            harms_most_serious(before->harms, before->outweighed);
 }
 
-/* If no other seed has the harm, this one must speak, and any change of timers may be luck. */
+/* Returns true if the trials show that the fix helps. If no other seed has the harm, the fix must
+ * end it on this seed, and not by changing timers, which may be luck. */
 static bool helps(struct advice *advice, const struct cure *cure)
 {
     const struct judgement *judgement = &cure->judgement;
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
-    if (!is_sound(judgement) || is_more_serious(after, before) || after->amount > before->amount ||
-        (advice->at_floor && !gone))
+    if (!is_safe_improvement(judgement) || is_more_serious(after, before) ||
+        after->amount > before->amount || (advice->at_floor && !gone))
         return false;
     if (advice->trials.aim.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
@@ -350,7 +363,8 @@ static bool helps(struct advice *advice, const struct cure *cure)
     return deposals.more == 0 && !is_vetoed(advice, cure, false);
 }
 
-/* Trials arrange the first leader and add a client, so the scenario as it is gets judged too. */
+/* Returns true if the fix makes the scenario worse across seeds, and stores the reason in the fix.
+ * This check is needed because trials choose the first leader and add a client. */
 static bool is_worse(const struct advice *advice, struct cure *cure)
 {
     const struct trials *trials = &advice->trials;
@@ -362,14 +376,15 @@ static bool is_worse(const struct advice *advice, struct cure *cure)
     struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.worth == WORTH_WORSE)
         change_loss_text(&trial->verdict, "without it", &loss);
-    cure_say(cure, loss, "%s", text_of(&loss));
+    fix_format(cure, loss, "%s", text_of(&loss));
     text_close(&loss);
     change_trial_free(trial);
     scenario_close(&changed);
     return *cure->loss;
 }
 
-/* Objectives apply to the user's own scenario, unless the cure changes a client that was added. */
+/* Returns true if the scenario misses an objective with the fix, and stores which one. Tests the
+ * user's own scenario, unless the fix changes a client that raftsim added. */
 static bool misses_objective(const struct search *search, struct cure *cure)
 {
     const struct scenario *own = search->explain->run->scenario;
@@ -386,17 +401,17 @@ static bool misses_objective(const struct search *search, struct cure *cure)
     const struct objective_answer *missed = objectives_find(&answers, OBJECTIVE_MISSED);
     if (missed) {
         objective_name_text(missed, &words);
-        cure_say(cure, misses, "%s (%s)", text_of(&words), missed->value_text);
+        fix_format(cure, misses, "%s (%s)", text_of(&words), missed->value_text);
     }
     text_close(&words);
     scenario_close(&changed);
     return *cure->misses;
 }
 
-/* A cure that adds a harm in a few trials is still tested on all seeds, because the harm may be
- * chance. If the harm is real, the page shows the trade-off. If no setting is among the best cures,
- * the next few settings are tried. */
-static void confirm(struct search *search)
+/* Runs the best fixes on all seeds. This includes a fix that added a harm in a few trials, because
+ * that may be chance; if the harm is real, the page shows the trade-off. If no setting is among the
+ * best fixes, the next few settings are tried too. */
+static void confirm_best_fixes(struct search *search)
 {
     struct advice *advice = search->advice;
     struct trials *trials = &advice->trials;
@@ -406,32 +421,33 @@ static void confirm(struct search *search)
         struct cure *cure = &advice->cures.items[i];
         const struct judgement *judgement = &cure->judgement;
         if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
-            adds_nothing(&advice->cures, cure))
+            is_redundant(&advice->cures, cure))
             continue;
         bool enough = advised >= ADVISED_MAX || (confirmed >= CONFIRMED_MAX && advised > 0) ||
                       (confirmed > 0 && trials->spent > search->budget);
-        if (enough && (has_setting || !cure->is_setting || !is_sound(judgement) ||
+        if (enough && (has_setting || !cure->is_setting || !is_safe_improvement(judgement) ||
                        extra++ >= EXTRA_SETTINGS_MAX))
             continue;
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &cure->variant, trials->count);
-        cure->judgement = cure_judge(trials, &advice->before, cure);
+        cure->judgement = fix_judge(trials, &advice->before, cure);
         cure->helps =
             helps(advice, cure) && !is_worse(advice, cure) && !misses_objective(search, cure);
         confirmed++;
         advised += cure->helps;
         has_setting |= cure->helps && cure->is_setting;
     }
-    sort(&advice->cures);
+    sort_by_rank(&advice->cures);
 }
 
-/* A standing condition was necessary if a cure that ends nothing but it ends the harm. */
+/* Adds a permanent condition to the causes if a fix that removes only that condition ends the
+ * harm. */
 static void add_conditions(struct advice *advice)
 {
     for (size_t i = 0; i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
         if (!(cure->helps || *cure->misses) || cure->judgement.level != LEVEL_GONE ||
-            !*cure->condition || cure->second || (i > 0 && !(cure->traits & MENDS)))
+            !*cure->condition || cure->second || (i > 0 && !(cure->traits & REMOVES_FAULTS)))
             continue;
         if (advice->needs_faults && !advice->necessary.count)
             text_add(lines_add(&advice->necessary, "fault"), "the combination of faults");
@@ -443,7 +459,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
 {
     struct search search = {
         explain, advice, run_new(),
-        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_A_SEED)};
+        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED)};
     struct cures singles;
     const struct run *run = explain->run;
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
@@ -456,7 +472,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
     /* Each trial would have to start the user's program again. */
     if (judge_library_failed(&run->cluster->stream->judge) && only_elector_is_own(run->scenario))
         advice->buggy = "the elector";
-    else if (choose_subject(&search) && aim_of(search.run).gauge != GAUGE_NOTHING) {
+    else if (choose_subject(&search) && goal_of_run(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;
         advice->at_floor =
@@ -464,10 +480,10 @@ void advice_find(const struct explain *explain, struct advice *advice)
         necessary_find(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
-        cures_list(&singles, search.run, &advice->trials.aim);
-        screen(&search, &singles, SINGLES_SHARE);
+        fixes_list(&singles, search.run, &advice->trials.aim);
+        screen_fixes(&search, &singles, SINGLES_SHARE);
         screen_pairs(&search);
-        confirm(&search);
+        confirm_best_fixes(&search);
         add_conditions(advice);
     }
     run_free(search.run);
@@ -479,6 +495,6 @@ void advice_close(struct advice *advice)
     variant_close(&advice->before);
     scenario_close(&advice->scenario);
     lines_close(&advice->necessary);
-    cures_close(&advice->cures);
+    fixes_close(&advice->cures);
     text_close(&advice->veto);
 }

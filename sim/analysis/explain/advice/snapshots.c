@@ -1,4 +1,4 @@
-/* Cures for snapshots that are too slow. */
+/* Proposes fixes for snapshots that are too slow. */
 #include "sim/analysis/explain/snapshots.h"
 
 #include <inttypes.h>
@@ -6,9 +6,9 @@
 #include "sim/analysis/explain/advice/cure.h"
 #include "sim/base/quantity.h"
 
-/* Entries that the log must bridge: twice those written while the slowest snapshot was on its way,
- * as a number that an operator would type. 0: no snapshot was out of date. */
-static uint64_t entries_to_bridge(const struct run *run)
+/* Returns how many entries the log should keep: twice as many as were written during the slowest
+ * snapshot transfer, rounded. Returns 0 if no snapshot was out of date. */
+static uint64_t entries_to_keep(const struct run *run)
 {
     const struct catch_up *one = troubled_catch_up(run);
     const struct shipment *late =
@@ -21,56 +21,56 @@ static bool delays_syncs(const cJSON *options)
     return json_member(json_member(options, "snapshot"), "delays_syncs") != NULL;
 }
 
-static void add_own_disk(struct cures *cures)
+static void add_dedicated_log_disk(struct cures *cures)
 {
-    static const struct cure_kind apart = {
-        EFFORT_DISKS, MENDS,
+    static const struct fix_kind apart = {
+        EFFORT_DISKS, REMOVES_FAULTS,
         "Give the Raft log its own disk: snapshots then no longer delay log syncs",
         "snapshots that delay log syncs", "a second disk in every server"};
     const cJSON *cluster = json_member(cures->tree, "cluster");
     const cJSON *overrides = json_member(cluster, "overrides");
-    struct cure *cure = cure_add(cures, &apart);
+    struct cure *cure = fix_add(cures, &apart);
     if (delays_syncs(json_member(cluster, "raft")))
-        cure_set(cure, "cluster.raft.snapshot.delays_syncs=0s");
+        fix_set(cure, "cluster.raft.snapshot.delays_syncs=0s");
     for (const cJSON *own = overrides ? overrides->child : NULL; own; own = own->next)
         if (delays_syncs(own))
-            cure_set(cure, "cluster.overrides%s.snapshot.delays_syncs=0s",
-                     path_key(own->string).text);
+            fix_set(cure, "cluster.overrides%s.snapshot.delays_syncs=0s",
+                    path_key(own->string).text);
 }
 
-void cures_of_snapshots(struct cures *cures)
+void propose_snapshot_fixes(struct cures *cures)
 {
-    static const struct cure_kind keep = {
+    static const struct fix_kind keep = {
         EFFORT_SETTING, 0,
         "Keep more log entries after a snapshot: a follower that has restored the snapshot can "
         "then catch up from the log",
         "a log that is compacted before a follower has restored the snapshot",
         "a longer log on every server"};
-    static const struct cure_kind seldom = {
+    static const struct fix_kind seldom = {
         EFFORT_LONGER, 0,
         "Compact the log less often: compaction then rarely happens during a snapshot transfer",
         .price = "a longer log and slower restarts"};
-    static const struct cure_kind smaller = {
-        EFFORT_NETWORK, MENDS, "Store less data: smaller snapshots take less time",
+    static const struct fix_kind smaller = {
+        EFFORT_NETWORK, REMOVES_FAULTS, "Store less data: smaller snapshots take less time",
         "slow snapshots", "data must be deleted or moved to another cluster"};
     const struct snapshot_options *snapshot = &usual_node(cures->scenario)->host.snapshot;
-    uint64_t entries = entries_to_bridge(cures->run);
-    add_own_disk(cures);
+    uint64_t entries = entries_to_keep(cures->run);
+    add_dedicated_log_disk(cures);
     for (uint64_t more = entries; more && more <= 5 * entries; more *= 5)
         if (more > snapshot->keep)
-            cure_set(cure_add(cures, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);
+            fix_set(fix_add(cures, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);
     if (5 * entries > snapshot->every)
-        cure_set(cure_add(cures, &seldom), "cluster.raft.snapshot.every=%" PRIu64, 5 * entries);
+        fix_set(fix_add(cures, &seldom), "cluster.raft.snapshot.every=%" PRIu64, 5 * entries);
     for (uint64_t share = 10; share <= 100; share *= 10) {
-        struct cure *cure = cure_add(cures, &smaller);
+        struct cure *cure = fix_add(cures, &smaller);
         if (snapshot->bytes >= 1000 * share)
-            cure_set(cure, "cluster.raft.snapshot.size=%" PRIu64 "kB",
-                     snapshot->bytes / share / 1000);
+            fix_set(cure, "cluster.raft.snapshot.size=%" PRIu64 "kB",
+                    snapshot->bytes / share / 1000);
         if (snapshot->restore_ns)
-            cure_set(cure, "cluster.raft.snapshot.restore=%s",
-                     duration_write(snapshot->restore_ns / share).text);
+            fix_set(cure, "cluster.raft.snapshot.restore=%s",
+                    duration_write(snapshot->restore_ns / share).text);
         if (snapshot->make_ns)
-            cure_set(cure, "cluster.raft.snapshot.make=%s",
-                     duration_write(snapshot->make_ns / share).text);
+            fix_set(cure, "cluster.raft.snapshot.make=%s",
+                    duration_write(snapshot->make_ns / share).text);
     }
 }

@@ -1,4 +1,5 @@
-/* Cures that change what operators do, with the commands of their systems. */
+/* Proposes fixes that change an operator's procedure, and names the real system's commands for
+ * them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,17 +22,18 @@ static struct short_text path_of(const struct cures *cures, const struct deed *d
     return item_path(cures->scenario, item_of(cures, deed));
 }
 
-/* The next deed of the timeline with one of these effects (0: any). */
+/* Returns the next timeline deed with one of these effects (0 for any), skipping chaos and setup
+ * actions. */
 static const struct deed *next_deed(const struct cures *cures, uint64_t effects,
                                     const struct deed *deed)
 {
     do
         deed = fault_next(cures->run->cluster, &(struct fault_query){.effects = effects}, deed);
-    while (deed && (item_of(cures, deed)->chaos || is_staging(item_of(cures, deed))));
+    while (deed && (item_of(cures, deed)->chaos || is_setup_item(item_of(cures, deed))));
     return deed;
 }
 
-static bool is_for_good(const struct deed *deed)
+static bool is_permanent_stop(const struct deed *deed)
 {
     return action_does(deed->action, EFFECT(KEEPS_DOWN)) && fault_end_ns(deed) == NS_MAX;
 }
@@ -41,21 +43,22 @@ static struct system_commands commands_of(const struct cures *cures)
     return system_commands(system_of(cures->scenario));
 }
 
-static void say_command(struct cure *cure, const char *command)
+static void set_command(struct cure *cure, const char *command)
 {
-    cure_say(cure, own, "%s", command ? command : "");
+    fix_format(cure, own, "%s", command ? command : "");
 }
 
 /* ---- new items ---- */
 
-/* Appends an item, with the other keys in `more`. */
-static void append(const struct cures *cures, struct cure *cure, uint64_t at_ns, const char *more)
+/* Appends a timeline item at `at_ns`. `more` holds its other keys as JSON text. */
+static void append_item(const struct cures *cures, struct cure *cure, uint64_t at_ns,
+                        const char *more)
 {
     uint32_t position = timeline_count(cures->scenario);
     for (size_t i = 0; i < cure->variant.count; i++)
         position += strstr(cure->variant.sets[i], "]={") != NULL;
-    cure_set(cure, "timeline[%u]={\"at\": \"%s\", %s}", position,
-             duration_write(round_up(at_ns, 4)).text, more);
+    fix_set(cure, "timeline[%u]={\"at\": \"%s\", %s}", position,
+            duration_write(round_up(at_ns, 4)).text, more);
 }
 
 static void append_action(const struct cures *cures, struct cure *cure, uint64_t at_ns,
@@ -63,40 +66,44 @@ static void append_action(const struct cures *cures, struct cure *cure, uint64_t
 {
     struct text more = {0};
     text_add(&more, "\"do\": \"%s\", \"node\": \"%s\"", action, cures->scenario->nodes[node].name);
-    append(cures, cure, at_ns, text_of(&more));
+    append_item(cures, cure, at_ns, text_of(&more));
     text_close(&more);
 }
 
-/* A new item names a node, so the item that it belongs to must hit that node on every seed. */
-static void pin(const struct cures *cures, struct cure *cure, const struct deed *deed)
+/* Makes the deed's item name the nodes that it hit. A related new item names a node, so both must
+ * hit the same node on every seed. */
+static void pin_targets(const struct cures *cures, struct cure *cure, const struct deed *deed)
 {
     const struct targets *targets = item_of(cures, deed)->subject;
     struct text path = {0};
     text_add(&path, "%s.node", path_of(cures, deed).text);
     if (raft_set_count(&deed->hit) && targets && targets->count &&
         targets->items[0].kind != TARGET_NODES)
-        cure_set_nodes(cure, text_of(&path), cures->scenario, &deed->hit);
+        fix_set_nodes(cure, text_of(&path), cures->scenario, &deed->hit);
     text_close(&path);
 }
 
-/* ---- which faults were somebody's steps ---- */
+/* ---- which faults were planned operations ---- */
 
-/* Items with the same random duration count as equally long. */
-static uint64_t length_of(const struct cures *cures, const struct deed *deed)
+/* Returns the deed's duration. For a random duration it returns the minimum, so that items with the
+ * same distribution compare as equal. */
+static uint64_t deed_duration_ns(const struct cures *cures, const struct deed *deed)
 {
     const struct distribution *length = &item_of(cures, deed)->length;
     return length->kind == DISTRIBUTION_CONSTANT ? fault_end_ns(deed) - deed->began_ns
                                                  : distribution_min(length);
 }
 
-/* Several servers are killed, one by one, and each for as long. */
-static bool is_rolling(const struct cures *cures, const struct deed *deed)
+/* Returns true if the deed looks like part of a rolling restart: several servers are killed one by
+ * one, each for the same time. */
+static bool is_rolling_restart(const struct cures *cures, const struct deed *deed)
 {
     struct raft_set killed = {0};
     for (const struct deed *other = NULL; (other = next_deed(cures, EFFECT(KILLS), other));) {
-        const struct raft_set hit = hit_together(cures, other);
-        if (raft_set_count(&hit) == 1 && !is_for_good(other) &&
-            length_of(cures, other) == length_of(cures, deed) && ending_by(other) != ENDING_POWER)
+        const struct raft_set hit = nodes_hit_together(cures, other);
+        if (raft_set_count(&hit) == 1 && !is_permanent_stop(other) &&
+            deed_duration_ns(cures, other) == deed_duration_ns(cures, deed) &&
+            ending_by(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
     return raft_set_count(&deed->hit) == 1 && raft_set_has(&killed, raft_set_next(&deed->hit, 0)) &&
@@ -104,13 +111,14 @@ static bool is_rolling(const struct cures *cures, const struct deed *deed)
            raft_set_count(&killed) * 2 > raft_set_count(&cures->scenario->members.voters);
 }
 
-/* Servers go for good after others have joined. Or they go at once as no accident would pick them:
- * all voters while others stand ready, or some of each zone. */
+/* Returns true if a permanent crash looks like a planned retirement. It does if other servers
+ * joined before it, or if it hits a group that an accident would not: all voters while others stand
+ * by, or some nodes of every zone. */
 static bool is_retirement(const struct cures *cures, const struct deed *deed)
 {
     const struct scenario *scenario = cures->scenario;
     const struct deed *joined = next_deed(cures, EFFECT(ADDS_MEMBER), NULL);
-    const struct raft_set hit = hit_together(cures, deed);
+    const struct raft_set hit = nodes_hit_together(cures, deed);
     struct raft_set zones = {0};
     uint32_t voters = 0;
     for (uint32_t id = 0; (id = raft_set_next(&hit, id));) {
@@ -124,7 +132,7 @@ static bool is_retirement(const struct cures *cures, const struct deed *deed)
              (scenario->zone_count > 1 && raft_set_count(&zones) == scenario->zone_count)));
 }
 
-static bool is_guessed(const struct cures *cures, const struct deed *deed)
+static bool may_be_accident(const struct cures *cures, const struct deed *deed)
 {
     return !item_of(cures, deed)->planned_given && action_crashes(deed->action);
 }
@@ -132,30 +140,34 @@ static bool is_guessed(const struct cures *cures, const struct deed *deed)
 static bool is_planned(const struct cures *cures, const struct deed *deed)
 {
     const struct item *item = item_of(cures, deed);
-    if (is_guessed(cures, deed))
-        return is_for_good(deed) ? is_retirement(cures, deed) : is_rolling(cures, deed);
+    if (may_be_accident(cures, deed))
+        return is_permanent_stop(deed) ? is_retirement(cures, deed)
+                                       : is_rolling_restart(cures, deed);
     if (item->planned_given)
         return item->planned;
     return action_does(deed->action, EFFECTS_OF_STEPS) || action_restarts(deed->action);
 }
 
-/* Advice on a crash that may have been an accident says so. */
-static void note_guess(const struct cures *cures, struct cure *cure, const struct deed *deed)
+/* Prefixes the advice with "If the downtime was planned" when the crash may have been an
+ * accident. */
+static void qualify_if_accident(const struct cures *cures, struct cure *cure,
+                                const struct deed *deed)
 {
     const char *does = cure->kind->does;
-    if (!is_guessed(cures, deed))
+    if (!may_be_accident(cures, deed))
         return;
-    cure_say(cure, does, "If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
+    fix_format(cure, does, "If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
     *cure->condition = '\0';
 }
 
 /* ---- planned stops ---- */
 
-/* An operator's transfer before each stop is simulated as one that SIGTERM starts. A broker moves
- * its leaderships on SIGTERM by itself. */
+/* Proposes a graceful shutdown for planned stops. With `transfers`, an operator's leadership
+ * transfer before each stop is simulated as a transfer on SIGTERM. Brokers hand over their
+ * partitions on SIGTERM anyway. */
 static void add_hand_over(struct cures *cures, bool transfers)
 {
-    static const struct cure_kind kinds[] = {
+    static const struct fix_kind kinds[] = {
         {EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
          "Stop servers with SIGTERM and allow a grace period: a leader then transfers leadership "
          "before it exits",
@@ -163,7 +175,7 @@ static void add_hand_over(struct cures *cures, bool transfers)
         {EFFORT_STEP, MOVES_LEADER,
          .does = "Transfer leadership before you stop a leader: the followers then do not have to "
                  "wait for a timeout"}};
-    struct cure *cure = cure_add(cures, &kinds[transfers]);
+    struct cure *cure = fix_add(cures, &kinds[transfers]);
     bool any = false;
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECTS_ENDING_PROCESS, deed));) {
         bool kills = action_crashes(deed->action) || action_restarts(deed->action);
@@ -171,27 +183,27 @@ static void add_hand_over(struct cures *cures, bool transfers)
         if (!is_planned(cures, deed) || !(kills || action_does(deed->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
-        note_guess(cures, cure, deed);
+        qualify_if_accident(cures, cure, deed);
         if (kills)
-            cure_set(cure, "%s.do=stop", path.text);
+            fix_set(cure, "%s.do=stop", path.text);
         if (json_member(item_tree(cures, item_of(cures, deed)), "power"))
-            cure_set(cure, "%s.power=null", path.text);
-        if (action_restarts(deed->action)) /* the transfer must fit into that time */
-            cure_set(cure, "%s.for=%s", path.text,
-                     duration_write(round_up(least_election_ns(cures->options) / 2, 1)).text);
+            fix_set(cure, "%s.power=null", path.text);
+        if (action_restarts(deed->action)) /* allow enough downtime for the transfer */
+            fix_set(cure, "%s.for=%s", path.text,
+                    duration_write(round_up(least_election_ns(cures->options) / 2, 1)).text);
     }
     if (any && transfers)
-        cure_set(cure, "cluster.raft.stop_hands_over=true");
+        fix_set(cure, "cluster.raft.stop_hands_over=true");
     cure->by_command = transfers && commands_of(cures).hand_over;
-    say_command(cure, transfers ? commands_of(cures).hand_over : NULL);
+    set_command(cure, transfers ? commands_of(cures).hand_over : NULL);
 }
 
 /* ---- one step at a time ---- */
 
 struct turns {
     struct cure *cure;
-    uint64_t wait_ns; /* after each step */
-    bool retires;     /* servers that go for good leave first */
+    uint64_t wait_ns; /* the pause after each step */
+    bool retires;     /* servers that stop permanently leave the cluster first */
     bool moved;       /* their replicas have been moved */
     uint64_t free_ns, late_ns;
 };
@@ -202,23 +214,23 @@ static void move_replicas(const struct cures *cures, struct turns *turns)
     struct raft_set staying = scenario->brokers;
     struct text list = {0}, more = {0};
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(KEEPS_DOWN), deed));)
-        for (uint32_t id = 0; is_for_good(deed) && (id = raft_set_next(&deed->hit, id));)
+        for (uint32_t id = 0; is_permanent_stop(deed) && (id = raft_set_next(&deed->hit, id));)
             raft_set_remove(&staying, id);
     for (uint32_t id = 0; (id = raft_set_next(&staying, id));)
         text_add(&list, "%s\"%s\"", list.count ? ", " : "", scenario->nodes[id].name);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++, text_clear(&more)) {
         text_add(&more, "\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
                  scenario->topic_names[i], text_of(&list));
-        append(cures, turns->cure, turns->free_ns, text_of(&more));
+        append_item(cures, turns->cure, turns->free_ns, text_of(&more));
     }
     text_close(&list);
     text_close(&more);
     turns->moved = true;
     turns->free_ns += 2 * turns->wait_ns;
-    cure_say(turns->cure, own, "kafka-reassign-partitions.sh");
+    fix_format(turns->cure, own, "kafka-reassign-partitions.sh");
 }
 
-static void leave_first(const struct cures *cures, struct turns *turns, uint32_t id)
+static void remove_before_stop(const struct cures *cures, struct turns *turns, uint32_t id)
 {
     const struct scenario *scenario = cures->scenario;
     if (scenario->elector && raft_set_has(&scenario->brokers, id) && !turns->moved)
@@ -229,27 +241,29 @@ static void leave_first(const struct cures *cures, struct turns *turns, uint32_t
     turns->free_ns += turns->wait_ns;
 }
 
-/* A fault that a heal ended needs a duration of its own once it has moved. */
+/* Moves the deed's item to `at_ns`. If a heal ended the fault, the item gets an explicit duration,
+ * because the heal does not move. */
 static void postpone(const struct cures *cures, struct cure *cure, const struct deed *deed,
                      uint64_t at_ns)
 {
     const struct short_text path = path_of(cures, deed);
-    cure_set(cure, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
+    fix_set(cure, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
     if (action_is_lasting_fault(deed->action) && !item_of(cures, deed)->for_given &&
         fault_end_ns(deed) < NS_MAX)
-        cure_set(cure, "%s.for=%s", path.text, duration_write(length_of(cures, deed)).text);
+        fix_set(cure, "%s.for=%s", path.text, duration_write(deed_duration_ns(cures, deed)).text);
 }
 
-/* The item keeps its first node. Each further one gets a copy of it. */
-static void take_turn(const struct cures *cures, struct turns *turns, const struct deed *deed,
-                      uint32_t id)
+/* Schedules the deed's step for node `id` at the next free time. The original item keeps the first
+ * node, and each further node gets a copy of the item. */
+static void schedule_step(const struct cures *cures, struct turns *turns, const struct deed *deed,
+                          uint32_t id)
 {
     const struct short_text path = path_of(cures, deed);
     if (id == 0 || id == raft_set_next(&deed->hit, 0)) {
         if (turns->free_ns > deed->began_ns)
             postpone(cures, turns->cure, deed, turns->free_ns);
         if (id && (raft_set_count(&deed->hit) > 1 || turns->retires))
-            cure_set(turns->cure, "%s.node=%s", path.text, cures->scenario->nodes[id].name);
+            fix_set(turns->cure, "%s.node=%s", path.text, cures->scenario->nodes[id].name);
         return;
     }
     cJSON *copy = cJSON_Duplicate(item_tree(cures, item_of(cures, deed)), true);
@@ -259,12 +273,12 @@ static void take_turn(const struct cures *cures, struct turns *turns, const stru
                                            cJSON_CreateString(cures->scenario->nodes[id].name));
     char *text = json_text(copy);
     text[strlen(text) - 1] = '\0';
-    append(cures, turns->cure, turns->free_ns, text + 1);
+    append_item(cures, turns->cure, turns->free_ns, text + 1);
     free(text);
     cJSON_Delete(copy);
 }
 
-/* The only node that the deed hit, or the single node at one end of its links; 0: there is none. */
+/* Returns the only node that the deed hit, or the single node at one end of its links, or 0. */
 static uint32_t faulty_node(const struct deed *deed)
 {
     for (uint32_t side = 0; deed->side_count == 2 && side < 2; side++)
@@ -276,10 +290,10 @@ static uint32_t faulty_node(const struct deed *deed)
     return raft_set_count(nodes) == 1 ? raft_set_next(nodes, 0) : 0;
 }
 
-/* A temporary fault of a node that begins during its restart, or just after it, follows from that
- * step and moves with it. Returns how long the step lasts with such faults. */
-static uint64_t move_aftermath(const struct cures *cures, const struct turns *turns,
-                               const struct deed *step, uint32_t id)
+/* Moves a node's temporary faults along with its restart if they begin during it or just after it,
+ * because the restart caused them. Returns how long the step lasts including these faults. */
+static uint64_t move_related_faults(const struct cures *cures, const struct turns *turns,
+                                    const struct deed *step, uint32_t id)
 {
     uint64_t back_ns = fault_end_ns(step), end_ns = back_ns,
              delay_ns = turns->free_ns - step->began_ns;
@@ -298,79 +312,80 @@ static uint64_t move_aftermath(const struct cures *cures, const struct turns *tu
     return end_ns - step->began_ns;
 }
 
-/* An item with an "each:" target has one interval for all turns, so its first deed stands for all.
- */
-static void widen_turns(const struct cures *cures, struct turns *turns, const struct deed *deed)
+/* Lengthens the interval of an item with an "each:" target. All its turns share one interval, so
+ * only its first deed is handled. */
+static void lengthen_turn_interval(const struct cures *cures, struct turns *turns,
+                                   const struct deed *deed)
 {
     const struct item *item = item_of(cures, deed);
     const struct fault_query query = {.item = deed->item + 1};
     if (fault_previous(cures->run->cluster, &query, deed) || fault_end_ns(deed) == NS_MAX)
         return;
-    uint64_t step_ns = length_of(cures, deed) + distribution_high(&cures->scenario->startup);
+    uint64_t step_ns = deed_duration_ns(cures, deed) + distribution_high(&cures->scenario->startup);
     uint64_t old_ns = distribution_min(&item->every);
     uint64_t every_ns = max_u64(old_ns, round_up(step_ns + turns->wait_ns, 2));
     uint64_t first_ns = max_u64(item->at_given ? turns->free_ns : 0, deed->began_ns);
-    note_guess(cures, turns->cure, deed);
+    qualify_if_accident(cures, turns->cure, deed);
     if (first_ns > deed->began_ns)
         postpone(cures, turns->cure, deed, first_ns);
     if (every_ns > old_ns)
-        cure_set(turns->cure, "%s.every=%s", path_of(cures, deed).text,
-                 duration_write(every_ns).text);
+        fix_set(turns->cure, "%s.every=%s", path_of(cures, deed).text,
+                duration_write(every_ns).text);
     turns->free_ns = first_ns + item->turns * every_ns;
     turns->late_ns =
         max_u64(turns->late_ns, turns->free_ns - deed->began_ns - item->turns * old_ns);
 }
 
-static void add_turns(struct cures *cures, const struct cure_kind *kind, struct turns turns)
+static void add_spaced_steps(struct cures *cures, const struct fix_kind *kind, struct turns turns)
 {
     const struct scenario *scenario = cures->scenario;
     bool any_retired = false;
-    turns.cure = cure_add(cures, kind);
+    turns.cure = fix_add(cures, kind);
     if (turns.retires)
-        say_command(turns.cure, commands_of(cures).leave);
+        set_command(turns.cure, commands_of(cures).leave);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, 0, deed));) {
         const struct item *item = item_of(cures, deed);
         if (!is_planned(cures, deed))
             continue;
         if (item->turns)
-            widen_turns(cures, &turns, deed);
+            lengthen_turn_interval(cures, &turns, deed);
         if (item->turns || !item->at_given)
             continue;
         bool each = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
         uint32_t id = each ? raft_set_next(&deed->hit, 0) : 0;
-        note_guess(cures, turns.cure, deed);
+        qualify_if_accident(cures, turns.cure, deed);
         do {
             turns.free_ns = max_u64(turns.free_ns, deed->began_ns);
-            if (turns.retires && is_for_good(deed))
-                leave_first(cures, &turns, id);
-            take_turn(cures, &turns, deed, id);
+            if (turns.retires && is_permanent_stop(deed))
+                remove_before_stop(cures, &turns, id);
+            schedule_step(cures, &turns, deed, id);
             turns.late_ns = max_u64(turns.late_ns, turns.free_ns - deed->began_ns);
             if (id && fault_end_ns(deed) < NS_MAX)
-                turns.free_ns += move_aftermath(cures, &turns, deed, id);
+                turns.free_ns += move_related_faults(cures, &turns, deed, id);
             turns.free_ns += distribution_high(&scenario->startup) + turns.wait_ns;
         } while (id && (id = raft_set_next(&deed->hit, id)));
-        any_retired |= is_for_good(deed);
+        any_retired |= is_permanent_stop(deed);
     }
     if (!turns.late_ns || (turns.retires && !any_retired))
         variant_close(&turns.cure->variant);
     else
-        cure_set(turns.cure, "duration=%s",
-                 duration_write(round_up(scenario->duration_ns + turns.late_ns, 2)).text);
+        fix_set(turns.cure, "duration=%s",
+                duration_write(round_up(scenario->duration_ns + turns.late_ns, 2)).text);
 }
 
-static void add_in_turn(struct cures *cures)
+static void add_one_at_a_time(struct cures *cures)
 {
-    static const struct cure_kind in_turn = {EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
-                                             "Take one step at a time: wait until each server is "
-                                             "back, reachable and caught up before you continue",
-                                             "too little time between steps",
-                                             "the procedure takes longer"};
-    static const struct cure_kind retired = {
+    static const struct fix_kind in_turn = {EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
+                                            "Take one step at a time: wait until each server is "
+                                            "back, reachable and caught up before you continue",
+                                            "too little time between steps",
+                                            "the procedure takes longer"};
+    static const struct fix_kind retired = {
         EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
         "Retire servers one at a time, and remove each from the cluster first: a removed server no "
         "longer counts towards the quorum",
         .condition = "servers that are retired while they are still members"};
-    static const struct cure_kind emptied = {
+    static const struct fix_kind emptied = {
         EFFORT_STEP, KEEPS_DATA | MOVES_LEADER,
         "Move the replicas off brokers before you retire them, and take down one broker or zone at "
         "a time",
@@ -379,31 +394,32 @@ static void add_in_turn(struct cures *cures)
     for (uint64_t times = 1; times <= 6; times += 5) {
         uint64_t wait_ns = times * settling_ns(scenario);
 
-        add_turns(cures, scenario->elector ? &emptied : &retired,
-                  (struct turns){.wait_ns = wait_ns, .retires = true});
-        add_turns(cures, &in_turn, (struct turns){.wait_ns = wait_ns});
+        add_spaced_steps(cures, scenario->elector ? &emptied : &retired,
+                         (struct turns){.wait_ns = wait_ns, .retires = true});
+        add_spaced_steps(cures, &in_turn, (struct turns){.wait_ns = wait_ns});
     }
 }
 
-/* ---- changes of members ---- */
+/* ---- membership changes ---- */
 
-/* A new voter that cannot be reached counts all the same; a learner does not. */
-static void add_joins(struct cures *cures)
+/* Proposes to add new servers as learners. An unreachable voter counts towards the quorum size, but
+ * a learner does not. */
+static void add_join_as_learner(struct cures *cures)
 {
-    static const struct cure_kind learner = {
+    static const struct fix_kind learner = {
         EFFORT_STEP, 0,
         "Add a new server as a learner, and promote it when it has caught up: a learner does not "
         "count towards the quorum",
         .condition = "a new server that joins directly as a voter"};
-    struct cure *cure = cure_add(cures, &learner);
+    struct cure *cure = fix_add(cures, &learner);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(ADDS_MEMBER), deed));)
         if (field_find(deed->action->fields, "as") &&
             is_voter(cures->run->cluster, raft_set_next(&deed->hit, 0)))
-            cure_set(cure, "%s.as=learner", path_of(cures, deed).text);
+            fix_set(cure, "%s.as=learner", path_of(cures, deed).text);
 }
 
-/* The deed that keeps the voter down or cut off at the end; NULL: none does. */
-static const struct deed *gone_by(const struct cures *cures, uint32_t voter)
+/* Returns the deed that keeps the voter down or cut off at the end of the run, or NULL. */
+static const struct deed *fault_keeping_away(const struct cures *cures, uint32_t voter)
 {
     const struct fault_query running = {.running = true},
                              of_voter = {.running = true, .node = voter};
@@ -419,9 +435,9 @@ static const struct deed *gone_by(const struct cures *cures, uint32_t voter)
     return NULL;
 }
 
-/* When an operator could have acted on what happened then, before the next thing did; 0: there was
- * no time for that, or nothing followed. */
-static uint64_t noticed_ns(const struct cures *cures, uint64_t at_ns)
+/* Returns when an operator could have reacted to an event at `at_ns`, before the next action.
+ * Returns 0 if no action follows late enough to leave time for that. */
+static uint64_t reaction_time_ns(const struct cures *cures, uint64_t at_ns)
 {
     const struct deed *next = NULL;
     while ((next = next_deed(cures, 0, next)) &&
@@ -432,44 +448,45 @@ static uint64_t noticed_ns(const struct cures *cures, uint64_t at_ns)
 
 static void add_removals(struct cures *cures)
 {
-    static const struct cure_kind removed = {EFFORT_STEP, KEEPS_DATA,
-                                             "Remove each voter that is permanently down: a "
-                                             "removed voter no longer counts towards the quorum",
-                                             .condition = "dead servers that are still voters"};
-    static const struct cure_kind instead = {
+    static const struct fix_kind removed = {EFFORT_STEP, KEEPS_DATA,
+                                            "Remove each voter that is permanently down: a "
+                                            "removed voter no longer counts towards the quorum",
+                                            .condition = "dead servers that are still voters"};
+    static const struct fix_kind instead = {
         EFFORT_STEP, KEEPS_DATA, .does = "Remove the dead voter instead of a running one"};
     const struct scenario *scenario = cures->scenario;
     const struct cluster_state *cluster = cures->run->cluster;
-    cure_add(cures, &instead);
-    struct cure *cure = cure_add(cures, &removed);
+    fix_add(cures, &instead);
+    struct cure *cure = fix_add(cures, &removed);
     const struct deed *removal = NULL;
-    say_command(cure, commands_of(cures).remove);
+    set_command(cure, commands_of(cures).remove);
     for (uint32_t id = 0; (id = raft_set_next(&cluster->members.voters, id));) {
-        const struct deed *deed = gone_by(cures, id);
-        uint64_t at_ns = noticed_ns(cures, deed ? deed->began_ns : 0);
+        const struct deed *deed = fault_keeping_away(cures, id);
+        uint64_t at_ns = reaction_time_ns(cures, deed ? deed->began_ns : 0);
         if (!at_ns || (!deed && cluster->nodes[id]->incarnation > 0))
             continue;
         if (deed)
-            pin(cures, cure, deed);
+            pin_targets(cures, cure, deed);
         append_action(cures, cure, at_ns, "remove-node", id);
         while ((removal = next_deed(cures, EFFECT(REMOVES_MEMBER), removal)) &&
-               (removal->began_ns < at_ns || gone_by(cures, raft_set_next(&removal->hit, 0))))
+               (removal->began_ns < at_ns ||
+                fault_keeping_away(cures, raft_set_next(&removal->hit, 0))))
             continue;
         if (removal)
-            cure_set(cure - 1, "%s.node=%s", path_of(cures, removal).text,
-                     scenario->nodes[id].name);
+            fix_set(cure - 1, "%s.node=%s", path_of(cures, removal).text, scenario->nodes[id].name);
     }
 }
 
-/* A server without its disk has forgotten its votes and what it has acknowledged. */
+/* Proposes that a server with an empty disk rejoins as a new member, because it has lost its votes
+ * and acknowledged entries. */
 static void add_rejoin(struct cures *cures)
 {
-    static const struct cure_kind anew = {
+    static const struct fix_kind anew = {
         EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
         "Remove a member before it starts with an empty disk, then add it back as a new member",
         .condition = "a member that votes again after it has lost its disk"};
-    struct cure *cure = cure_add(cures, &anew);
-    say_command(cure, commands_of(cures).remove);
+    struct cure *cure = fix_add(cures, &anew);
+    set_command(cure, commands_of(cures).remove);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(ERASES_DISK), deed));) {
         uint32_t id = raft_set_next(&deed->hit, 0);
         uint64_t lead_ns = min_u64(settling_ns(cures->scenario), deed->began_ns / 4);
@@ -478,55 +495,56 @@ static void add_rejoin(struct cures *cures)
         uint64_t back_ns = fault_end_ns(deed); /* a lost machine may be replaced much later */
         if (back_ns == NS_MAX)
             continue;
-        pin(cures, cure, deed);
+        pin_targets(cures, cure, deed);
         append_action(cures, cure, back_ns - lead_ns, "remove-node", id);
         append_action(cures, cure, back_ns + lead_ns, "add-node", id);
     }
 }
 
-/* Empty voters that start while those with the log are down can elect one of themselves. */
-static void add_data_first(struct cures *cures)
+/* Proposes to start the servers with data first. Otherwise the empty voters can elect one of
+ * themselves. */
+static void add_start_with_data_first(struct cures *cures)
 {
-    static const struct cure_kind ordered = {
+    static const struct fix_kind ordered = {
         EFFORT_RESCUE, KEEPS_SAFE | KEEPS_DATA,
         "Start the servers that still have their data before the empty ones: a server that has the "
         "log can then win the election",
         .price = "a longer outage. Empty voters can still outvote the others, so back up the data "
                  "first"};
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &ordered);
+    struct cure *cure = fix_add(cures, &ordered);
     uint64_t late_ns = 0;
     for (const struct deed *empty = NULL; (empty = next_deed(cures, EFFECT(ERASES_DISK), empty));) {
         uint64_t back_ns = fault_end_ns(empty), start_ns = 0;
         for (const struct deed *down = NULL; (down = next_deed(cures, EFFECT(KEEPS_DOWN), down));)
-            if (!action_destroys(down->action) && !is_for_good(down) && down->began_ns <= back_ns &&
-                back_ns <= fault_end_ns(down))
+            if (!action_destroys(down->action) && !is_permanent_stop(down) &&
+                down->began_ns <= back_ns && back_ns <= fault_end_ns(down))
                 start_ns = max_u64(start_ns, fault_end_ns(down) + settling_ns(scenario));
         if (!start_ns)
             continue;
-        cure_set(cure, "%s.for=%s", path_of(cures, empty).text,
-                 duration_write(round_up(start_ns - empty->began_ns, 3)).text);
+        fix_set(cure, "%s.for=%s", path_of(cures, empty).text,
+                duration_write(round_up(start_ns - empty->began_ns, 3)).text);
         late_ns = max_u64(late_ns, start_ns - back_ns);
     }
     if (late_ns)
-        cure_set(cure, "duration=%s",
-                 duration_write(round_up(scenario->duration_ns + late_ns, 2)).text);
+        fix_set(cure, "duration=%s",
+                duration_write(round_up(scenario->duration_ns + late_ns, 2)).text);
 }
 
 /* ---- transfers ---- */
 
-/* Another voter takes over shortly before the leader is removed. */
+/* Proposes a leadership transfer shortly before the leader is removed. */
 static void add_transfer_first(struct cures *cures)
 {
-    static const struct cure_kind first = {
+    static const struct fix_kind first = {
         EFFORT_STEP, MOVES_LEADER, .does = "Transfer leadership before you remove the leader"};
     const struct episode *episodes;
     uint64_t lead_ns = least_election_ns(cures->options);
     uint32_t count = measures_episodes(cures->run->measures, &episodes);
     if (!commands_of(cures).hand_over && !system_is_free(cures->scenario->preset))
         return;
-    struct cure *cure = cure_add(cures, &first);
-    say_command(cure, commands_of(cures).hand_over);
+    struct cure *cure = fix_add(cures, &first);
+    set_command(cure, commands_of(cures).hand_over);
     for (uint32_t i = 1; i < count; i++) {
         const struct deed *deed = NULL;
         while ((deed = next_deed(cures, EFFECT(REMOVES_MEMBER), deed)) &&
@@ -534,15 +552,16 @@ static void add_transfer_first(struct cures *cures)
             continue;
         if (!deed || deed->began_ns < lead_ns || !raft_set_has(&deed->hit, episodes[i].lost))
             continue;
-        pin(cures, cure, deed);
-        append(cures, cure, deed->began_ns - lead_ns, "\"do\": \"transfer\", \"to\": \"follower\"");
+        pin_targets(cures, cure, deed);
+        append_item(cures, cure, deed->began_ns - lead_ns,
+                    "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
 
-/* The leader hands over shortly before its state machine stalls. */
+/* Proposes a leadership transfer shortly before the leader's state machine stalls. */
 static void add_transfer_before_stall(struct cures *cures)
 {
-    static const struct cure_kind before = {
+    static const struct fix_kind before = {
         EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
         .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
                 "safely stall while it serves no clients"};
@@ -551,8 +570,8 @@ static void add_transfer_before_stall(struct cures *cures)
     uint32_t count = measures_episodes(cures->run->measures, &episodes), at = 0;
     if (!commands_of(cures).hand_over && !system_is_free(cures->scenario->preset))
         return;
-    struct cure *cure = cure_add(cures, &before);
-    say_command(cure, commands_of(cures).hand_over);
+    struct cure *cure = fix_add(cures, &before);
+    set_command(cure, commands_of(cures).hand_over);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(STALLS_APPLY), deed));) {
         const struct item *item = item_of(cures, deed);
         while (at + 1 < count && episodes[at + 1].begin_ns <= deed->began_ns)
@@ -560,17 +579,18 @@ static void add_transfer_before_stall(struct cures *cures)
         if (deed->began_ns < lead_ns || (item->planned_given && !item->planned) ||
             raft_set_count(&deed->hit) != 1 || !raft_set_has(&deed->hit, episodes[at].leader))
             continue;
-        pin(cures, cure, deed);
-        append(cures, cure, deed->began_ns - lead_ns, "\"do\": \"transfer\", \"to\": \"follower\"");
+        pin_targets(cures, cure, deed);
+        append_item(cures, cure, deed->began_ns - lead_ns,
+                    "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
 
-/* To one that answers, or is nearer to the clients. Where the transfer succeeded, another leader
- * would only dodge the faults that follow. */
+/* Proposes other targets for a transfer that failed or led to high latency. After any other
+ * transfer, a different leader would help only by dodging later faults. */
 static void add_other_transferee(struct cures *cures)
 {
     enum { TRIED_MAX = 5 };
-    static const struct cure_kind other = {EFFORT_STEP, MOVES_LEADER, .does = ""};
+    static const struct fix_kind other = {EFFORT_STEP, MOVES_LEADER, .does = ""};
     const struct scenario *scenario = cures->scenario;
     const struct episode *episodes;
     uint32_t item = 0, leader = 0;
@@ -586,52 +606,54 @@ static void add_other_transferee(struct cures *cures)
          (id = raft_set_next(&scenario->members.voters, id)) && tried++ < TRIED_MAX;) {
         if (id == leader)
             continue;
-        struct cure *cure = cure_add(cures, &other);
-        cure_set(cure, "%s.to=%s", item_path(scenario, &scenario->items[item - 1]).text,
-                 scenario->nodes[id].name);
-        cure_say(cure, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
+        struct cure *cure = fix_add(cures, &other);
+        fix_set(cure, "%s.to=%s", item_path(scenario, &scenario->items[item - 1]).text,
+                scenario->nodes[id].name);
+        fix_format(cure, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
     }
 }
 
 /* ---- during the incident ---- */
 
-/* Of three voters, two are needed whether or not the dead one is removed. */
-static void add_restores(struct cures *cures)
+/* Proposes to restart failed servers before the next fault. Removing them may not be enough: of
+ * three voters, two are needed either way. */
+static void add_early_restarts(struct cures *cures)
 {
-    static const struct cure_kind restored = {
+    static const struct fix_kind restored = {
         EFFORT_RESCUE, KEEPS_DATA,
         .does = "Start or replace a failed server before another one fails"};
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &restored);
+    struct cure *cure = fix_add(cures, &restored);
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         if (!cures->run->cluster->nodes[id]->incarnation)
-            cure_set(cure, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
+            fix_set(cure, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(KEEPS_DOWN), deed));) {
-        uint64_t at_ns = noticed_ns(cures, deed->began_ns);
+        uint64_t at_ns = reaction_time_ns(cures, deed->began_ns);
         if (at_ns && at_ns < fault_end_ns(deed) && !action_destroys(deed->action))
-            cure_set(cure, "%s.for=%s", path_of(cures, deed).text,
-                     duration_write(round_up(at_ns - deed->began_ns, 2)).text);
+            fix_set(cure, "%s.for=%s", path_of(cures, deed).text,
+                    duration_write(round_up(at_ns - deed->began_ns, 2)).text);
     }
 }
 
-/* A machine that is lost cannot be started. The empty one must be a new member. */
+/* Proposes to replace a lost machine before the next fault. The empty replacement must join as a
+ * new member. */
 static void add_replacements(struct cures *cures)
 {
-    static const struct cure_kind replaced = {
+    static const struct fix_kind replaced = {
         EFFORT_RESCUE, KEEPS_DATA,
         .does = "Replace a lost machine before another one fails: remove the old member, then add "
                 "the empty machine as a new member"};
     uint64_t step_ns = least_election_ns(cures->options);
-    struct cure *cure = cure_add(cures, &replaced);
-    say_command(cure, commands_of(cures).remove);
+    struct cure *cure = fix_add(cures, &replaced);
+    set_command(cure, commands_of(cures).remove);
     for (const struct deed *deed = NULL; (deed = next_deed(cures, EFFECT(ERASES_DISK), deed));) {
-        uint64_t at_ns = noticed_ns(cures, deed->began_ns);
+        uint64_t at_ns = reaction_time_ns(cures, deed->began_ns);
         uint32_t id = raft_set_next(&deed->hit, 0);
         if (!at_ns || at_ns >= fault_end_ns(deed) || raft_set_count(&deed->hit) != 1)
             continue;
-        pin(cures, cure, deed);
-        cure_set(cure, "%s.for=%s", path_of(cures, deed).text,
-                 duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
+        pin_targets(cures, cure, deed);
+        fix_set(cure, "%s.for=%s", path_of(cures, deed).text,
+                duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
         if (!raft_set_has(&cures->scenario->members.voters, id))
             continue;
         append_action(cures, cure, at_ns, "remove-node", id);
@@ -639,11 +661,12 @@ static void add_replacements(struct cures *cures)
     }
 }
 
-/* A node that hangs may go on sending heartbeats, and keep its leaderships until it is stopped. */
-static void add_rescues(struct cures *cures)
+/* Proposes to stop a faulty node, because a node that hangs may keep sending heartbeats and so
+ * remain the leader. */
+static void add_stop_faulty_node(struct cures *cures)
 {
     enum { TRIED_MAX = 3 };
-    static const struct cure_kind stopped = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
+    static const struct fix_kind stopped = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
     uint64_t alert_ns = cures->scenario->elector ? 10 * NS_PER_S : settling_ns(cures->scenario);
     uint32_t tried = 0;
     for (const struct deed *deed = NULL; (deed = next_deed(cures, 0, deed)) && tried < TRIED_MAX;) {
@@ -652,30 +675,30 @@ static void add_rescues(struct cures *cures)
             action_does(deed->action, EFFECTS_ENDING_PROCESS) ||
             fault_end_ns(deed) - deed->began_ns < 2 * alert_ns)
             continue;
-        struct cure *cure = cure_add(cures, &stopped);
-        pin(cures, cure, deed);
+        struct cure *cure = fix_add(cures, &stopped);
+        pin_targets(cures, cure, deed);
         append_action(cures, cure, deed->began_ns + alert_ns, "crash", id);
-        cure_say(cure, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
-                 cures->scenario->nodes[id].name);
+        fix_format(cure, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
+                   cures->scenario->nodes[id].name);
         tried++;
     }
 }
 
-void cures_of_steps(struct cures *cures)
+void propose_procedure_fixes(struct cures *cures)
 {
     add_rejoin(cures);
-    add_data_first(cures);
-    add_joins(cures);
+    add_start_with_data_first(cures);
+    add_join_as_learner(cures);
     add_removals(cures);
     if (cures->scenario->elector || usual_node(cures->scenario)->host.hands_over)
         add_hand_over(cures, false);
     if (!usual_node(cures->scenario)->host.hands_over)
         add_hand_over(cures, true);
-    add_in_turn(cures);
+    add_one_at_a_time(cures);
     add_transfer_first(cures);
     add_transfer_before_stall(cures);
     add_other_transferee(cures);
-    add_restores(cures);
+    add_early_restarts(cures);
     add_replacements(cures);
-    add_rescues(cures);
+    add_stop_faulty_node(cures);
 }

@@ -1,5 +1,5 @@
-/* Cures that turn a Raft option on or off. Those that the system's users cannot set are dropped
- * later, by its table of settings. */
+/* Proposes fixes that turn a Raft option on or off. Options that the real system does not offer are
+ * dropped later, using its table of settings. */
 #include <stddef.h>
 #include <string.h>
 
@@ -12,10 +12,11 @@
 
 static const struct switch_row {
     const char *key;
-    size_t offset; /* of its bool */
+    size_t offset; /* offset of the option's bool in struct node_plan */
     bool wanted;
-    uint64_t effects; /* it matters only after an action with one of these; 0: always */
-    struct cure_kind kind;
+    /* the option matters only after an action with one of these effects; 0: always */
+    uint64_t effects;
+    struct fix_kind kind;
 } switches[] = {
     {"step_down_on_removal", RAFT(step_down_on_removal), true, EFFECT(REMOVES_MEMBER),
      .kind = {EFFORT_REPAIR, KEEPS_SAFE | MOVES_LEADER,
@@ -60,26 +61,28 @@ static const struct switch_row {
               .price = "an isolated leader accepts writes that it cannot commit"}},
 };
 
-static bool has_happened(const struct cures *cures, uint64_t effects)
+static bool any_action_had_effect(const struct cures *cures, uint64_t effects)
 {
     return fault_find(cures->run->cluster, (struct fault_query){.effects = effects}) != NULL;
 }
 
-/* A node's override would undo a change of the cluster's option. */
+/* Sets a Raft option for the cluster, and in each node override that would otherwise undo the
+ * change. */
 static void set_everywhere(const struct cures *cures, struct cure *cure, const char *key,
                            const char *value)
 {
     const cJSON *overrides = json_member(json_member(cures->tree, "cluster"), "overrides");
-    cure_set(cure, "cluster.raft.%s=%s", key, value);
+    fix_set(cure, "cluster.raft.%s=%s", key, value);
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
         if (json_member(one, key))
-            cure_set(cure, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
+            fix_set(cure, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
 }
 
-/* An old version may know the option, and yet not be fit for it. */
+/* Proposes the row's change if it is relevant. For pre-vote on an old version it proposes an
+ * upgrade, because the option may exist there but not work well. */
 static void add_switch(struct cures *cures, const struct switch_row *row)
 {
-    static const struct cure_kind upgrade = {
+    static const struct fix_kind upgrade = {
         EFFORT_VERSION, 0,
         "Upgrade to a version with pre-vote: a node then campaigns only if a majority would vote "
         "for it",
@@ -89,77 +92,78 @@ static void add_switch(struct cures *cures, const struct switch_row *row)
     bool differs = false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         differs |= *((const bool *)&scenario->nodes[id] + row->offset) != row->wanted;
-    if (!differs || (row->effects && !has_happened(cures, row->effects)))
+    if (!differs || (row->effects && !any_action_had_effect(cures, row->effects)))
         return;
     if (row->offset != RAFT(pre_vote) || !preset || !preset->pre_vote_since) {
-        set_everywhere(cures, cure_add(cures, &row->kind), row->key,
-                       row->wanted ? "true" : "false");
+        set_everywhere(cures, fix_add(cures, &row->kind), row->key, row->wanted ? "true" : "false");
         return;
     }
-    struct cure *cure = cure_add(cures, &upgrade);
-    cure_set(cure, "cluster.raft.preset=%s", preset->pre_vote_preset);
+    struct cure *cure = fix_add(cures, &upgrade);
+    fix_set(cure, "cluster.raft.preset=%s", preset->pre_vote_preset);
     if (json_member(json_member(json_member(cures->tree, "cluster"), "raft"), row->key))
         set_everywhere(cures, cure, row->key, "true");
-    cure_say(cure, own, "%s or later", preset->pre_vote_since);
+    fix_format(cure, own, "%s or later", preset->pre_vote_since);
     cure->names_version = true;
 }
 
-/* ---- the program around Raft ---- */
+/* ---- the application that hosts Raft ---- */
 
-static void add_host(struct cures *cures)
+static void add_host_fixes(struct cures *cures)
 {
-    static const struct cure_kind repaired = {
+    static const struct fix_kind repaired = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA, "Fix the loop that drives the Raft library",
         .condition = "a bug in the loop that drives the Raft library"};
-    static const struct cure_kind stopped = {
+    static const struct fix_kind stopped = {
         EFFORT_STEP, MOVES_LEADER,
         "Stop a server as soon as it is removed: that server then cannot start elections",
         .condition = "a removed server that keeps running"};
-    static const struct cure_kind any_leader = {EFFORT_SETTING, 0,
-                                                "Give all servers the same priority: voters then "
-                                                "no longer reject a candidate for its low priority",
-                                                "unequal priorities",
-                                                "any server can become leader"};
+    static const struct fix_kind any_leader = {EFFORT_SETTING, 0,
+                                               "Give all servers the same priority: voters then "
+                                               "no longer reject a candidate for its low priority",
+                                               "unequal priorities",
+                                               "any server can become leader"};
     const struct scenario *scenario = cures->scenario;
     uint32_t faults = 0;
-    struct cure *cure = cure_add(cures, &any_leader);
+    struct cure *cure = fix_add(cures, &any_leader);
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         faults |= scenario->nodes[id].host.faults;
         if (scenario->nodes[id].options.priority)
-            cure_set(cure, "cluster.overrides%s.priority=0",
-                     path_key(scenario->nodes[id].name).text);
+            fix_set(cure, "cluster.overrides%s.priority=0",
+                    path_key(scenario->nodes[id].name).text);
     }
-    cure = cure_add(cures, &repaired);
+    cure = fix_add(cures, &repaired);
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (faults >> fault & 1)
             set_everywhere(cures, cure, host_fault_key(fault), "false");
-    if (has_happened(cures, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
-        cure_set(cure_add(cures, &stopped), "cluster.raft.exit_on_removal=0s");
+    if (any_action_had_effect(cures, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
+        fix_set(fix_add(cures, &stopped), "cluster.raft.exit_on_removal=0s");
 }
 
-/* Only the author of the program around Raft decides whether a write blocks the whole node. */
-static void add_disk_apart(struct cures *cures)
+/* Proposes to keep disk writes from blocking the whole node. Only the application's author can do
+ * that, so real systems' presets are skipped. */
+static void add_nonblocking_writes(struct cures *cures)
 {
-    static const struct cure_kind apart = {
+    static const struct fix_kind apart = {
         EFFORT_LONGER, 0,
         .does = "Keep disk writes out of the Raft loop: a slow write then delays only the work "
                 "that depends on it"};
     const struct scenario *scenario = cures->scenario;
     if (!system_is_free(scenario->preset))
         return;
-    struct cure *cure = cure_add(cures, &apart);
+    struct cure *cure = fix_add(cures, &apart);
     if (sync_blocks_of(scenario, &usual_node(scenario)->host) != SYNC_BLOCKS_WRITES)
-        cure_set(cure, "disk.blocks=writes");
+        fix_set(cure, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (action_does(item->action, EFFECT(HANGS_WRITES)))
-            cure_set(cure, "%s.blocks=writes", item_path(scenario, item).text);
+            fix_set(cure, "%s.blocks=writes", item_path(scenario, item).text);
     }
 }
 
 /* ---- dead servers ---- */
 
-/* After how long the system removes dead servers if its switch for that is on; 0: it has none. */
+/* Returns the delay after which the system removes dead servers when that feature is on, or 0 if it
+ * lacks the feature. */
 static uint64_t dead_after_ns(const char *preset)
 {
     for (size_t i = 0; !system_is_free(preset) && i < system_setting_count(); i++) {
@@ -176,12 +180,12 @@ static uint64_t dead_after_ns(const char *preset)
 
 static void add_autopilot(struct cures *cures)
 {
-    static const struct cure_kind keeps = {
+    static const struct fix_kind keeps = {
         EFFORT_SETTING, KEEPS_DATA,
         "Set a minimum number of voters: the leader then stops removing unresponsive servers when "
         "it reaches that minimum",
         .condition = "a leader that removes unresponsive voters no matter how few remain"};
-    static const struct cure_kind removes = {
+    static const struct fix_kind removes = {
         EFFORT_VERSION, KEEPS_DATA,
         "Let the leader remove dead servers: those servers then no longer count towards the quorum",
         "dead servers that are still voters",
@@ -190,46 +194,46 @@ static void add_autopilot(struct cures *cures)
     const struct host_options *host = &usual_node(scenario)->host;
     uint32_t voters = raft_set_count(&scenario->members.voters);
     if (host->dead_after_ns && host->min_voters < voters)
-        cure_set(cure_add(cures, &keeps), "cluster.raft.min_voters=%u", voters);
+        fix_set(fix_add(cures, &keeps), "cluster.raft.min_voters=%u", voters);
     if (!host->dead_after_ns && dead_after_ns(scenario->preset))
-        cure_set(cure_add(cures, &removes), "cluster.raft.remove_dead_after=%s",
-                 duration_write(dead_after_ns(scenario->preset)).text);
+        fix_set(fix_add(cures, &removes), "cluster.raft.remove_dead_after=%s",
+                duration_write(dead_after_ns(scenario->preset)).text);
 }
 
 /* ---- reads ---- */
 
-/* A leader must stop trusting its lease before any voter may elect another: a tenth is for clocks
- * that drift apart. */
-static void add_reads(struct cures *cures)
+/* Proposes quorum reads or a shorter lease. The lease must expire before any voter may elect
+ * another leader, with a 10 % margin for clock drift. */
+static void add_read_fixes(struct cures *cures)
 {
-    static const struct cure_kind by_index = {
+    static const struct fix_kind by_index = {
         EFFORT_SETTING, KEEPS_SAFE,
         "Use quorum reads: the leader then confirms its leadership before it answers",
         "reads that bypass the quorum", "each read waits for a round trip"};
-    static const struct cure_kind by_lease = {
+    static const struct fix_kind by_lease = {
         EFFORT_SETTING, KEEPS_SAFE, "Make the leader's lease shorter than the election timeout",
         .price = "clock drift must stay within 10 %"};
     const struct raft_options *options = cures->options;
     uint64_t lease_ns = options->election_base * timer_unit_ns(options) / 10 * 9;
     if (!cures->scenario->any_reads || options->read == RAFT_READ_INDEX)
         return;
-    cure_set(cure_add(cures, &by_index), "cluster.raft.read=index");
+    fix_set(fix_add(cures, &by_index), "cluster.raft.read=index");
     if (options->read_lease_ns && options->read_lease_ns <= lease_ns)
         return;
-    struct cure *cure = cure_add(cures, &by_lease);
+    struct cure *cure = fix_add(cures, &by_lease);
     if (options->read != RAFT_READ_LEASE)
-        cure_set(cure, "cluster.raft.read=lease");
+        fix_set(cure, "cluster.raft.read=lease");
     if (!options->check_quorum)
-        cure_set(cure, "cluster.raft.check_quorum=true");
-    cure_set(cure, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
+        fix_set(cure, "cluster.raft.check_quorum=true");
+    fix_set(cure, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
 }
 
-void cures_of_switches(struct cures *cures)
+void propose_switch_fixes(struct cures *cures)
 {
-    add_host(cures);
-    add_reads(cures);
+    add_host_fixes(cures);
+    add_read_fixes(cures);
     add_autopilot(cures);
     for (size_t i = 0; i < countof(switches); i++)
         add_switch(cures, &switches[i]);
-    add_disk_apart(cures);
+    add_nonblocking_writes(cures);
 }

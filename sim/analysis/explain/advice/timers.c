@@ -1,4 +1,4 @@
-/* Cures that change the timers of Raft. */
+/* Proposes fixes that change Raft's timers. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,7 +28,7 @@ static void set_timers(struct trial_variant *variant, const struct raft_options 
     }
 }
 
-/* Heartbeats must come well within the least timeout. */
+/* Also shortens the heartbeat interval if it would exceed half the minimum election timeout. */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of)
 {
@@ -42,28 +42,28 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
     set_timers(variant, present, &wanted);
 }
 
-static void add_defaults(struct cures *cures)
+static void add_default_timeouts(struct cures *cures)
 {
-    static const struct cure_kind longer = {EFFORT_DEFAULTS, TIMERS,
+    static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
+                                           "Go back to the system's default timeouts",
+                                           "timeouts below the system's default", TOO_LONG};
+    static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS,
                                             "Go back to the system's default timeouts",
-                                            "timeouts below the system's default", TOO_LONG};
-    static const struct cure_kind shorter = {EFFORT_DEFAULTS, TIMERS,
-                                             "Go back to the system's default timeouts",
-                                             "timeouts far above the system's default", TOO_SHORT};
+                                            "timeouts far above the system's default", TOO_SHORT};
     if (system_is_free(cures->scenario->preset))
         return;
     const struct raft_options preset = preset_options(preset_find(cures->scenario->preset)).raft;
     uint64_t default_ns = least_election_ns(&preset), own_ns = least_election_ns(cures->options);
     if (default_ns > own_ns || 3 * default_ns <= own_ns)
-        set_timers(&cure_add(cures, default_ns > own_ns ? &longer : &shorter)->variant,
+        set_timers(&fix_add(cures, default_ns > own_ns ? &longer : &shorter)->variant,
                    cures->options, &preset);
 }
 
 /* ---- longer ---- */
 
-/* The longest step or write under this fault, or the delay that it adds to a message. The action's
- * own hooks answer, so the result does not depend on how the fault is spelled. */
-static uint64_t slowest_under(const struct scenario *scenario, const struct deed *deed)
+/* Returns the longest step, write or added message delay under this fault. It samples the action's
+ * own hooks, so the result does not depend on how the scenario writes the fault. */
+static uint64_t longest_delay_under(const struct scenario *scenario, const struct deed *deed)
 {
     enum { SAMPLES = 200 };
     const struct action *action = deed->action;
@@ -80,8 +80,8 @@ static uint64_t slowest_under(const struct scenario *scenario, const struct deed
     return longest_ns;
 }
 
-/* The longest silence of a node that then went on: a write, a pause, or links that held messages.
- */
+/* Returns the longest time that a node was temporarily silent because of a write, a pause or its
+ * links. */
 static uint64_t longest_silence_ns(const struct cures *cures)
 {
     const uint64_t silent = EFFECT(PAUSES) | EFFECT(HOLDS_MESSAGES) | EFFECT(HANGS_WRITES);
@@ -94,12 +94,13 @@ static uint64_t longest_silence_ns(const struct cures *cures)
         uint64_t length_ns = min_u64(fault_end_ns(deed), cures->run->simulated_ns) - deed->began_ns;
         if (deed->turns > 2) /* links that flap are down for less than one cycle */
             longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
-        longest_ns = max_u64(longest_ns, slowest_under(cures->scenario, deed));
+        longest_ns = max_u64(longest_ns, longest_delay_under(cures->scenario, deed));
     }
     return longest_ns;
 }
 
-/* A round trip on the slowest link, with the delays that never end, and the syncs of a vote. */
+/* Returns the broadcast time: a round trip on the slowest link, including permanent added delays,
+ * plus the disk syncs for a vote. */
 static uint64_t broadcast_ns(const struct cures *cures)
 {
     const struct fault_query delays = {.effects = EFFECT(DELAYS), .running = true};
@@ -107,23 +108,24 @@ static uint64_t broadcast_ns(const struct cures *cures)
     for (uint32_t i = 0; i < cures->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&cures->scenario->classes[i].latency));
     for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &delays, deed));)
-        added_ns = max_u64(added_ns, slowest_under(cures->scenario, deed));
+        added_ns = max_u64(added_ns, longest_delay_under(cures->scenario, deed));
     uint64_t syncs = syncs_of_votes(&usual_node(cures->scenario)->host);
     return 2 * (link_ns + added_ns) +
            syncs * min_u64(distribution_high(&cures->scenario->fsync), NS_MAX / syncs);
 }
 
-/* Twice and five times as long; twice the broadcast time, which must be far below the election
- * timeout (paper, section 5.6); and longer than the longest silence. The least comes first. The
- * last two hold for the time after which a leader without answers steps down, too. */
-static void add_longer(struct cures *cures)
+/* Proposes longer election timeouts, shortest first: twice and five times the current one; twice
+ * the broadcast time, which must be far below the timeout (Raft paper, section 5.6); and more than
+ * the longest silence. The last two limits also apply to the timeout after which a leader without a
+ * quorum steps down. */
+static void add_longer_timeouts(struct cures *cures)
 {
-    static const struct cure_kind long_enough = {
+    static const struct fix_kind long_enough = {
         EFFORT_SETTING, TIMERS,
         "Lengthen the election timeout: the current timeout is too short for this network and disk "
         "latency",
         "an overly short election timeout", TOO_LONG};
-    static const struct cure_kind longer = {
+    static const struct fix_kind longer = {
         EFFORT_LONGER, TIMERS,
         "Lengthen the election timeout: late heartbeats then do not trigger an election",
         .price = TOO_LONG};
@@ -133,22 +135,23 @@ static void add_longer(struct cures *cures)
     uint64_t unit_ns = quorum_ns && quorum_ns < least_ns ? quorum_ns : least_ns;
     uint64_t factors[] = {2, 5, (2 * broadcast_ns(cures) + unit_ns - 1) / unit_ns,
                           (longest_silence_ns(cures) + least_ns + unit_ns - 1) / unit_ns};
-    const struct cure_kind *kind = factors[2] > 1 ? &long_enough : &longer;
+    const struct fix_kind *kind = factors[2] > 1 ? &long_enough : &longer;
     stable_sort(factors, countof(factors), sizeof *factors, compare_numbers);
     for (size_t i = 0; i < countof(factors); i++)
         if (factors[i] > 1 && factors[i] < FACTOR_MAX)
-            scale_timeouts(&cure_add(cures, kind)->variant, cures->scenario, factors[i], 1);
+            scale_timeouts(&fix_add(cures, kind)->variant, cures->scenario, factors[i], 1);
 }
 
-/* Followers that time out within one broadcast time of each other split their votes. */
-static void add_wider(struct cures *cures)
+/* Proposes a wider range of election timeouts, because followers that time out within one broadcast
+ * time of each other split the vote. */
+static void add_wider_timeout_range(struct cures *cures)
 {
-    static const struct cure_kind random_enough = {
+    static const struct fix_kind random_enough = {
         EFFORT_SETTING, TIMERS,
         "Randomize election timeouts over a wider range: the current range is so narrow that votes "
         "split",
         "election timeouts that are too similar", "some elections begin later"};
-    static const struct cure_kind wider = {
+    static const struct fix_kind wider = {
         EFFORT_LONGER, TIMERS,
         "Randomize election timeouts over a wider range: split votes then become less likely",
         .price = "some elections begin later"};
@@ -157,13 +160,14 @@ static void add_wider(struct cures *cures)
     bool alike =
         width < wanted.election_min / 4 && width * timer_unit_ns(&wanted) < broadcast_ns(cures);
     wanted.election_max = wanted.election_min + 3 * max_u64(width, wanted.election_min / 4);
-    set_timers(&cure_add(cures, alike ? &random_enough : &wider)->variant, cures->options, &wanted);
+    set_timers(&fix_add(cures, alike ? &random_enough : &wider)->variant, cures->options, &wanted);
 }
 
-/* Where a heartbeat is one tick, ticks become shorter and timeouts have more of them. */
-static void add_heartbeat(struct cures *cures)
+/* Proposes twice as many heartbeats. If the interval is one tick, it halves the tick and doubles
+ * the tick counts of the timeouts. */
+static void add_faster_heartbeats(struct cures *cures)
 {
-    static const struct cure_kind more = {
+    static const struct fix_kind more = {
         EFFORT_LONGER, TIMERS,
         "Send heartbeats twice as often: a lost heartbeat then does not trigger an election",
         .price = "twice as many messages"};
@@ -180,7 +184,7 @@ static void add_heartbeat(struct cures *cures)
     } else {
         wanted.heartbeat /= 2;
     }
-    set_timers(&cure_add(cures, &more)->variant, cures->options, &wanted);
+    set_timers(&fix_add(cures, &more)->variant, cures->options, &wanted);
 }
 
 /* ---- equal ---- */
@@ -189,18 +193,18 @@ static void drop_timers(struct cure *cure, const cJSON *options, const char *pat
 {
     for (const cJSON *option = options ? options->child : NULL; option; option = option->next)
         if (strcmp(option->string, "preset") == 0 || option_is_timer(option->string))
-            cure_set(cure, "%s.%s=null", path, option->string);
+            fix_set(cure, "%s.%s=null", path, option->string);
 }
 
-/* All nodes get these timers, also when they restart. */
-static void add_equal(struct cures *cures, const struct raft_options *wanted, bool shortens)
+/* Proposes to give all nodes the timers of `wanted`, also after restarts. */
+static void add_equal_timers(struct cures *cures, const struct raft_options *wanted, bool shortens)
 {
-    static const struct cure_kind equal = {EFFORT_SETTING, TIMERS,
-                                           "Give every server the same timers",
-                                           .condition = "timers that differ between servers"};
+    static const struct fix_kind equal = {EFFORT_SETTING, TIMERS,
+                                          "Give every server the same timers",
+                                          .condition = "timers that differ between servers"};
     const struct scenario *scenario = cures->scenario;
     const cJSON *overrides = json_member(json_member(cures->tree, "cluster"), "overrides");
-    struct cure *cure = cure_add(cures, &equal);
+    struct cure *cure = fix_add(cures, &equal);
     struct scenario alike = {0};
     struct text text = {0};
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next) {
@@ -219,11 +223,12 @@ static void add_equal(struct cures *cures, const struct raft_options *wanted, bo
     scenario_close(&alike);
     cure->shortens = shortens;
     system_add_settings(scenario->preset, NULL, wanted, &text);
-    cure_say(cure, own, "%s", text_of(&text));
+    fix_format(cure, own, "%s", text_of(&text));
     text_close(&text);
 }
 
-/* The options with the longest election timeout that a node started with or ended with. */
+/* Returns the options with the longest election timeout that any node had at the start or end of
+ * the run. */
 static const struct raft_options *slowest_options(const struct cures *cures)
 {
     const struct raft_options *slowest = cures->options;
@@ -237,21 +242,21 @@ static const struct raft_options *slowest_options(const struct cures *cures)
     return slowest;
 }
 
-void cures_of_timers(struct cures *cures)
+void propose_timer_fixes(struct cures *cures)
 {
-    static const struct cure_kind shorter = {
+    static const struct fix_kind shorter = {
         EFFORT_SHORTER, TIMERS,
         "Halve the election timeout: followers then detect a failed leader sooner",
         .price = TOO_SHORT};
     const struct raft_options *slowest = slowest_options(cures);
-    add_equal(cures, slowest, false);
+    add_equal_timers(cures, slowest, false);
     if (slowest != cures->options)
-        add_equal(cures, cures->options, true);
-    add_defaults(cures);
+        add_equal_timers(cures, cures->options, true);
+    add_default_timeouts(cures);
     if (!scenario_is_kraft(cures->scenario))
-        add_wider(cures);
-    add_longer(cures);
+        add_wider_timeout_range(cures);
+    add_longer_timeouts(cures);
     if (!scenario_is_kraft(cures->scenario))
-        add_heartbeat(cures);
-    scale_timeouts(&cure_add(cures, &shorter)->variant, cures->scenario, 1, 2);
+        add_faster_heartbeats(cures);
+    scale_timeouts(&fix_add(cures, &shorter)->variant, cures->scenario, 1, 2);
 }

@@ -1,5 +1,5 @@
-/* Cures that change topics, the controller and clients, under the names that Kafka's operators
- * know. */
+/* Proposes fixes that change topics, the controller and clients, and names Kafka's settings for
+ * them. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,7 +7,7 @@
 #include "sim/base/quantity.h"
 #include "sim/cluster/brokers/producer.h"
 
-static bool of_kafka(const struct scenario *scenario)
+static bool is_kafka(const struct scenario *scenario)
 {
     return scenario->elector == &elector_kraft;
 }
@@ -20,7 +20,7 @@ static const struct time_row {
     const char *key, *name;
     size_t offset;
     uint64_t by, of;
-    struct cure_kind kind;
+    struct fix_kind kind;
 } times[] = {
     {"timeout",
      "broker.session.timeout.ms",
@@ -64,7 +64,7 @@ static const struct time_row {
       .price = "acknowledgements wait longer for a follower that hangs"}},
 };
 
-static void add_times(struct cures *cures)
+static void add_elector_timer_fixes(struct cures *cures)
 {
     for (const struct time_row *row = times; row < times + countof(times); row++) {
         uint64_t ns;
@@ -72,45 +72,45 @@ static void add_times(struct cures *cures)
         ns = round_near(ns * row->by / row->of, 2);
         if (ns < NS_PER_MS)
             continue;
-        struct cure *cure = cure_add(cures, &row->kind);
-        cure_set(cure, "elector.%s=%s", row->key, duration_write(ns).text);
-        if (of_kafka(cures->scenario))
-            cure_say(cure, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
+        struct cure *cure = fix_add(cures, &row->kind);
+        fix_set(cure, "elector.%s=%s", row->key, duration_write(ns).text);
+        if (is_kafka(cures->scenario))
+            fix_format(cure, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
     }
 }
 
-static void add_rules(struct cures *cures)
+static void add_election_rule_fixes(struct cures *cures)
 {
-    static const struct cure_kind fixed = {
+    static const struct fix_kind fixed = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
         "Detect failed brokers by session timeout, and elect a live in-sync replica",
         .condition = "a flaw in how partition leaders are elected"};
-    static const struct cure_kind kraft = {
+    static const struct fix_kind kraft = {
         EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
         .does = "Elect partition leaders the way Kafka does: Kafka fences brokers whose sessions "
                 "expire, and keeps the ISR up to date"};
-    static const struct cure_kind eligible = {
+    static const struct fix_kind eligible = {
         EFFORT_VERSION, KEEPS_SAFE | KEEPS_DATA,
         .does = "Turn eligible leader replicas on: a replica that has all acknowledged records can "
                 "then become leader even after it leaves the ISR"};
-    static const struct cure_kind stay = {
+    static const struct fix_kind stay = {
         EFFORT_NUMBER, 0, "Turn automatic preferred leader elections off",
         .price = "some brokers lead more partitions until an operator requests an election"};
     const struct scenario *scenario = cures->scenario;
     if (!scenario->elector->controller)
-        cure_set(cure_add(cures, &fixed), "elector.rules=fixed");
-    if (!of_kafka(scenario)) {
-        cure_set(cure_add(cures, &kraft), "elector.rules=kraft");
+        fix_set(fix_add(cures, &fixed), "elector.rules=fixed");
+    if (!is_kafka(scenario)) {
+        fix_set(fix_add(cures, &kraft), "elector.rules=kraft");
         return;
     }
-    struct cure *cure = cure_add(cures, &eligible);
+    struct cure *cure = fix_add(cures, &eligible);
     if (!scenario->elector_options.elr)
-        cure_set(cure, "elector.elr=true");
-    cure_say(cure, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
-    cure = cure_add(cures, &stay);
+        fix_set(cure, "elector.elr=true");
+    fix_format(cure, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
+    cure = fix_add(cures, &stay);
     if (scenario->elector_options.rebalance_ns)
-        cure_set(cure, "elector.rebalance=0s");
-    cure_say(cure, own, "auto.leader.rebalance.enable = false");
+        fix_set(cure, "elector.rebalance=0s");
+    fix_format(cure, own, "auto.leader.rebalance.enable = false");
 }
 
 /* ---- topics ---- */
@@ -120,7 +120,7 @@ enum topic_key { REPLICAS, IN_SYNC, UNCLEAN, FLUSHES };
 static const struct topic_row {
     enum topic_key key;
     int step; /* added to the value, within its limits */
-    struct cure_kind kind;
+    struct fix_kind kind;
 } topic_rows[] = {
     {UNCLEAN,
      -1,
@@ -156,9 +156,9 @@ static const struct topic_row {
       .price = "acknowledged records are lost if that replica does not have them"}},
 };
 
-/* The topic's value with this step; -1: it cannot take it. No more replicas are required than let
- * one broker fail. */
-static int stepped(const struct metadata_topic *topic, enum topic_key key, int step)
+/* Returns the topic's setting plus `step`, or -1 if that is out of range. With three or more
+ * replicas, the minimum ISR size must still allow one broker to fail. */
+static int adjusted_setting(const struct metadata_topic *topic, enum topic_key key, int step)
 {
     int replicas = (int)topic->replication_factor;
     const int values[] = {replicas, (int)topic->min_insync, topic->unclean, topic->flushes};
@@ -168,8 +168,8 @@ static int stepped(const struct metadata_topic *topic, enum topic_key key, int s
     return value >= (key <= IN_SYNC) && value <= most[key] ? value : -1;
 }
 
-/* Only the availability of the offsets topic matters. Its first three replicas are a separate cure.
- */
+/* Returns true if the row applies to the offsets topic, where only availability matters. Raising
+ * its replicas to three is a separate fix. */
 static bool applies_to_offsets(const struct topic_row *row, int value)
 {
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
@@ -177,7 +177,7 @@ static bool applies_to_offsets(const struct topic_row *row, int value)
 
 static void add_offsets_replicas(struct cures *cures)
 {
-    static const struct cure_kind kind = {
+    static const struct fix_kind kind = {
         EFFORT_SETTING, 0,
         "Give the offsets topic more replicas: another broker can then coordinate its groups",
         "too few replicas of the offsets topic",
@@ -187,10 +187,10 @@ static void add_offsets_replicas(struct cures *cures)
     uint32_t replicas = (uint32_t)min_u64(3, raft_set_count(&scenario->brokers));
     if (!scenario->offsets || scenario->offsets->replication_factor >= replicas)
         return;
-    struct cure *cure = cure_add(cures, &kind);
-    cure_set(cure, "topics[%u].replication_factor=%u",
-             (uint32_t)(scenario->offsets - scenario->topics), replicas);
-    cure_say(cure, own, "offsets.topic.replication.factor = %u", replicas);
+    struct cure *cure = fix_add(cures, &kind);
+    fix_set(cure, "topics[%u].replication_factor=%u",
+            (uint32_t)(scenario->offsets - scenario->topics), replicas);
+    fix_format(cure, own, "offsets.topic.replication.factor = %u", replicas);
 }
 
 static void add_topic_row(struct cures *cures, const struct topic_row *row, int step)
@@ -200,28 +200,28 @@ static void add_topic_row(struct cures *cures, const struct topic_row *row, int 
     static const char *const names[] = {"replication factor", "min.insync.replicas =",
                                         "unclean.leader.election.enable =", "flush.messages ="};
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &row->kind);
+    struct cure *cure = fix_add(cures, &row->kind);
     struct text own = {0};
     int most = 0, brokers = (int)raft_set_count(&scenario->brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
-        int value = stepped(topic, row->key, step);
+        int value = adjusted_setting(topic, row->key, step);
         if (value < 0 || (topic == scenario->offsets && !applies_to_offsets(row, value)))
             continue;
         const struct short_text number = short_count((uint64_t)value);
         const char *word = value ? "true" : "false";
-        cure_set(cure, "topics[%u].%s=%s", i, keys[row->key],
-                 row->key <= IN_SYNC ? number.text : word);
+        fix_set(cure, "topics[%u].%s=%s", i, keys[row->key],
+                row->key <= IN_SYNC ? number.text : word);
         text_add(&own, "%s%s %s", own.count ? ", " : "", names[row->key],
                  row->key == UNCLEAN ? word : number.text);
         if (scenario->layout.topic_count > 1)
             text_add(&own, " for %s", scenario->topic_names[i]);
         if (row->key == REPLICAS && topic->replication_factor < 3)
-            cure_say(cure, condition, "a replication factor of %u", topic->replication_factor);
+            fix_format(cure, condition, "a replication factor of %u", topic->replication_factor);
         /* With all replicas required, no broker may fail; two of three is the usual setting. */
         if (row->key == IN_SYNC && step < 0 && value >= 2) {
             cure->effort = EFFORT_SETTING;
-            cure_say(cure, condition, "a minimum ISR size of %u", topic->min_insync);
+            fix_format(cure, condition, "a minimum ISR size of %u", topic->min_insync);
         }
         most = value > most ? value : most;
     }
@@ -233,38 +233,39 @@ static void add_topic_row(struct cures *cures, const struct topic_row *row, int 
     }
     if (row->key == REPLICAS && most > 3) {
         cure->effort = EFFORT_SERVERS;
-        cure->outnumbers = cure->softens = true;
-        cure_say(cure, does,
-                 "Give each partition more replicas: this helps only if no more brokers fail than "
-                 "in this run");
+        cure->adds_extra_copies = cure->only_mitigates = true;
+        fix_format(
+            cure, does,
+            "Give each partition more replicas: this helps only if no more brokers fail than "
+            "in this run");
     }
-    if (of_kafka(scenario))
-        cure_say(cure, own, "%s", text_of(&own));
+    if (is_kafka(scenario))
+        fix_format(cure, own, "%s", text_of(&own));
     text_close(&own);
 }
 
-void cures_of_topics(struct cures *cures)
+void propose_topic_fixes(struct cures *cures)
 {
     if (!cures->scenario->elector)
         return;
-    add_rules(cures);
+    add_election_rule_fixes(cures);
     add_offsets_replicas(cures);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
         if (row->key == REPLICAS) /* from one replica, three is preferred to two */
             add_topic_row(cures, row, 2);
         add_topic_row(cures, row, row->step);
     }
-    add_times(cures);
+    add_elector_timer_fixes(cures);
 }
 
 /* ---- clients ---- */
 
-/* A leader that cannot commit any more answers nothing, and its clients ask no other node until
- * their request times out. No leader is replaced by that, so it is safe on any network; 5 s is what
- * clients can wait for a commit where nothing is wrong. */
-static void add_timeouts(struct cures *cures, bool longer)
+/* Proposes a request timeout of 5 s, which is enough for a commit in a healthy cluster. Clients of
+ * a leader that cannot commit try another node only after this timeout. It never deposes a leader,
+ * so it is safe on any network. */
+static void add_client_timeouts(struct cures *cures, bool longer)
 {
-    static const struct cure_kind kinds[] = {
+    static const struct fix_kind kinds[] = {
         {EFFORT_NUMBER, 0,
          "Shorten the clients' request timeout: clients then look for the new leader sooner",
          "the clients' long request timeout", "a slow server may receive duplicate requests"},
@@ -274,7 +275,7 @@ static void add_timeouts(struct cures *cures, bool longer)
          "the clients' short request timeout", "clients wait longer for a dead server"}};
     const uint64_t usual_ns = 5 * NS_PER_S;
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &kinds[longer]);
+    struct cure *cure = fix_add(cures, &kinds[longer]);
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         bool produces = client->kind == CLIENT_PRODUCES;
@@ -282,47 +283,47 @@ static void add_timeouts(struct cures *cures, bool longer)
         if ((!*part && !client->timeout_given) ||
             (longer ? client->timeout_ns >= usual_ns : client->timeout_ns <= usual_ns))
             continue;
-        cure_set(cure, "clients[%u].%stimeout=5s", i, part);
-        if (*part && of_kafka(scenario))
-            cure_say(cure, own, "request.timeout.ms = 5000");
+        fix_set(cure, "clients[%u].%stimeout=5s", i, part);
+        if (*part && is_kafka(scenario))
+            fix_format(cure, own, "request.timeout.ms = 5000");
     }
 }
 
-static void add_buffers(struct cures *cures)
+static void add_larger_buffers(struct cures *cures)
 {
-    static const struct cure_kind kind = {
+    static const struct fix_kind kind = {
         EFFORT_NUMBER, 0,
         "Enlarge the producer's buffer: new records had to wait because it was full",
         "a full producer buffer", "the producer uses more memory"};
     enum { DEFAULT_MIB = 32, MOST_MIB = 1024, GROWTH = 8 };
     const struct brokers *brokers = cures->run->cluster->brokers;
-    struct cure *cure = cure_add(cures, &kind);
+    struct cure *cure = fix_add(cures, &kind);
     for (uint32_t i = 0; brokers && i < brokers->producer_count; i++) {
         if (!brokers->producers[i].blocked.ever)
             continue;
         uint64_t mib = cures->scenario->clients[i].buffer_bytes * GROWTH >> 20;
         mib = min_u64(max_u64(mib, DEFAULT_MIB), MOST_MIB);
-        cure_set(cure, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
-        if (of_kafka(cures->scenario))
-            cure_say(cure, own, "buffer.memory = %" PRIu64, mib << 20);
+        fix_set(cure, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
+        if (is_kafka(cures->scenario))
+            fix_format(cure, own, "buffer.memory = %" PRIu64, mib << 20);
     }
 }
 
-void cures_of_clients(struct cures *cures)
+void propose_client_fixes(struct cures *cures)
 {
-    static const struct cure_kind all = {EFFORT_SETTING, KEEPS_DATA,
-                                         "Make producers wait for all in-sync replicas: a record "
-                                         "is then acknowledged only after it is replicated",
-                                         "producers that wait only for the leader",
-                                         "each record waits for the followers"};
+    static const struct fix_kind all = {EFFORT_SETTING, KEEPS_DATA,
+                                        "Make producers wait for all in-sync replicas: a record "
+                                        "is then acknowledged only after it is replicated",
+                                        "producers that wait only for the leader",
+                                        "each record waits for the followers"};
     const struct scenario *scenario = cures->scenario;
-    struct cure *cure = cure_add(cures, &all);
+    struct cure *cure = fix_add(cures, &all);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks != ACKS_ALL)
-            cure_set(cure, "clients[%u].produce.acks=all", i);
-    if (of_kafka(scenario))
-        cure_say(cure, own, "acks = all for the producer");
-    add_timeouts(cures, false);
-    add_timeouts(cures, true);
-    add_buffers(cures);
+            fix_set(cure, "clients[%u].produce.acks=all", i);
+    if (is_kafka(scenario))
+        fix_format(cure, own, "acks = all for the producer");
+    add_client_timeouts(cures, false);
+    add_client_timeouts(cures, true);
+    add_larger_buffers(cures);
 }

@@ -1,4 +1,4 @@
-/* The cause and the advice, in sentences. */
+/* Writes the sentences that present the cause and the advice. */
 #include <ctype.h>
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 /* ---- the cause ---- */
 
-static void calm_text(const struct advice *advice, struct text *text)
+static void fault_free_run_text(const struct advice *advice, struct text *text)
 {
     text_add(text, "Even without faults, this cluster changes its leader %u times in %s",
              advice->before.scores[0].changes, short_duration(advice->scenario.duration_ns).text);
@@ -27,8 +27,8 @@ void necessary_text(const struct advice *advice, struct text *text)
     if (advice->subject == SUBJECT_PROBED)
         text_add(text, "raftsim added a client that waits for its writes, and found a problem that "
                        "this run does not show. ");
-    if (advice->subject == SUBJECT_CALM) {
-        calm_text(advice, text);
+    if (advice->subject == SUBJECT_FAULT_FREE) {
+        fault_free_run_text(advice, text);
         text_add(text, ".%s", parts->count ? " " : "");
     }
     if (parts->count)
@@ -53,11 +53,11 @@ void necessary_text(const struct advice *advice, struct text *text)
     else if (advice->needs_faults)
         text_add(text,
                  "Cause: the combination of faults. Removing any single fault is not enough.");
-    else if (advice->needs_no_fault && advice->subject != SUBJECT_CALM)
+    else if (advice->needs_no_fault && advice->subject != SUBJECT_FAULT_FREE)
         text_add(
             text,
             "The faults in the timeline are not the cause: the problem also occurs without them.");
-    else if (advice->subject != SUBJECT_CALM)
+    else if (advice->subject != SUBJECT_FAULT_FREE)
         text_add(text, "raftsim could not trace the problem to a single fault or condition.");
 }
 
@@ -90,7 +90,7 @@ static const char *amount_name(const struct aim *aim)
                                                       : "the longest client outage";
 }
 
-static const char *change_words(const struct cure *cure)
+static const char *changes_phrase(const struct cure *cure)
 {
     return cure->second ? "both changes" : "this change";
 }
@@ -103,7 +103,8 @@ static void score_text(const struct aim *aim, const struct score *score, struct 
              amount_text(aim, shown_amount(aim, score)).text);
 }
 
-/* A problem at the end of the run may be fixed although an earlier outage remains the longest. */
+/* Returns true if the fix ends the problem at the end of the run, but the time shown does not
+ * improve because an earlier outage remains the longest. */
 static bool time_hides_gain(const struct advice *advice, const struct cure *cure)
 {
     const struct score *after = cure->variant.scores, *before = advice->before.scores;
@@ -119,14 +120,14 @@ static void effect_text(const struct advice *advice, const struct cure *cure, st
     const struct aim *aim = &advice->trials.aim;
     if (is_broken(after) || is_broken(before) || aim->harm == HARM_safety) {
         const struct score *broken = is_broken(after) ? after : before;
-        text_add(text, " With %s, the run %s%s.", change_words(cure),
+        text_add(text, " With %s, the run %s%s.", changes_phrase(cure),
                  is_broken(after) ? "" : "no longer ",
                  broken->library_failed ? "ends with a failure in your code"
                                         : "violates a safety rule");
         return;
     }
     if (time_hides_gain(advice, cure)) {
-        text_add(text, " With %s, the run no longer ends in an outage.", change_words(cure));
+        text_add(text, " With %s, the run no longer ends in an outage.", changes_phrase(cure));
         return;
     }
     text_add(text, " In this run, %s goes from ",
@@ -176,15 +177,16 @@ static void drawbacks_text(const struct cure *cure, struct text *text)
 {
     const char *first = cure->kind->price, *second = cure->second ? cure->second->price : NULL;
     if (cure->judgement.left != HARM_COUNT)
-        text_add(text, " Even with %s, most runs %s.", change_words(cure),
+        text_add(text, " Even with %s, most runs %s.", changes_phrase(cure),
                  harm_at(cure->judgement.left)->predicate);
     if (first || second)
         text_add(text, " Cost: %s%s%s.", first ? first : "", first && second ? "; " : "",
                  second ? second : "");
 }
 
-/* The system's words if it has any, else a change that is short enough to read. */
-static void name_text(const struct advice *advice, const struct cure *cure, struct text *text)
+/* Adds the fix's settings in parentheses: in the real system's terms if known, or else as
+ * PATH=VALUE if that is short. */
+static void setting_text(const struct advice *advice, const struct cure *cure, struct text *text)
 {
     enum { SHORT = 60 };
     if (cure->names_version)
@@ -193,40 +195,42 @@ static void name_text(const struct advice *advice, const struct cure *cure, stru
         text_add(text, " (%s%s%s)", advice->scenario.preset ? advice->scenario.preset : "",
                  advice->scenario.preset ? ": " : "", cure->own);
     else if (cure->variant.count == 1 && strlen(cure->variant.sets[0]) < SHORT &&
-             !(cure->traits & MENDS) && !strstr(cure->variant.sets[0], "timeline["))
+             !(cure->traits & REMOVES_FAULTS) && !strstr(cure->variant.sets[0], "timeline["))
         text_add(text, " (%s)", cure->variant.sets[0]);
 }
 
-/* Adds "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the rest of `does`. */
+/* Adds the instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the
+ * rest of `does`. */
 static const char *instruction_text(const struct advice *advice, const struct cure *cure,
                                     struct text *text)
 {
     const char *why = cure->does + (cure->second ? strlen(cure->does) : strcspn(cure->does, ":"));
     text_bytes(text, cure->does, (size_t)(why - cure->does));
-    name_text(advice, cure, text);
+    setting_text(advice, cure, text);
     return why;
 }
 
-static void cure_text(const struct advice *advice, const struct cure *cure, struct text *text)
+static void fix_text(const struct advice *advice, const struct cure *cure, struct text *text)
 {
-    cure_reason_text(instruction_text(advice, cure, text), text);
+    fix_reason_text(instruction_text(advice, cure, text), text);
     text_add(text, ".");
     effect_text(advice, cure, text);
 }
 
-static void cure_lines(const struct explain *explain, const struct advice *advice,
-                       const struct cure *cure, struct lines *lines)
+static void fix_lines(const struct explain *explain, const struct advice *advice,
+                      const struct cure *cure, struct lines *lines)
 {
     char label[16];
     snprintf(label, sizeof label, "%u", (uint32_t)(cure - advice->cures.items) + 1);
     struct text *text = lines_add(lines, label);
-    cure_text(advice, cure, text);
+    fix_text(advice, cure, text);
     seeds_text(advice, cure, text);
     drawbacks_text(cure, text);
     variant_line(explain, &advice->staging, &cure->variant, lines);
 }
 
-/* The best fix may be beyond the user's reach, so the short answer adds the best setting. */
+/* Adds the best configuration change to the short explanation, because the best fix overall may be
+ * beyond the user's control. */
 static void setting_lines(const struct explain *explain, const struct advice *advice,
                           struct lines *lines)
 {
@@ -245,9 +249,9 @@ static void setting_lines(const struct explain *explain, const struct advice *ad
     variant_line(explain, &advice->staging, &cure->variant, lines);
 }
 
-/* What operators would try, and why it is not advised. Longer timeouts end elections even where
- * clients gain nothing. */
-static const struct cure_kind *trade_line(const struct advice *advice, struct lines *lines)
+/* Describes a change that operators might try, and why it is not advised. For example, longer
+ * timeouts can stop elections without helping clients. Returns the kind of the fix, or NULL. */
+static const struct fix_kind *trade_off_line(const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
     const struct cure *best = advice->cures.items;
@@ -269,7 +273,7 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, saves_data ? "Consider this only if data matters more than availability. "
                                   : "raftsim does not advise the following change. ");
-        cure_text(advice, cure, text);
+        fix_text(advice, cure, text);
         if (*cure->loss)
             text_add(text, " But across all seeds the result is worse: %s.", cure->loss);
         else if (judgement->single_voter)
@@ -282,15 +286,16 @@ static const struct cure_kind *trade_line(const struct advice *advice, struct li
             text_add(
                 text,
                 " The change prevents the elections, but clients wait for the old leader instead.");
-        if (!saves_data) /* every setting that would have kept the data is named */
+        if (!saves_data) /* go on, to name every setting that would have kept the data */
             return cure->kind;
     }
     return NULL;
 }
 
-/* The best change that would be advised if it met the objectives. */
-static bool conflict_line(const struct explain *explain, const struct advice *advice,
-                          struct lines *lines)
+/* Describes the best fix that is rejected only because it misses an objective. Returns false if
+ * there is none. */
+static bool objective_conflict_line(const struct explain *explain, const struct advice *advice,
+                                    struct lines *lines)
 {
     for (size_t i = 0; i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
@@ -304,14 +309,15 @@ static bool conflict_line(const struct explain *explain, const struct advice *ad
             text_add(text, " this run, which is outside %s %s", beyond->objective->text,
                      beyond->limit->text);
         text_add(text, ", but is not advised because it misses the objective %s. ", cure->misses);
-        cure_text(advice, cure, text);
+        fix_text(advice, cure, text);
         return true;
     }
     return false;
 }
 
-/* Where nothing makes every run safe, names a step of the operator's that makes most runs safe. */
-static const struct cure_kind *safer_line(const struct advice *advice, struct lines *lines)
+/* Names an operator's action that makes most runs safe, for when no fix makes all of them safe.
+ * Returns its kind, or NULL. */
+static const struct fix_kind *lower_risk_line(const struct advice *advice, struct lines *lines)
 {
     for (size_t i = 0; advice->trials.aim.harm == HARM_safety && i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
@@ -327,8 +333,9 @@ static const struct cure_kind *safer_line(const struct advice *advice, struct li
     return NULL;
 }
 
-/* Changes are judged by one figure, such as the longest wait, which can hide a gain. A rescue may
- * come after that wait, and still prevent all later ones. */
+/* Returns true if the fix must not be listed as useless. Fixes are judged by one figure, such as
+ * the longest wait, which can hide a gain: a rescue may come after that wait but prevent all later
+ * ones. */
 static bool may_help(const struct advice *advice, const struct cure *cure)
 {
     return cure->judgement.level != LEVEL_SAME || cure->judgement.other_faults ||
@@ -337,21 +344,21 @@ static bool may_help(const struct advice *advice, const struct cure *cure)
             !cure->variant.scores[0].missed);
 }
 
-static void tried_line(const struct advice *advice, const struct cure_kind *traded,
-                       struct lines *lines)
+static void unhelpful_fixes_line(const struct advice *advice, const struct fix_kind *traded,
+                                 struct lines *lines)
 {
     struct text tried = {0};
     bool several = false;
     for (size_t i = 0; i < advice->cures.count; i++) {
         const struct cure *cure = &advice->cures.items[i];
-        bool told = cure->second || cure->kind == traded || may_help(advice, cure);
+        bool skip = cure->second || cure->kind == traded || may_help(advice, cure);
         for (size_t k = 0; k < i; k++)
-            told |= advice->cures.items[k].kind == cure->kind;
-        if (told)
+            skip |= advice->cures.items[k].kind == cure->kind;
+        if (skip)
             continue;
         const char *does = *cure->kind->does && strstr(cure->does, cure->kind->does + 1)
                                ? cure->kind->does
-                               : cure->does; /* without an "If .., " */
+                               : cure->does; /* the kind's text has no "If ..., " prefix */
         several = tried.count > 0;
         text_add(&tried, "%s%c%.*s", several ? "; " : "", tolower((unsigned char)*does),
                  (int)strcspn(does + 1, ":"), does + 1);
@@ -362,7 +369,8 @@ static void tried_line(const struct advice *advice, const struct cure_kind *trad
     text_close(&tried);
 }
 
-/* Delays that outlast the timeout every week may still be too rare to show in the long run. */
+/* Adds a warning, and returns true, if rare delays would depose healthy leaders too often. Even a
+ * long run can miss a delay that occurs once per week. */
 static bool risk_line(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
@@ -376,7 +384,7 @@ static bool risk_line(const struct advice *advice, struct lines *lines)
     return at_risk;
 }
 
-static void none_line(const struct advice *advice, struct lines *lines)
+static void no_fix_line(const struct advice *advice, struct lines *lines)
 {
     const char *preset = advice->scenario.preset;
     struct text *text = lines_add(
@@ -405,7 +413,8 @@ static void none_line(const struct advice *advice, struct lines *lines)
         text_add(text, " %s has no configurable Raft settings.", preset);
 }
 
-/* A harmless run does not show that a real cluster with topics recovers as quickly. */
+/* Adds a caveat for clusters with topics: a real one may recover more slowly than the
+ * simulation. */
 static void limits_line(const struct explain *explain, struct lines *lines)
 {
     const struct scenario *scenario = explain->run->scenario;
@@ -416,7 +425,8 @@ static void limits_line(const struct explain *explain, struct lines *lines)
             "many partitions or consumer groups, a real cluster can take minutes longer.");
 }
 
-/* A run does not explain the real cluster's elections unless it has about as many. */
+/* Compares the run's leader changes with those measured on the real cluster, because the run
+ * explains them only if the rates are similar. Returns false if none were measured. */
 static bool measured_line(const struct run *run, struct lines *lines)
 {
     const struct scenario *scenario = run->scenario;
@@ -450,30 +460,30 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         limits_line(explain, lines);
     if (!advice->before.tried || advice->buggy)
         return;
-    if (advice->subject == SUBJECT_CALM) {
+    if (advice->subject == SUBJECT_FAULT_FREE) {
         struct text *text = lines_add(lines, "long run");
-        calm_text(advice, text);
+        fault_free_run_text(advice, text);
         text_add(text, ". The advice is based on that fault-free run.");
     }
     if (advice->subject == SUBJECT_BEGINNING)
         text_add(lines_add(lines, "long run"), "The advice is based on the first %s of the run.",
                  short_duration(advice->scenario.duration_ns).text);
-    const struct cure_kind *safer = any ? NULL : safer_line(advice, lines);
-    bool conflicts = !any && !advice->at_floor && conflict_line(explain, advice, lines);
+    const struct fix_kind *safer = any ? NULL : lower_risk_line(advice, lines);
+    bool conflicts = !any && !advice->at_floor && objective_conflict_line(explain, advice, lines);
     if (!any && !safer && !conflicts && !(advice->at_floor && (risk_line(advice, lines) || warned)))
-        none_line(advice, lines);
+        no_fix_line(advice, lines);
     else if (any && advice->at_floor)
         text_add(lines_add(lines, "ordinary"),
                  "The impact was no worse than a normal failover, but you can still reduce it.");
     bool brief = any && is_brief(explain);
     for (size_t i = 0; i < (brief ? 1 : advice->cures.count) && cures[i].helps; i++) {
-        cure_lines(explain, advice, &cures[i], lines);
+        fix_lines(explain, advice, &cures[i], lines);
         missed |= cures[i].variant.scores[0].missed;
     }
     if (brief)
         setting_lines(explain, advice, lines);
     else if (any)
-        conflict_line(explain, advice, lines);
+        objective_conflict_line(explain, advice, lines);
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
                  "If you apply a fix, you may need to update the scenario's checks.");
@@ -482,9 +492,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         return;
     }
     if (!brief)
-        tried_line(advice, safer ? safer : trade_line(advice, lines), lines);
+        unhelpful_fixes_line(advice, safer ? safer : trade_off_line(advice, lines), lines);
     else if (advice->trials.aim.harm == HARM_data_lost)
-        trade_line(advice, lines);
+        trade_off_line(advice, lines);
     if (advice->veto.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->veto));

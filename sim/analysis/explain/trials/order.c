@@ -1,9 +1,10 @@
-/* Does a scenario whose links reorder messages hide that leaders are lost? */
+/* Checks whether links that reorder messages hide leader losses that would occur over TCP. */
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/explain/trials/trial.h"
 
-/* Can a message come so late that those behind it would cost a leader, if they had to wait? */
-static bool overtakes(const struct scenario *scenario)
+/* Returns true if a link reorders messages, and can delay one so long that a queue behind it could
+ * cost a leader. */
+static bool reorders_long_delays(const struct scenario *scenario)
 {
     uint64_t least_ns = shortest_election_ns(scenario);
     for (uint32_t i = 0; i < scenario->class_count; i++) {
@@ -23,7 +24,7 @@ void order_lines(const struct explain *explain, struct lines *lines)
                             .event_limit = shown->events * EVENTS_TIMES + EVENTS_MORE};
     const struct score before = score_of(shown, &trials.aim);
     struct trial_variant fifo = {0};
-    if (shown->scenario->tcp || !overtakes(shown->scenario) || is_broken(&before))
+    if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) || is_broken(&before))
         return;
     variant_set(&fifo, "network.order=fifo");
     trials_run(&trials, &fifo, 1);

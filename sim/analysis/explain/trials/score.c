@@ -1,4 +1,4 @@
-/* What a run has lost, in the terms that advice is judged by. */
+/* Scores a run by the quantities that advice is judged by: harms, outages, waits and terms. */
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/gist.h"
@@ -18,7 +18,8 @@ static uint32_t harms_of(const struct run *run)
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
 
-/* No metric includes the time in which a group cannot commit, but the harms do. */
+/* Returns the longest wait in a run with consumers. It also reads the harms, because no metric
+ * includes the time in which a group cannot commit. */
 static uint64_t consumer_wait_ns(const struct run *run)
 {
     const struct harm_sign *signs = run->account.signs, *ended = &signs[HARM_client_outage];
@@ -27,7 +28,8 @@ static uint64_t consumer_wait_ns(const struct run *run)
         max_u64(signs[HARM_clients_unserved].length_ns, ended->count == 1 ? ended->length_ns : 0));
 }
 
-/* Neither an ordinary cold start nor a client's pause between two commands is a loss. */
+/* Returns the longest wait of a client or partition, excluding an ordinary cold start and a
+ * client's pause between commands. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
@@ -44,11 +46,12 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
         wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
-    const struct service_wait *other = run_long_wait(run); /* which may be for a read */
+    const struct service_wait *other = run_long_wait(run); /* this wait may be for a read */
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
-/* Terms that began while a leader served, or after the first of an outage. */
+/* Counts the terms that began while a leader was working, in an unplanned election, or after the
+ * first term of an outage. */
 static uint32_t needless_terms(const struct run *run)
 {
     const struct term_begun *terms;
@@ -83,16 +86,16 @@ static bool began_with_split(const struct run *run, const struct episode *episod
     return deed && splits_network(run->scenario, deed);
 }
 
-/* A leader that dies costs a failover under any settings, and a split vote may add a term to it.
- * One other fault of the leader is borne as well; a time without a quorum, or a leader that another
- * node deposed, is not. */
+/* Counts the leader losses and decides whether they were ordinary. A crashed or removed leader
+ * costs a failover under any settings, and a split vote may add a term. One other fault of the
+ * leader is tolerated too, but a lost quorum or a leader deposed by another node is not. */
 static void count_losses(const struct run *run, const struct aim *aim, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
     const uint32_t own = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(QUORUM) |
                          CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
     const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes), borne = 0;
+    uint32_t count = measures_episodes(run->measures, &episodes), tolerated = 0;
     score->losses = count - 1;
     bool never_led = aim->harm == HARM_no_leader && episodes[0].outcome == OUTCOME_OPEN;
     score->leaderless_ns = aim->with_start || never_led ? lasted_ns(run, &episodes[0]) : 0;
@@ -103,11 +106,11 @@ static void count_losses(const struct run *run, const struct aim *aim, struct sc
         if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
             continue;
         score->deposed += is_deposed(episode->cause, episode->outcome);
-        score->ordinary &=
-            episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
-            (gone >> episode->cause & 1 ||
-             ((own >> episode->cause & 1 || began_with_split(run, episode)) &&
-              episode->outcome == OUTCOME_ELECTED && episode->leader != episode->lost && !borne++));
+        score->ordinary &= episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
+                           (gone >> episode->cause & 1 ||
+                            ((own >> episode->cause & 1 || began_with_split(run, episode)) &&
+                             episode->outcome == OUTCOME_ELECTED &&
+                             episode->leader != episode->lost && !tolerated++));
     }
 }
 
@@ -171,9 +174,9 @@ struct score score_of(const struct run *run, const struct aim *aim)
     return score;
 }
 
-/* Which time stood out. The loss of a controller alone harms no client: partitions keep their
- * leaders. */
-static enum gauge gauge_of_time(const struct run *run, const struct score *score)
+/* Chooses the gauge for the run's most notable delay. The time without a controller is ignored,
+ * because partitions keep their leaders and clients are unaffected. */
+static enum gauge choose_time_gauge(const struct run *run, const struct score *score)
 {
     enum { CLIMBED_LEAST = 3 };
     uint64_t leaderless_ns = has_controller(run) ? 0 : score->leaderless_ns;
@@ -190,7 +193,7 @@ static enum gauge gauge_of_time(const struct run *run, const struct score *score
     return score->terms > 1 || score->harms ? GAUGE_LEADERLESS : GAUGE_NOTHING;
 }
 
-struct aim aim_of(const struct run *run)
+struct aim goal_of_run(const struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct catch_up *catch_up = troubled_catch_up(run);
@@ -216,7 +219,7 @@ struct aim aim_of(const struct run *run)
     else if (aim.harm == HARM_COUNT && aim.finding != UINT32_MAX)
         aim.gauge = GAUGE_LATENCY;
     else
-        aim.gauge = gauge_of_time(run, &score);
+        aim.gauge = choose_time_gauge(run, &score);
     if (aim.harm == HARM_backlog && aim.gauge == GAUGE_LEADERLESS && !score.losses)
         aim.gauge = GAUGE_WAIT;
     aim.with_start &= aim.gauge != GAUGE_TERMS;

@@ -74,7 +74,7 @@ uint32_t timeline_count(const struct scenario *scenario)
     return count;
 }
 
-bool is_staging(const struct item *item)
+bool is_setup_item(const struct item *item)
 {
     return action_does(item->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
                                          EFFECT(PROPOSES) | EFFECT(HEALS));
@@ -82,7 +82,7 @@ bool is_staging(const struct item *item)
 
 /* ---- the scenario of a trial ---- */
 
-bool probe_set(const struct scenario *scenario, struct trial_variant *variant)
+bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
     uint32_t topics = scenario->layout.topic_count, next = scenario->client_count;
@@ -101,13 +101,13 @@ bool probe_set(const struct scenario *scenario, struct trial_variant *variant)
     return true;
 }
 
-/* A leader whose disk hangs may go on committing, and only a client that waits for it shows that.
- */
-bool listening_set(const struct scenario *scenario, struct trial_variant *variant)
+/* Clients must wait for replies, because a leader whose disk hangs may keep committing, and only a
+ * waiting client reveals the problem. */
+bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
         duration_write(round_up(max_u64(longest_timeout_ns(scenario), NS_PER_S), 1));
-    bool probes = probe_set(scenario, variant);
+    bool probes = add_writing_client(scenario, variant);
     if (scenario->layout.topic_count || (scenario->any_calls && !probes))
         return probes;
     for (uint32_t i = probes ? scenario->client_count : 0; i < scenario->client_count + probes; i++)
@@ -115,8 +115,9 @@ bool listening_set(const struct scenario *scenario, struct trial_variant *varian
     return true;
 }
 
-/* A library may take no commands, or not campaign on request: then the trial goes without. */
-static void add_to(struct scenario *scenario, struct trial_variant *more)
+/* Applies the changes if they are valid, and closes `more`. They are invalid if, for example, a
+ * library accepts no commands or cannot be made to campaign. */
+static void apply_if_valid(struct scenario *scenario, struct trial_variant *more)
 {
     struct scenario changed = {0};
     if (more->count && variant_scenario(more, scenario, &changed)) {
@@ -128,8 +129,8 @@ static void add_to(struct scenario *scenario, struct trial_variant *more)
     variant_close(more);
 }
 
-/* An item's chance is keyed by its position in the file. Here it is keyed by its place in time, so
- * that the order of items changes no advice. */
+/* Derives each item's random key from its action and time instead of its position in the file, so
+ * that the order of items does not affect the advice. */
 static void key_by_time(struct scenario *scenario, const struct scenario *original)
 {
     for (uint32_t i = 0; i < original->item_count; i++) {
@@ -146,9 +147,10 @@ static void key_by_time(struct scenario *scenario, const struct scenario *origin
     }
 }
 
-/* All faults together; in half of the trials each of them by a little more, too. They may also last
- * longer. So neither what clients do nor what a timer does is where it was. */
-static void move(struct scenario *scenario, uint64_t key, uint64_t most_ns)
+/* Delays all faults by the same random time. In half of the trials, each fault is also delayed and
+ * lengthened a little on its own. Clients are delayed too, so faults meet requests and timers at
+ * different moments. */
+static void shift_in_time(struct scenario *scenario, uint64_t key, uint64_t most_ns)
 {
     enum { TOGETHER, APART, FIRST_CLIENT, APART_SHARE = 8 };
     uint64_t together_ns = chance_between(chance_draw(key, TOGETHER), 0, most_ns);
@@ -175,16 +177,18 @@ static void move(struct scenario *scenario, uint64_t key, uint64_t most_ns)
         scenario->duration_ns += 2 * most_ns;
 }
 
-/* An item that hits nothing must not end the run, and one that is left out begins after it. */
-static void leave_out(struct scenario *scenario, const struct trials *trials, uint32_t without)
+/* Disables the item that `without` selects by moving it past the end of the run. Also makes items
+ * optional, so that one without a target does not end the run. */
+static void disable_items(struct scenario *scenario, const struct trials *trials, uint32_t without)
 {
     const struct scenario *original = trials->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         struct item *item = &scenario->items[i];
-        /* An optional step never counts as unfinished. */
+        /* An optional step never counts as unfinished, so steps stay required when that is the
+         * harm. */
         item->optional |= trials->aim.harm != HARM_step_unfinished;
         if (without == WITHOUT_ANY_FAULT
-                ? is_staging(item)
+                ? is_setup_item(item)
                 : !without || strcmp(item->id, original->items[without - 1].id) != 0)
             continue;
         distribution_close(&item->after);
@@ -193,8 +197,10 @@ static void leave_out(struct scenario *scenario, const struct trials *trials, ui
     }
 }
 
-/* Returns the seed. Where faults are moved, every other trial has the seed that is explained. */
-static uint64_t prepare(const struct trials *trials, uint32_t number, struct scenario *scenario)
+/* Adapts the scenario for trial `number`, and returns the trial's seed. If faults are shifted,
+ * every other trial uses the explained run's seed. */
+static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
+                              struct scenario *scenario)
 {
     static const uint64_t shares[] = {4, 16, 0, 1};
     uint64_t share = shares[number % countof(shares)];
@@ -203,17 +209,18 @@ static uint64_t prepare(const struct trials *trials, uint32_t number, struct sce
     if (number == 0)
         return trials->seed;
     if (!trials->moved_ns) {
-        probe_set(scenario, &more);
-        add_to(scenario, &more);
+        add_writing_client(scenario, &more);
+        apply_if_valid(scenario, &more);
         if (trials->first_leader && !trial_has_any_leader(number))
             variant_set(&more,
                         "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
                         timeline_count(scenario), scenario->nodes[trials->first_leader].name);
-        add_to(scenario, &more);
+        apply_if_valid(scenario, &more);
         key_by_time(scenario, trials->scenario);
     }
     if (moved)
-        move(scenario, rng_key(trials->seed, RNG_MOVE, number, 0), trials->moved_ns / share);
+        shift_in_time(scenario, rng_key(trials->seed, RNG_MOVE, number, 0),
+                      trials->moved_ns / share);
     return moved && number % 2 ? trials->seed : (trials->seed + number) & WHOLE_MAX;
 }
 
@@ -229,7 +236,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     if (record->kind != RECORD_MEMBERS) {
         const struct item *item = &cluster->scenario->items[record->index];
         *(record->kind == RECORD_ACTION_BEGIN ? &seen->fired : &seen->skipped) +=
-            item->at_given && !is_staging(item);
+            item->at_given && !is_setup_item(item);
     } else if (record->value > 0 && record->value < seen->fewest_voters) {
         seen->fewest_voters = (uint32_t)record->value;
     }
@@ -241,9 +248,10 @@ static void subscribe(void *context, const struct cluster_state *cluster)
                       (struct subscription){.observe = observe, .state = context});
 }
 
-/* Longer timeouts must hide no outage, so a second run measures the times by the original ones.
- * Harms stay those that `raftsim run` finds. */
-static void measure_by_yardstick(const struct trials *trials, struct run *run, struct score *score)
+/* Reruns the trial to measure outages by the original timeouts, so that longer timeouts cannot hide
+ * one. The harms remain those that `raftsim run` would find. */
+static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
+                                           struct score *score)
 {
     run_execute(run, run->scenario, run->seed,
                 &(struct run_options){.event_limit = trials->event_limit,
@@ -263,9 +271,9 @@ static struct score run_trial(const struct trials *trials, struct run *run,
     struct scenario scenario = {0};
     struct score score = {0};
     if (variant_scenario(variant, trials->scenario, &scenario)) {
-        uint64_t seed = prepare(trials, number, &scenario);
+        uint64_t seed = prepare_trial(trials, number, &scenario);
         struct observed seen = {.fewest_voters = raft_set_count(&scenario.members.voters)};
-        leave_out(&scenario, trials, variant->without);
+        disable_items(&scenario, trials, variant->without);
         run_execute(run, &scenario, seed,
                     &(struct run_options){.event_limit = trials->event_limit,
                                           .subscribe = subscribe,
@@ -275,7 +283,7 @@ static struct score run_trial(const struct trials *trials, struct run *run,
         score.skipped = seen.skipped;
         score.fewest_voters = seen.fewest_voters;
         if (longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario))
-            measure_by_yardstick(trials, run, &score);
+            measure_with_original_timeouts(trials, run, &score);
     }
     scenario_close(&scenario);
     return score;
@@ -283,7 +291,8 @@ static struct score run_trial(const struct trials *trials, struct run *run,
 
 /* ---- many trials ---- */
 
-/* With `same` a job is a variant; without, a trial of the only variant. */
+/* A batch of parallel jobs. If `same` is set, each job runs one variant; otherwise each runs one
+ * trial of the only variant. */
 struct round {
     struct trials *trials;
     struct trial_variant *const *variants;
@@ -292,7 +301,7 @@ struct round {
     uint64_t budget;
 };
 
-static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
+static void run_job(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
     const struct round *round = context;
     const struct trial_variant *variant = round->variants[round->same ? job : 0];
@@ -301,14 +310,15 @@ static void work(void *context, struct run **worlds, uint64_t job, struct bytes 
          number++) {
         struct score score = run_trial(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
-        /* The hash has no logs of partitions: they may lose records in one of two equal runs. */
+        /* The hash does not cover partition logs, so runs with equal hashes may still differ in
+         * lost records. */
         if (round->same && number == 0 && score.hash == round->same->scores[0].hash &&
             score.amount == round->same->scores[0].amount)
             return;
     }
 }
 
-static bool take(void *context, uint64_t job, const struct bytes *result)
+static bool collect_scores(void *context, uint64_t job, const struct bytes *result)
 {
     const struct round *round = context;
     struct trial_variant *variant = round->variants[round->same ? job : 0];
@@ -327,7 +337,7 @@ void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t c
 
     if (count > variant->tried)
         batch_run_in_order(&(struct job_batch){"runs", count - variant->tried, trials->jobs, &round,
-                                               .work = work, .take = take});
+                                               .work = run_job, .take = collect_scores});
 }
 
 void trials_screen(struct trials *trials, struct trial_variant *const *variants,
@@ -336,5 +346,5 @@ void trials_screen(struct trials *trials, struct trial_variant *const *variants,
     struct round round = {trials, variants, same, .budget = budget};
     if (variant_count && trials->spent < budget)
         batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
-                                               .work = work, .take = take});
+                                               .work = run_job, .take = collect_scores});
 }

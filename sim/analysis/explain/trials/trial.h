@@ -1,4 +1,5 @@
-/* Trials: the runs in which variants of a scenario are compared, and what is measured in each. */
+/* Runs variants of a scenario on several seeds and scores each run, so that the variants can be
+ * compared. Each such run is a trial. */
 #ifndef SIM_ANALYSIS_EXPLAIN_TRIALS_TRIAL_H
 #define SIM_ANALYSIS_EXPLAIN_TRIALS_TRIAL_H
 
@@ -9,17 +10,18 @@
 
 enum gauge {
     GAUGE_NOTHING,
-    GAUGE_COUNT,      /* what the harm's row counts: rules, records, partitions, clients */
+    GAUGE_COUNT,      /* the harm's own count: rules, records, partitions or clients */
     GAUGE_LEADERLESS, /* time without a working leader */
     GAUGE_WAIT,       /* the longest wait of a client or a partition */
     GAUGE_TERMS,      /* terms that replaced no lost leader */
     GAUGE_CATCH_UP,   /* the longest time in which a follower needed snapshots */
-    GAUGE_LATENCY     /* of an expectation that was missed */
+    GAUGE_LATENCY     /* the latency in a missed expectation */
 };
 
-/* What advice is to lower: the most serious harm, or in a run without one, what stood out. */
+/* The quantity that advice tries to reduce: the most serious harm, or else the run's most notable
+ * problem. */
 struct aim {
-    enum harm_id harm; /* HARM_COUNT: none */
+    enum harm_id harm; /* HARM_COUNT if the run has no harm */
     enum gauge gauge;
     bool with_start; /* the time until the first leader counts */
     bool of_partitions;
@@ -29,49 +31,51 @@ struct aim {
 
 /* The result of one run. */
 struct score {
-    uint32_t harms;      /* without fault-not-fired: a cure may prevent what a fault waits for */
+    uint32_t harms;      /* excludes fault-not-fired, because a fix may prevent a fault's trigger */
     uint32_t outweighed; /* see harms_outweighed */
-    uint64_t amount;     /* by the aim's gauge; times in ns */
+    uint64_t amount;     /* the value of the goal's gauge; times are in ns */
     uint64_t leaderless_ns, wait_ns;
-    uint64_t failover_ns; /* what an ordinary failover may take */
+    uint64_t failover_ns; /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
     uint32_t changes;       /* leaders elected after the first */
-    uint32_t deposed;       /* leaders, also of partitions, that were lost although they ran */
+    uint32_t deposed;       /* Raft and partition leaders that were replaced while running */
     uint32_t fired;         /* items of the timeline that began at their time */
-    uint32_t skipped;       /* those that hit nothing */
-    uint32_t fewest_voters; /* at any time */
-    bool ordinary;          /* no more was lost than in an ordinary failover for each accident */
-    bool decided, missed;   /* missed: an expectation of the scenario */
-    bool library_failed;    /* the reason for HARM_safety, instead of a rule */
+    uint32_t skipped;       /* items of the timeline that had no target */
+    uint32_t fewest_voters; /* the lowest number of voters at any time */
+    bool ordinary;          /* no fault cost more than an ordinary failover */
+    bool decided, missed;   /* the run gave a result; it missed an expectation */
+    bool library_failed;    /* HARM_safety is due to a failed library, not a broken rule */
     uint64_t hash, events;
 };
 
-/* All but the safety rules may be hidden by a run that such a rule has stopped. */
+/* Returns true if the run broke a safety rule. Such a run stops early, which may hide other
+ * harms. */
 static inline bool is_broken(const struct score *score)
 {
     return harms_have(score->harms, HARM_safety);
 }
 
-/* Does the fault split the network into groups, whichever action was used for that? */
+/* Returns true if the fault splits the network into groups, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *deed);
 
-struct aim aim_of(const struct run *run);
+struct aim goal_of_run(const struct run *run);
 struct score score_of(const struct run *run, const struct aim *aim);
-/* The amount for people: a state at the end counts 1, so it is shown by its time. */
+/* Returns the amount to show to users. An outage at the end of the run only counts 1, so its
+ * duration is shown instead. */
 uint64_t shown_amount(const struct aim *aim, const struct score *score);
-/* Is that in ns? Otherwise it counts records, followers or terms. */
+/* Returns true if shown_amount is in ns. Otherwise it counts records, followers or terms. */
 bool amount_is_time(const struct aim *aim);
 
 /* ---- variants of a scenario (trial.c) ---- */
 
 #define WITHOUT_ANY_FAULT UINT32_MAX
 
-/* {0} is the scenario as it is. */
+/* A set of changes to a scenario, with its scores. A zeroed struct is the unchanged scenario. */
 struct trial_variant {
     char **sets; /* PATH=VALUE */
     size_t count, room;
     uint32_t without;     /* 1 + an item that is left out, or WITHOUT_ANY_FAULT; 0: none */
-    struct score *scores; /* of its first `tried` trials */
+    struct score *scores; /* the scores of the first `tried` trials */
     size_t score_room;
     uint32_t tried;
 };
@@ -81,48 +85,53 @@ void variant_set(struct trial_variant *variant, const char *format, ...)
 /* Appends the changes of `more`. */
 void variant_add(struct trial_variant *variant, const struct trial_variant *more);
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b);
-/* The caller closes `changed`, also if the changes were refused. */
+/* Applies the variant to the scenario, and returns false if the result is invalid. The caller
+ * closes `changed` either way. */
 bool variant_scenario(const struct trial_variant *variant, const struct scenario *scenario,
                       struct scenario *changed);
 void variant_close(struct trial_variant *variant);
-/* Adds the command that repeats the run that is explained, with both variants' changes. */
+/* Adds a line with the command that repeats the explained run with the changes of both variants. */
 void variant_line(const struct explain *explain, const struct trial_variant *first,
                   const struct trial_variant *second, struct lines *lines);
 
-/* How many items the timeline has: where one more goes. */
+/* Returns the number of timeline items, which is also the index for appending one. */
 uint32_t timeline_count(const struct scenario *scenario);
-/* Does the item only set the stage: a campaign, a timeout, commands, the end of other faults? */
-bool is_staging(const struct item *item);
+/* Returns true if the item is setup and not a fault: it forces a campaign, sets a timeout, proposes
+ * commands or heals other faults. */
+bool is_setup_item(const struct item *item);
 
 /* ---- trials (trial.c) ---- */
 
-/* Trial 0 is the seed that is explained, as `raftsim run` repeats it. The others have other seeds
- * and a client that writes. Most have the same first leader too, or a fault with a node's name
- * would hit the leader only by luck. */
+/* The settings of a series of trials. Trial 0 repeats the explained run exactly as `raftsim run`
+ * would. The others use other seeds and a client that writes. Most also keep the first leader,
+ * because otherwise a fault that names a node would hit the leader only by luck. */
 struct trials {
-    const struct scenario *scenario; /* its timeouts tell an outage from latency */
+    /* its timeouts set the threshold between latency and an outage */
+    const struct scenario *scenario;
     struct aim aim;
     uint64_t seed;
     uint32_t count;
-    uint32_t first_leader; /* 0: any */
-    uint64_t moved_ns;     /* faults and clients begin up to so much later, by chance */
+    uint32_t first_leader; /* the node to elect first; 0 for any */
+    uint64_t moved_ns;     /* faults and clients start later by a random time up to this */
     uint32_t jobs;
-    uint64_t event_limit; /* of one run */
+    uint64_t event_limit; /* the limit for one run */
     uint64_t spent;       /* events of all runs so far */
 };
 
-/* Adds a client for each kind of write that the scenario has none of. False: there is no need. */
-bool probe_set(const struct scenario *scenario, struct trial_variant *variant);
-/* Makes the clients that write wait for answers, if none does yet. False: there is no need. */
-bool listening_set(const struct scenario *scenario, struct trial_variant *variant);
+/* Adds a client that writes, or a producer for each of the first topics. Returns false if the
+ * scenario already has such a client. */
+bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant);
+/* Ensures that a writing client exists and waits for replies. Returns false if no change is
+ * needed. */
+bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant);
 static inline bool trial_has_any_leader(uint32_t number)
 {
     return number > 0 && number % 4 == 0;
 }
-/* Runs the variant in its first `count` trials, as far as it has not yet. */
+/* Runs those of the variant's first `count` trials that have not been run yet. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
-/* The same for several, in their order, until `spent` passes the budget. A variant gets no further
- * trial if trial 0 is the very run that `same` scores. */
+/* Runs the trials that `same` has run on each variant in turn, until `spent` exceeds the budget. A
+ * variant stops after trial 0 if that run is identical to the one of `same`. */
 void trials_screen(struct trials *trials, struct trial_variant *const *variants,
                    size_t variant_count, const struct trial_variant *same, uint64_t budget);
 

@@ -1,11 +1,13 @@
-/* The records of a run's picture. Each sentence is stored once, and named by its number. */
+/* Converts a run's records for its picture. Each sentence is stored once, and records refer to it
+ * by index. */
 #include <stdlib.h>
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/map.h"
 #include "sim/cluster/user_log.h"
 
-/* Texts that many records share: "n1 votes for n2 in term 3". Text 0 is empty. */
+/* A table of texts that many records share, such as "n1 votes for n2 in term 3". Text 0 is
+ * empty. */
 struct pool {
     cJSON *list;
     struct map known;
@@ -27,8 +29,9 @@ static uint32_t pool_add(struct pool *pool, const struct text *text)
 
 /* ---- sentences ---- */
 
-/* Frequent records get a sentence without numbers, so that all of them share one text. */
-static bool has_plain_words(const struct record *record, const char *node, struct text *text)
+/* Adds a sentence without numbers for a disk record, so that these frequent records share one text.
+ * Returns false for other records. */
+static bool add_generic_sentence(const struct record *record, const char *node, struct text *text)
 {
     if (record->kind == RECORD_WRITE)
         text_add(text, "%s writes to its disk", node);
@@ -39,7 +42,7 @@ static bool has_plain_words(const struct record *record, const char *node, struc
     return true;
 }
 
-static uint64_t number_in(const struct record *record)
+static uint64_t hash_of_numbers(const struct record *record)
 {
     const uint8_t *plain = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_WRITE,
                                  RECORD_DURABLE, RECORD_PROPOSED, RECORD_CALLED, RECORD_ANSWERED,
@@ -49,13 +52,14 @@ static uint64_t number_in(const struct record *record)
                : (record->index + 1) * UINT64_C(0x9e3779b97f4a7c15) + record->value;
 }
 
-static uint32_t sentence_of(const struct facts *facts, struct pool *pool, const struct shot *shot)
+static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
+                               const struct shot *recorded)
 {
-    const struct record *record = &shot->record;
+    const struct record *record = &recorded->record;
     uint64_t who = (uint64_t)record->node << 48 | (uint64_t)(record->peer & 0xffff) << 32 |
                    (uint64_t)record->kind << 24 | (uint64_t)record->message << 16 |
-                   (uint64_t)record->detail << 8 | (shot->flags & (SHOT_REJECT | SHOT_PREVOTE));
-    uint64_t *known = map_put(&pool->known, who, record->term ^ number_in(record) << 20, 0);
+                   (uint64_t)record->detail << 8 | (recorded->flags & (SHOT_REJECT | SHOT_PREVOTE));
+    uint64_t *known = map_put(&pool->known, who, record->term ^ hash_of_numbers(record) << 20, 0);
     if (*known)
         return (uint32_t)*known;
     struct text text = {0};
@@ -64,7 +68,7 @@ static uint32_t sentence_of(const struct facts *facts, struct pool *pool, const 
     if (record->kind == RECORD_USER_LOG)
         text_add(&text, "%s logs: %s", node,
                  user_log_line(facts->report->run->cluster, record->value)->text);
-    else if (!has_plain_words(record, node, &text))
+    else if (!add_generic_sentence(record, node, &text))
         told_record(&told, record, &text);
     *known = pool_add(pool, &text);
     text_close(&text);
@@ -73,17 +77,18 @@ static uint32_t sentence_of(const struct facts *facts, struct pool *pool, const 
 
 /* ---- short words ---- */
 
-/* The record that has the detail to show with a shot, or NULL. For a refused vote that is the
- * record of the voter, which has the reason. */
-static const struct record *detailed(const struct film *film, const struct shot *shot)
+/* Returns the record whose detail is shown with an event, or NULL. For a refused vote, that is the
+ * voter's record, which has the reason. */
+static const struct record *record_with_detail(const struct film *film, const struct shot *recorded)
 {
-    if (shot->record.kind != RECORD_SENT)
-        return &shot->record;
-    return shot->flags & SHOT_REJECT && shot->besides ? &film->shots[shot->besides - 1].record
-                                                      : NULL;
+    if (recorded->record.kind != RECORD_SENT)
+        return &recorded->record;
+    return recorded->flags & SHOT_REJECT && recorded->besides
+               ? &film->shots[recorded->besides - 1].record
+               : NULL;
 }
 
-static uint32_t word_of(struct pool *pool, const struct record *record)
+static uint32_t label_index(struct pool *pool, const struct record *record)
 {
     const char *word = record ? record_detail_name(record) : NULL;
     if (!word)
@@ -106,19 +111,19 @@ struct picture_record *records_of(const struct facts *facts, cJSON *tree)
     struct pool sentences = pool_open(tree, "sentences"), words = pool_open(tree, "words");
     struct picture_record *records = allocate(film->count + 1, sizeof *records);
     for (size_t i = 0; i < film->count; i++) {
-        const struct shot *shot = &film->shots[i];
+        const struct shot *recorded = &film->shots[i];
         records[i] = (struct picture_record){
-            .at_us = us_of(shot->record.at_ns),
-            .term = shot->record.term,
-            .node = shot->record.node,
-            .peer = shot->record.peer,
-            .word = word_of(&words, detailed(film, shot)),
-            .sentence = sentence_of(facts, &sentences, shot),
-            .cause = shot->cause,
-            .besides = shot->besides,
-            .kind = shot->record.kind,
-            .message = shot->record.message,
-            .flags = shot->flags,
+            .at_us = us_of(recorded->record.at_ns),
+            .term = recorded->record.term,
+            .node = recorded->record.node,
+            .peer = recorded->record.peer,
+            .word = label_index(&words, record_with_detail(film, recorded)),
+            .sentence = sentence_index(facts, &sentences, recorded),
+            .cause = recorded->cause,
+            .besides = recorded->besides,
+            .kind = recorded->record.kind,
+            .message = recorded->record.message,
+            .flags = recorded->flags,
         };
     }
     map_close(&sentences.known);

@@ -1,4 +1,5 @@
-/* What the picture shows beside the records: nodes, faults, outages and campaigns, in words. */
+/* Builds the JSON for everything that the picture shows besides records: nodes, faults, outages and
+ * campaigns. */
 #include <inttypes.h>
 
 #include "sim/analysis/explain/page/picture/parts.h"
@@ -18,9 +19,9 @@ static struct told told_of(const struct facts *facts)
     return (struct told){facts->report, facts->watch};
 }
 
-/* ---- small things ---- */
+/* ---- JSON helpers ---- */
 
-/* Exact in JavaScript's numbers for 285 years. */
+/* JavaScript numbers represent microseconds exactly for up to 285 years. */
 cJSON *tree_of_us(uint64_t ns)
 {
     return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)us_of(ns));
@@ -54,7 +55,7 @@ static uint32_t campaign_at(const struct facts *facts, uint32_t node,
     uint32_t low = 0, high = count;
     if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
         return 0;
-    while (low < high) { /* the first that began later */
+    while (low < high) { /* find the first campaign that began later */
         uint32_t middle = low + (high - low) / 2;
         if (campaigns[middle].at_ns <= look->at_ns)
             low = middle + 1;
@@ -67,7 +68,8 @@ static uint32_t campaign_at(const struct facts *facts, uint32_t node,
     return 0;
 }
 
-/* [from, look, term, 1 + campaign], each up to the next. */
+/* Returns the node's roles over time, as a list of [from, look, term, 1 + campaign]. Each entry
+ * holds until the next. */
 static cJSON *tree_of_lane(const struct facts *facts, uint32_t node)
 {
     const struct lane *lane = strip_lane(facts->report->strip, node);
@@ -233,7 +235,7 @@ static void add_outages(const struct facts *facts, cJSON *tree)
 
 /* ---- the run ---- */
 
-static void add_broken(const struct facts *facts, cJSON *tree)
+static void add_broken_rule(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
     struct told told = told_of(facts);
@@ -248,7 +250,7 @@ static void add_broken(const struct facts *facts, cJSON *tree)
 static void add_run(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
-    struct text settings = {0}, verdict = {0}, gist = {0}, replay = {0};
+    struct text settings = {0}, verdict = {0}, summary = {0}, replay = {0};
     struct told told = told_of(facts);
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     settings_words(run->scenario, &settings);
@@ -262,10 +264,10 @@ static void add_run(const struct facts *facts, cJSON *tree)
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run_verdict_alone(run) == VERDICT_PASS);
-    told_gist(&told, &gist);
+    told_gist(&told, &summary);
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);
-    add_text(tree, "gist", &gist);
+    add_text(tree, "gist", &summary);
     report_replay(facts->report, &replay);
     add_text(tree, "replay", &replay);
     add_us(tree, "end", run->simulated_ns);
@@ -307,7 +309,7 @@ cJSON *facts_tree(const struct facts *facts)
     add_run(facts, tree);
     add_objectives(facts->report->run, tree);
     add_results(facts->report->run, tree);
-    add_broken(facts, tree);
+    add_broken_rule(facts, tree);
     picture_add_names(tree);
     add_nodes(facts, tree);
     add_faults(facts, tree);

@@ -1,4 +1,5 @@
-/* "What if?": the faults that the page offers at its cursor, and the command that adds one. */
+/* Builds the page's "What if?" menu: the faults that can be added at the cursor, and the command
+ * that adds one. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,28 +8,30 @@
 
 #define SUFFIX "-what-if"
 
-/* By themselves these change nothing that a picture shows. */
+/* These effects alone change nothing that a picture shows. */
 #define UNSEEN_EFFECTS                                                                             \
     (EFFECT(ADDS_MEMBER) | EFFECT(PROPOSES) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
 
 #define VOTERS_INPUTS                                                                              \
     (1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE)
 
-/* Would the scenario take it, and run as before until it begins? */
-static bool suits(const struct scenario *scenario, const struct action *action)
+/* Returns true if the scenario would accept the action, and would run unchanged until the action
+ * begins. */
+static bool can_offer(const struct scenario *scenario, const struct action *action)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & action->inputs)
             return false;
     if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
-        return false; /* clients would wait for answers from the start */
+        return false; /* adding it would make clients wait for replies from the start */
     return !action_does(action, UNSEEN_EFFECTS) &&
            (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
            (scenario->elector || !(action->traits & ACTION_ON_BROKERS));
 }
 
-/* The key of the example that a clicked node fills in; "from" for a link; NULL: it has none. */
-static const char *aim_of(const struct action *action, const cJSON *example)
+/* Returns the key in the action's example that the clicked node fills in ("from" for a link), or
+ * NULL. */
+static const char *target_key_of(const struct action *action, const cJSON *example)
 {
     static const char *const keys[] = {"from", "node", "to"};
     for (size_t i = 0; i < countof(keys); i++)
@@ -41,15 +44,15 @@ static const char *aim_of(const struct action *action, const cJSON *example)
 static void add_offer(const struct action *action, cJSON *offers)
 {
     cJSON *example = cJSON_Parse(action->example);
-    const char *aim = aim_of(action, example);
-    if (!aim) {
+    const char *target_key = target_key_of(action, example);
+    if (!target_key) {
         cJSON_Delete(example);
         return;
     }
     cJSON *offer = cJSON_CreateObject();
     cJSON_AddStringToObject(offer, "name", action->name);
     cJSON_AddStringToObject(offer, "help", action->help);
-    cJSON_AddStringToObject(offer, "aim", aim);
+    cJSON_AddStringToObject(offer, "aim", target_key);
     cJSON_AddBoolToObject(offer, "brokers", (action->traits & ACTION_ON_BROKERS) != 0);
     cJSON_AddBoolToObject(offer, "voters", (action->inputs & VOTERS_INPUTS) != 0);
     cJSON_AddBoolToObject(offer, "heals", action_does(action, EFFECT(HEALS)));
@@ -57,7 +60,8 @@ static void add_offer(const struct action *action, cJSON *offers)
     cJSON_AddItemToArray(offers, offer);
 }
 
-/* Whole seconds in which every timeout runs out, with time for an election after it. */
+/* Returns a fault duration, in whole seconds, that lets every timeout expire and an election
+ * follow. */
 static uint64_t fault_length_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = scenario->elector ? scenario->elector_options.timeout_ns : 0;
@@ -68,7 +72,8 @@ static uint64_t fault_length_ns(const struct scenario *scenario)
     return (2 * longest_ns / NS_PER_S + 1) * NS_PER_S;
 }
 
-/* The new run gets a name of its own, so that its page does not replace this one. */
+/* Adds the command for a what-if run. That run gets a new name, so that its page does not replace
+ * this one. */
 static void add_command(const struct report *report, cJSON *tree)
 {
     struct text name = {0}, command = {0};
@@ -76,7 +81,7 @@ static void add_command(const struct report *report, cJSON *tree)
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
-    if (suffix) /* each fault so far took two changes */
+    if (suffix) /* each earlier what-if fault added two --set changes */
         text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
                  text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
     else
@@ -95,7 +100,7 @@ void offers_add(const struct facts *facts, cJSON *tree)
     while (position < scenario->item_count && !scenario->items[position].chaos)
         position++;
     for (size_t i = 0; i < action_count(); i++)
-        if (suits(scenario, action_at(i)))
+        if (can_offer(scenario, action_at(i)))
             add_offer(action_at(i), offers);
     add_command(facts->report, what_if);
     cJSON_AddNumberToObject(what_if, "position", position);

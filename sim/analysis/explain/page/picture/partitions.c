@@ -1,4 +1,5 @@
-/* Partitions: when they had no leader, who led them, and which replicas were in sync. */
+/* Builds the picture's JSON for partitions: their outages, their leaders and their in-sync
+ * replicas. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,22 +12,22 @@
 
 enum { ROWS_MAX = 8, NAMES_MAX = 3 };
 
-static uint64_t length_of(const struct run *run, const struct partition_episode *episode)
+static uint64_t episode_length_ns(const struct run *run, const struct partition_episode *episode)
 {
     uint64_t end_ns = episode->outcome == PARTITION_OPEN ? run->simulated_ns : episode->end_ns;
     return end_ns - episode->begin_ns;
 }
 
-/* Did a partition that had a leader lose it? */
-static bool is_loss(const struct partition_episode *episode)
+/* Returns true if the partition had a leader and lost it in this episode. */
+static bool is_leader_loss(const struct partition_episode *episode)
 {
     return episode->cause != PARTITION_LOST_START && episode->outcome != PARTITION_KEPT;
 }
 
 /* ---- outages ---- */
 
-/* How many records the film has up to that time. */
-static size_t film_until(const struct film *film, uint64_t at_ns)
+/* Returns the number of recorded events up to `at_ns`. */
+static size_t count_events_until(const struct film *film, uint64_t at_ns)
 {
     size_t low = 0, high = film->count;
     while (low < high) {
@@ -39,12 +40,14 @@ static size_t film_until(const struct film *film, uint64_t at_ns)
     return low;
 }
 
-/* When the controller last heard from the broker that was lost; NS_MAX: not within two sessions. */
-static uint64_t heard_ns(const struct facts *facts, const struct partition_episode *episode)
+/* Returns when the controller last heard from the lost leader, or NS_MAX if that was more than two
+ * session timeouts before its decision. */
+static uint64_t last_heartbeat_ns(const struct facts *facts,
+                                  const struct partition_episode *episode)
 {
     uint64_t session_ns = facts->report->run->scenario->elector_options.timeout_ns;
     const struct shot *shots = facts->film->shots;
-    for (size_t i = film_until(facts->film, episode->decided_ns); i-- > 0;) {
+    for (size_t i = count_events_until(facts->film, episode->decided_ns); i-- > 0;) {
         const struct record *record = &shots[i].record;
         if (record->at_ns + 2 * session_ns < episode->decided_ns)
             break;
@@ -55,14 +58,16 @@ static uint64_t heard_ns(const struct facts *facts, const struct partition_episo
     return NS_MAX;
 }
 
-/* Its broker's session had to end first: [broker, from, to]. */
+/* Adds "session" as [broker, from, to] if the election had to wait for the lost leader's session to
+ * expire. Returns false otherwise. */
 static bool add_session(const struct facts *facts, const struct partition_episode *episode,
                         cJSON *item)
 {
     static const uint32_t losses = 1u << PARTITION_LOST_CRASH | 1u << PARTITION_LOST_PAUSE |
                                    1u << PARTITION_LOST_ISOLATE | 1u << PARTITION_LOST_SESSION;
     bool waits = facts->report->run->scenario->elector->controller && losses >> episode->cause & 1;
-    uint64_t from_ns = waits && episode->decided_ns < NS_MAX ? heard_ns(facts, episode) : NS_MAX;
+    uint64_t from_ns =
+        waits && episode->decided_ns < NS_MAX ? last_heartbeat_ns(facts, episode) : NS_MAX;
     if (from_ns >= NS_MAX)
         return false;
     cJSON *session = cJSON_AddArrayToObject(item, "session");
@@ -92,9 +97,9 @@ static void add_phases(const struct facts *facts, const struct partition_episode
     text_close(&words);
 }
 
-/* The worst are told one by one. */
-static void add_told(const struct facts *facts, const struct partition_episode *episode,
-                     const cJSON *told, cJSON *item)
+/* Attaches the outage's explanation, which exists only for the worst outages. */
+static void add_explanation(const struct facts *facts, const struct partition_episode *episode,
+                            const cJSON *told, cJSON *item)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(facts->report->run, outages);
@@ -106,7 +111,8 @@ static void add_told(const struct facts *facts, const struct partition_episode *
         }
 }
 
-/* "its leader's broker crashed", of several: "their leader's broker crashed". */
+/* Adds the cause, such as "its leader's broker crashed". For several partitions, "its" becomes
+ * "their". */
 static void add_cause(const struct run *run, const struct partition_episode *episode, bool several,
                       struct text *text)
 {
@@ -119,7 +125,8 @@ static void add_cause(const struct run *run, const struct partition_episode *epi
     text_close(&cause);
 }
 
-/* Partitions that lost their leaders at one instant, for one reason, are one outage. */
+/* Returns one outage for a group of partitions that lost their leaders at the same instant for the
+ * same reason. */
 static cJSON *tree_of_group(const struct facts *facts, const struct partition_episode *items,
                             uint32_t count, const cJSON *told)
 {
@@ -130,7 +137,7 @@ static cJSON *tree_of_group(const struct facts *facts, const struct partition_ep
         if (i < NAMES_MAX)
             text_add(&names, "%s%s", i ? ", " : "",
                      partition_name(run->scenario, items[i].partition).text);
-        if (length_of(run, &items[i]) > length_of(run, longest))
+        if (episode_length_ns(run, &items[i]) > episode_length_ns(run, longest))
             longest = &items[i];
     }
     if (count > NAMES_MAX)
@@ -144,12 +151,13 @@ static cJSON *tree_of_group(const struct facts *facts, const struct partition_ep
     cJSON_AddStringToObject(item, "cause", text_of(&names));
     cJSON_AddNumberToObject(item, "leader", longest->leader);
     add_phases(facts, longest, item);
-    add_told(facts, items, told, item);
+    add_explanation(facts, items, told, item);
     text_close(&names);
     return item;
 }
 
-/* Times in which producers waited although their partition had a leader for most of it. */
+/* Adds the periods in which producers waited although their partition had a leader most of the
+ * time. */
 static void add_stalls(const struct facts *facts, const cJSON *told, cJSON *outages)
 {
     const struct run *run = facts->report->run;
@@ -187,9 +195,9 @@ static void add_groups(const struct facts *facts, cJSON *outages)
     for (uint32_t first = 0, end; first < count; first = end) {
         end = first + 1;
         while (end < count && items[end].begin_ns == items[first].begin_ns &&
-               items[end].cause == items[first].cause && is_loss(&items[end]))
+               items[end].cause == items[first].cause && is_leader_loss(&items[end]))
             end++;
-        if (is_loss(&items[first]))
+        if (is_leader_loss(&items[first]))
             cJSON_AddItemToArray(outages, tree_of_group(facts, &items[first], end - first, told));
     }
     add_stalls(facts, told, outages);
@@ -198,43 +206,44 @@ static void add_groups(const struct facts *facts, cJSON *outages)
 
 /* ---- rows ---- */
 
-/* The longest wait of the partition's producers, if it was long enough to count; else 0. */
+/* Returns the longest wait of the partition's producers, or 0 if it is below LONG_WAIT_NS. */
 static uint64_t stall_ns(const struct run *run, uint32_t partition)
 {
     struct stall stall = partition_longest_wait(run->measures, partition);
     return stall.to_ns - stall.from_ns >= LONG_WAIT_NS ? stall.to_ns - stall.from_ns : 0;
 }
 
-/* Marks those that were longest without a leader or an acknowledgement, then the first of the
- * others. */
-static bool *choose(const struct facts *facts)
+/* Chooses the partitions that get a row: those with the longest outages or stalls, then the first
+ * of the others. Returns a flag per partition, which the caller frees. */
+static bool *choose_partition_rows(const struct facts *facts)
 {
     const struct run *run = facts->report->run;
     const struct partition_episode *items;
     uint32_t count = run->scenario->layout.partition_count;
     uint32_t episodes = measures_partitions(run->measures, &items);
-    uint64_t *worth = allocate(count, sizeof *worth);
+    uint64_t *outage_ns = allocate(count, sizeof *outage_ns);
     bool *chosen = allocate(count, sizeof *chosen);
     for (uint32_t i = 0; i < count; i++)
-        worth[i] = stall_ns(run, i);
+        outage_ns[i] = stall_ns(run, i);
     for (uint32_t i = 0; i < episodes; i++) {
-        uint64_t *most = &worth[items[i].partition];
-        if (is_loss(&items[i]) && length_of(run, &items[i]) > *most)
-            *most = length_of(run, &items[i]);
+        uint64_t *most = &outage_ns[items[i].partition];
+        if (is_leader_loss(&items[i]) && episode_length_ns(run, &items[i]) > *most)
+            *most = episode_length_ns(run, &items[i]);
     }
     for (uint32_t row = 0; row < ROWS_MAX && row < data_partition_count(run->scenario); row++) {
         uint32_t best = UINT32_MAX;
         for (uint32_t i = 0; i < count; i++)
             if (!chosen[i] && !is_offsets_partition(run->scenario, i) &&
-                (best == UINT32_MAX || worth[i] > worth[best]))
+                (best == UINT32_MAX || outage_ns[i] > outage_ns[best]))
                 best = i;
         chosen[best] = true;
     }
-    free(worth);
+    free(outage_ns);
     return chosen;
 }
 
-/* [from, leader, in sync ..], each up to the next. */
+/* Returns a partition's state as [from, leader, in-sync replicas...]. It holds until the next
+ * change. */
 static cJSON *tree_of_change(const struct facts *facts, const struct partition_move *move)
 {
     const struct metadata_layout *layout = &facts->report->run->scenario->layout;
@@ -293,7 +302,7 @@ void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
                           facts->report->run->scenario->elector->controller);
     cJSON_AddItemToObject(partitions, "told", told_partitions(&told));
     cJSON *rows = cJSON_AddArrayToObject(partitions, "rows");
-    bool *chosen = choose(facts);
+    bool *chosen = choose_partition_rows(facts);
     for (uint32_t i = 0; i < count; i++)
         if (chosen[i])
             cJSON_AddItemToArray(rows, tree_of_row(facts, i));
@@ -302,7 +311,7 @@ void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
 
 /* ---- brokers ---- */
 
-static void add_lead(cJSON *list, uint64_t at_ns, uint32_t count)
+static void add_lead_count(cJSON *list, uint64_t at_ns, uint32_t count)
 {
     cJSON *item = cJSON_CreateArray();
     cJSON_AddItemToArray(item, tree_of_us(at_ns));
@@ -321,8 +330,8 @@ cJSON *tree_of_leads(const struct film *film, uint32_t node)
         const struct partition_move *move = &film->moves[i];
         if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
             continue;
-        if (move->at_ns != since_ns && count != told) { /* all of one instant are one change */
-            add_lead(list, since_ns, count);
+        if (move->at_ns != since_ns && count != told) { /* merge all changes at the same instant */
+            add_lead_count(list, since_ns, count);
             told = count;
         }
         since_ns = move->at_ns;
@@ -332,6 +341,6 @@ cJSON *tree_of_leads(const struct film *film, uint32_t node)
     }
     free(leads);
     if (count != told)
-        add_lead(list, since_ns, count);
+        add_lead_count(list, since_ns, count);
     return list;
 }

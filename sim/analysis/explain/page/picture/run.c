@@ -54,7 +54,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
                             .settings = picture->settings,
                             .flags = ""};
     watch_begin(watch, run, picture->scenario, picture->seed, &options);
-    for (bool goes_on = true; goes_on; states_note(observers.states, run->cluster))
+    for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
         goes_on = watch_step(watch);
     run_complete(run);
     film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));

@@ -1,4 +1,4 @@
-/* The picture of one simulated run. */
+/* Runs a scenario and writes the run's picture as an HTML page. */
 #ifndef SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_RUN_H
 #define SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_RUN_H
 
@@ -8,14 +8,14 @@
 struct picture_plan {
     const struct scenario *scenario;
     uint64_t seed;
-    const char *program;             /* as it was called, */
-    const struct settings *settings; /* and the changes made by --set: for the page's commands */
-    const char *folder;              /* it exists */
-    const char *name;                /* the NAME of the page's file */
+    const char *program;             /* the program name as invoked, for the page's commands */
+    const struct settings *settings; /* the --set changes, for the page's commands */
+    const char *folder;              /* the output folder, which must exist */
+    const char *name;                /* the NAME in NAME-seedN.html */
 };
 
 /* Runs the scenario and writes NAME-seedN.html into the folder. `name` gets the file's name, which
- * is safe in paths, links and shells. False: `error` says why there is no page. */
+ * is safe in paths, links and shells. Returns false and sets `error` on failure. */
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error);
 
 #endif

@@ -1,6 +1,6 @@
-/* What each node, link and partition was after each event: what the page shows at its cursor. A
- * timer may change without any record, so this looks at the world itself, as `explain --at` does.
- */
+/* Tracks the state of each node, link and partition after each event, for the page to show at its
+ * cursor. A timer can change without a record, so this reads the world directly, as `explain --at`
+ * does. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,9 +14,9 @@ struct states {
     size_t count, room;
     struct picture_state *latest; /* [node] */
     struct raft_set *cut;         /* [from]: the nodes that it does not reach */
-    struct text troubled;         /* the latest words of partitions, a line each */
+    struct text troubled;         /* the latest description of unhealthy partitions, one per line */
     cJSON *cuts, *partitions;
-    uint64_t whole_from_ns; /* of the film, when the states were last thinned */
+    uint64_t whole_from_ns; /* the recording's whole_from_ns when the states were last thinned */
     bool links_changed, partitions_changed;
 };
 
@@ -43,18 +43,18 @@ static struct picture_state state_of(const struct cluster_state *cluster, uint32
     return state;
 }
 
-/* Heartbeats and data change no more than the timer and the log. */
-static bool is_routine(const struct picture_state *before, const struct picture_state *state)
+/* Returns true if at most the timer and the log changed, as happens with heartbeats and data. */
+static bool is_routine_change(const struct picture_state *before, const struct picture_state *state)
 {
     return before->process == state->process && before->member == state->member &&
            before->role == state->role && before->term == state->term &&
            before->vote == state->vote && before->lead == state->lead;
 }
 
-static void note_node(struct states *states, const struct cluster_state *cluster, uint32_t id)
+static void update_node(struct states *states, const struct cluster_state *cluster, uint32_t id)
 {
     struct picture_state state = state_of(cluster, id), *latest = &states->latest[id];
-    if (is_routine(latest, &state) && latest->due_us == state.due_us &&
+    if (is_routine_change(latest, &state) && latest->due_us == state.due_us &&
         latest->last == state.last && latest->last_term == state.last_term)
         return;
     states->items =
@@ -62,15 +62,16 @@ static void note_node(struct states *states, const struct cluster_state *cluster
     states->items[states->count++] = *latest = state;
 }
 
-/* Where the film leaves traffic out, one state without timer and log stands for all that follow. */
-static void thin(struct states *states, uint32_t node_count)
+/* Merges each run of routine states into one without timer and log, wherever the recording has
+ * dropped routine traffic. */
+static void drop_routine_states(struct states *states, uint32_t node_count)
 {
     struct picture_state *before = allocate(node_count + 1, sizeof *before);
     size_t kept = 0;
     for (size_t i = 0; i < states->count; i++) {
         struct picture_state state = states->items[i];
-        if (is_routine(&before[state.node], &state) &&
-            !film_is_whole(states->film, state.at_us * NS_PER_US)) {
+        if (is_routine_change(&before[state.node], &state) &&
+            !recording_is_complete_at(states->film, state.at_us * NS_PER_US)) {
             if (before[state.node].left_out)
                 continue;
             state.left_out = true;
@@ -85,8 +86,8 @@ static void thin(struct states *states, uint32_t node_count)
 
 /* ---- links and partitions ---- */
 
-/* [at, from, to ..]: all that `from` does not reach from then on. */
-static void note_links(struct states *states, const struct cluster_state *cluster, uint32_t from)
+/* Appends [at, from, to...] if the set of nodes that `from` cannot reach has changed. */
+static void update_links(struct states *states, const struct cluster_state *cluster, uint32_t from)
 {
     struct raft_set cut = {{0}};
     for (uint32_t to = 1; to <= cluster->node_count; to++)
@@ -103,8 +104,8 @@ static void note_links(struct states *states, const struct cluster_state *cluste
     cJSON_AddItemToArray(states->cuts, item);
 }
 
-/* [at, lines] */
-static void note_partitions(struct states *states, const struct cluster_state *cluster)
+/* Appends [at, text] if the description of the unhealthy partitions has changed. */
+static void update_partitions(struct states *states, const struct cluster_state *cluster)
 {
     struct troubled troubled = partitions_troubled(cluster);
     struct text words = {0};
@@ -123,7 +124,7 @@ static void note_partitions(struct states *states, const struct cluster_state *c
     states->troubled = words;
 }
 
-/* ---- its life ---- */
+/* ---- lifecycle ---- */
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
@@ -148,23 +149,23 @@ struct states *states_open(const struct film *film, const struct cluster_state *
     return states;
 }
 
-void states_note(struct states *states, const struct cluster_state *cluster)
+void states_update(struct states *states, const struct cluster_state *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
-        note_node(states, cluster, id);
+        update_node(states, cluster, id);
         if (states->links_changed)
-            note_links(states, cluster, id);
+            update_links(states, cluster, id);
     }
     if (states->partitions_changed)
-        note_partitions(states, cluster);
+        update_partitions(states, cluster);
     states->links_changed = states->partitions_changed = false;
     if (states->whole_from_ns != states->film->whole_from_ns)
-        thin(states, cluster->node_count);
+        drop_routine_states(states, cluster->node_count);
 }
 
 void states_add(struct states *states, struct picture_page *page)
 {
-    thin(states, states->film->run->cluster->node_count);
+    drop_routine_states(states, states->film->run->cluster->node_count);
     page->states = states->items;
     page->state_count = states->count;
     cJSON_AddNumberToObject(page->facts, "states", (double)states->count);
