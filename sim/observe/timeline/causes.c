@@ -1,29 +1,29 @@
-/* What led to each record that is kept: one pass over them, oldest first. */
+/* Finds the cause of each stored record, in one pass from oldest to newest. */
 #include <stdlib.h>
 
 #include "sim/base/map.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/timeline/film.h"
 
-/* What a node last heard of its leader, and did since. Positions are 1 + those of shots; 0: none.
- */
-struct hearing {
+/* A node's last contact with its leader, and what it has done since. Records are given as 1 + their
+ * index, or 0 for none. */
+struct node_history {
     uint32_t leader;
-    uint32_t heard;    /* its last word, or the node's own start */
-    uint32_t silenced; /* what kept the next one away */
-    uint32_t campaign; /* the node's last since then */
-    uint32_t vote;     /* the last that it was granted, */
-    uint64_t term;     /* in this term */
-    uint32_t down;     /* the node crashed or stands still */
+    uint32_t heard;    /* the last heartbeat received, or the node's own start */
+    uint32_t silenced; /* the event that kept the next heartbeat from arriving */
+    uint32_t campaign; /* the node's last campaign since that heartbeat */
+    uint32_t vote;     /* the last vote that it was granted */
+    uint64_t term;     /* the term of that vote */
+    uint32_t down;     /* its last crash or pause */
     uint32_t written;  /* its last write */
 };
 
 struct pass {
     struct film *film;
     const struct cluster_state *cluster;
-    struct hearing *nodes; /* [0 .. node_count] */
+    struct node_history *nodes; /* [0 .. node_count] */
     struct map writes, refusals;
-    uint32_t *deeds; /* those under way */
+    uint32_t *deeds; /* the begin records of the active deeds */
     size_t deed_count, deed_room;
 };
 
@@ -36,7 +36,7 @@ static bool begins_event(const struct record *record)
 
 /* ---- faults ---- */
 
-static void note_deed(struct pass *pass, uint32_t at)
+static void track_deed(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->film->shots[at - 1].record;
     if (record->kind == RECORD_ACTION_BEGIN) {
@@ -64,15 +64,15 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
     return 0;
 }
 
-/* A connection needs both directions. */
+/* Returns the fault on the link in either direction, because a connection needs both. */
 static uint32_t fault_of_connection(const struct pass *pass, const struct record *record)
 {
     uint32_t there = fault_of_link(pass, record->node, record->peer, record->at_ns);
     return there ? there : fault_of_link(pass, record->peer, record->node, record->at_ns);
 }
 
-/* The fault that lost a message: of its link, or of its receiver. */
-static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
+/* Returns the fault of the link or the receiver that caused a message to be lost, or 0. */
+static uint32_t fault_of_lost_message(const struct pass *pass, const struct record *lost)
 {
     if (lost->detail == LOSS_DOWN)
         return pass->nodes[lost->peer].down;
@@ -85,22 +85,22 @@ static uint32_t fault_behind(const struct pass *pass, const struct record *lost)
 
 /* ---- leaders that fall silent ---- */
 
-static void silence(struct pass *pass, uint32_t leader, uint32_t at)
+static void mark_leader_silent(struct pass *pass, uint32_t leader, uint32_t at)
 {
     for (uint32_t id = 1; id <= pass->cluster->node_count; id++)
         if (pass->nodes[id].leader == leader && !pass->nodes[id].silenced)
             pass->nodes[id].silenced = at;
 }
 
-static void note_node(struct pass *pass, uint32_t at)
+static void track_node(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->film->shots[at - 1].record;
-    struct hearing *node = &pass->nodes[record->node];
+    struct node_history *node = &pass->nodes[record->node];
     if (record->kind == RECORD_STARTED) {
-        *node = (struct hearing){.heard = at};
+        *node = (struct node_history){.heard = at};
     } else if (record->kind == RECORD_CRASHED || record->kind == RECORD_PAUSED) {
         node->down = at;
-        silence(pass, record->node, at);
+        mark_leader_silent(pass, record->node, at);
     } else if (record->kind == RECORD_CAMPAIGN) {
         node->campaign = at;
     } else if (record->kind == RECORD_DELIVERED && record_is_heartbeat(record)) {
@@ -108,7 +108,7 @@ static void note_node(struct pass *pass, uint32_t at)
         node->heard = at;
         node->silenced = node->campaign = 0;
     } else if (record->kind == RECORD_LOST && record_is_heartbeat(record)) {
-        struct hearing *peer = &pass->nodes[record->peer];
+        struct node_history *peer = &pass->nodes[record->peer];
         if (peer->leader == record->node && !peer->silenced)
             peer->silenced = at;
     }
@@ -120,27 +120,27 @@ static void note_node(struct pass *pass, uint32_t at)
 struct event_range {
     uint32_t first, end;
     uint32_t begun;     /* the record that it began with; 0: none */
-    uint32_t campaigns; /* that began in it */
+    uint32_t campaigns; /* the number of campaigns that began in it */
 };
 
-static struct event_range range_from(const struct film *film, uint32_t first)
+static struct event_range event_range_from(const struct film *film, uint32_t first)
 {
     struct event_range range = {.first = first, .end = first};
     for (; range.end <= film->count; range.end++) {
-        const struct shot *shot = &film->shots[range.end - 1];
-        if (shot->event != film->shots[first - 1].event)
+        const struct shot *recorded = &film->shots[range.end - 1];
+        if (recorded->event != film->shots[first - 1].event)
             break;
-        if (!range.begun && begins_event(&shot->record))
+        if (!range.begun && begins_event(&recorded->record))
             range.begun = range.end;
-        range.campaigns += shot->record.kind == RECORD_CAMPAIGN;
+        range.campaigns += recorded->record.kind == RECORD_CAMPAIGN;
     }
     return range;
 }
 
-static void pair(struct pass *pass, uint32_t at)
+static void link_to_start(struct pass *pass, uint32_t at)
 {
-    struct shot *shot = &pass->film->shots[at - 1];
-    const struct record *record = &shot->record;
+    struct shot *recorded = &pass->film->shots[at - 1];
+    const struct record *record = &recorded->record;
     bool writes = record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE;
     bool begins = record->kind == RECORD_WRITE || record->kind == RECORD_SENT;
     struct map *map = writes ? &pass->writes : &pass->film->sent;
@@ -150,43 +150,47 @@ static void pair(struct pass *pass, uint32_t at)
         return;
     }
     const uint64_t *begun = map_find(map, record->value, kind);
-    shot->cause = begun ? (uint32_t)*begun : 0;
+    recorded->cause = begun ? (uint32_t)*begun : 0;
 }
 
-/* A candidate counts its votes: each stands with those before it. */
-static void count_vote(struct pass *pass, uint32_t at)
+/* Links a granted vote to the candidate's previous vote in the same term. */
+static void link_vote(struct pass *pass, uint32_t at)
 {
-    struct shot *shot = &pass->film->shots[at - 1];
-    struct hearing *node = &pass->nodes[shot->record.node];
-    if (shot->record.message != RAFT_MSG_VOTE_REPLY || shot->record.reject)
+    struct shot *recorded = &pass->film->shots[at - 1];
+    struct node_history *node = &pass->nodes[recorded->record.node];
+    if (recorded->record.message != RAFT_MSG_VOTE_REPLY || recorded->record.reject)
         return;
-    shot->besides = node->term == shot->record.term ? node->vote : 0;
+    recorded->besides = node->term == recorded->record.term ? node->vote : 0;
     node->vote = at;
-    node->term = shot->record.term;
+    node->term = recorded->record.term;
 }
 
-/* Why a voter refuses is noted in the step; the answer may wait for its disk. */
-static void note_refusal(struct pass *pass, uint32_t at)
+/* Links a vote rejection to the record that has its reason. The two can be in different events,
+ * because the reply may wait for the disk. */
+static void link_refusal(struct pass *pass, uint32_t at)
 {
-    struct shot *shot = &pass->film->shots[at - 1];
-    const struct record *record = &shot->record;
+    struct shot *recorded = &pass->film->shots[at - 1];
+    const struct record *record = &recorded->record;
     if (record->kind == RECORD_REFUSED)
         *map_put(&pass->refusals, record->node, record->peer, 0) = at;
     if (record->kind != RECORD_SENT || !record->reject ||
         (record->message != RAFT_MSG_VOTE_REPLY && record->message != RAFT_MSG_PREVOTE_REPLY))
         return;
     const uint64_t *refusal = map_find(&pass->refusals, record->node, record->peer);
-    shot->besides = refusal ? (uint32_t)*refusal : 0;
+    recorded->besides = refusal ? (uint32_t)*refusal : 0;
 }
 
-static void campaign_cause(struct pass *pass, struct shot *shot)
+static void set_campaign_cause(struct pass *pass, struct shot *recorded)
 {
-    const struct hearing *node = &pass->nodes[shot->record.node];
-    shot->cause = node->campaign ? node->campaign : node->silenced ? node->silenced : node->heard;
-    shot->besides = node->campaign ? node->silenced : 0;
+    const struct node_history *node = &pass->nodes[recorded->record.node];
+    recorded->cause = node->campaign   ? node->campaign
+                      : node->silenced ? node->silenced
+                                       : node->heard;
+    recorded->besides = node->campaign ? node->silenced : 0;
 }
 
-/* The event's first record, unless the node campaigned in it: then all it does is for that. */
+/* Returns a record's cause within its event: the node's campaign if it began one, or else the
+ * record that started the event. */
 static uint32_t cause_within(const struct film *film, const struct event_range *event, uint32_t at)
 {
     const struct record *record = &film->shots[at - 1].record;
@@ -203,42 +207,42 @@ static uint32_t cause_within(const struct film *film, const struct event_range *
 
 static void find_cause(struct pass *pass, const struct event_range *event, uint32_t at)
 {
-    struct shot *shot = &pass->film->shots[at - 1];
-    enum record_kind kind = shot->record.kind;
-    shot->cause = shot->besides = 0;
+    struct shot *recorded = &pass->film->shots[at - 1];
+    enum record_kind kind = recorded->record.kind;
+    recorded->cause = recorded->besides = 0;
     if (kind == RECORD_DELIVERED || kind == RECORD_LOST || kind == RECORD_DURABLE) {
-        pair(pass, at);
+        link_to_start(pass, at);
         if (kind == RECORD_DELIVERED)
-            count_vote(pass, at);
+            link_vote(pass, at);
         else if (kind == RECORD_LOST)
-            shot->besides = fault_behind(pass, &shot->record);
+            recorded->besides = fault_of_lost_message(pass, &recorded->record);
     } else if (kind == RECORD_STALLED || kind == RECORD_DISCONNECTED) {
-        shot->cause = fault_of_connection(pass, &shot->record);
+        recorded->cause = fault_of_connection(pass, &recorded->record);
     } else if (kind == RECORD_ACTION_BEGIN || kind == RECORD_ACTION_END) {
-        note_deed(pass, at);
+        track_deed(pass, at);
     } else {
         if (kind == RECORD_SENT || kind == RECORD_WRITE)
-            pair(pass, at);
-        shot->cause = cause_within(pass->film, event, at);
-        note_refusal(pass, at);
-        if (!shot->cause && kind == RECORD_CAMPAIGN)
-            campaign_cause(pass, shot);
-        if (!shot->cause && kind == RECORD_PAUSED)
-            shot->cause = pass->nodes[shot->record.node].written;
+            link_to_start(pass, at);
+        recorded->cause = cause_within(pass->film, event, at);
+        link_refusal(pass, at);
+        if (!recorded->cause && kind == RECORD_CAMPAIGN)
+            set_campaign_cause(pass, recorded);
+        if (!recorded->cause && kind == RECORD_PAUSED)
+            recorded->cause = pass->nodes[recorded->record.node].written;
         if (kind == RECORD_WRITE)
-            pass->nodes[shot->record.node].written = at;
+            pass->nodes[recorded->record.node].written = at;
     }
-    if (shot->record.node)
-        note_node(pass, at);
+    if (recorded->record.node)
+        track_node(pass, at);
 }
 
-void film_causes(struct film *film)
+void recording_find_causes(struct film *film)
 {
     struct pass pass = {.film = film, .cluster = film->run->cluster};
     pass.nodes = allocate(pass.cluster->node_count + 1, sizeof *pass.nodes);
     map_clear(&film->sent);
     for (uint32_t first = 1; first <= film->count;) {
-        struct event_range event = range_from(film, first);
+        struct event_range event = event_range_from(film, first);
         for (uint32_t at = first; at < event.end; at++)
             find_cause(&pass, &event, at);
         first = event.end;

@@ -1,5 +1,5 @@
-/* Long runs have more heartbeats and data than a page can hold: these stay only around the longest
- * outages. */
+/* Stores a run's records. A long run has more heartbeats and data than a page can hold, so these
+ * are kept only around the longest outages. */
 #include "sim/observe/timeline/film.h"
 
 #include <stdlib.h>
@@ -11,16 +11,17 @@
 
 enum { FULL = 1 << 19, PAGE_MAX = 200000 };
 
-/* Facts about single entries and offsets. They are shown only if they contradict a broken rule. */
-static const uint8_t *const quiet_kinds =
+/* These records are about single entries and offsets. They are shown only as evidence of a broken
+ * rule. */
+static const uint8_t *const evidence_only_kinds =
     KINDS(RECORD_LOG, RECORD_COMMITTED, RECORD_APPLIED, RECORD_APPLY_DISCARDED,
           RECORD_METADATA_APPLIED, RECORD_METADATA_PROPOSED, RECORD_HIGH_WATERMARK, RECORD_APPENDED,
           RECORD_ACKED, RECORD_SERVED, RECORD_MACHINE_STARTED, RECORD_MACHINE_APPLIED,
           RECORD_APPLIED_BACK, RECORD_WRONG_VOTER, RECORD_CONSUMED);
-static const uint8_t *const unseen_kinds =
+static const uint8_t *const ignored_kinds =
     KINDS(RECORD_DUPLICATED, RECORD_LINKS, RECORD_EFFECTIVE, RECORD_END);
 static const uint8_t *const message_kinds = KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST);
-/* What happens all the time. */
+/* These records are routine traffic, which may be dropped in long runs. */
 static const uint8_t *const routine_kinds =
     KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST, RECORD_STALLED, RECORD_WRITE, RECORD_DURABLE,
           RECORD_PROPOSED, RECORD_PROPOSAL_FORWARDED, RECORD_CALLED, RECORD_ANSWERED,
@@ -28,7 +29,7 @@ static const uint8_t *const routine_kinds =
           RECORD_PARTITION_LEFT, RECORD_USER_LOG);
 static const uint8_t *const move_kinds =
     KINDS(RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED, RECORD_PARTITION_LEFT);
-/* A message that leads to one of these is worth an arrow. */
+/* A message is drawn as an arrow if it causes one of these records. */
 static const uint8_t *const change_kinds = KINDS(
     RECORD_TERM, RECORD_BECAME_FOLLOWER, RECORD_BECAME_PRECANDIDATE, RECORD_BECAME_CANDIDATE,
     RECORD_BECAME_LEADER, RECORD_FOLLOWS, RECORD_VOTED, RECORD_REFUSED, RECORD_SERVING,
@@ -37,9 +38,9 @@ static const uint64_t vote_messages = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REP
                                       RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) |
                                       RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(END_EPOCH);
 
-static bool is(const struct shot *shot, const uint8_t *kinds)
+static bool has_kind_in(const struct shot *recorded, const uint8_t *kinds)
 {
-    return kinds_have(kinds, shot->record.kind);
+    return kinds_have(kinds, recorded->record.kind);
 }
 
 /* ---- which messages become arrows ---- */
@@ -47,52 +48,54 @@ static bool is(const struct shot *shot, const uint8_t *kinds)
 static void mark_votes(struct film *film)
 {
     for (size_t i = 0; i < film->count; i++) {
-        struct shot *shot = &film->shots[i];
-        shot->flags &= (uint8_t)~SHOT_ARROW;
-        if (vote_messages >> shot->record.message & 1 && is(shot, message_kinds))
-            shot->flags |= SHOT_ARROW;
+        struct shot *recorded = &film->shots[i];
+        recorded->flags &= (uint8_t)~SHOT_ARROW;
+        if (vote_messages >> recorded->record.message & 1 && has_kind_in(recorded, message_kinds))
+            recorded->flags |= SHOT_ARROW;
     }
 }
 
-/* An arrival begins its event: all that changed in it came of the message. */
+/* Marks messages as arrows if they changed something. A delivery starts its event, so it caused
+ * every change in that event. */
 static void mark_changes(struct film *film)
 {
     struct shot *arrival = NULL;
     for (size_t i = 0; i < film->count; i++) {
-        struct shot *shot = &film->shots[i];
-        if (shot->record.kind == RECORD_DELIVERED)
-            arrival = shot;
-        else if (arrival && arrival->event == shot->event && shot->record.kind != RECORD_SENT &&
-                 is(shot, change_kinds))
+        struct shot *recorded = &film->shots[i];
+        if (recorded->record.kind == RECORD_DELIVERED)
+            arrival = recorded;
+        else if (arrival && arrival->event == recorded->event &&
+                 recorded->record.kind != RECORD_SENT && has_kind_in(recorded, change_kinds))
             arrival->flags |= SHOT_ARROW;
     }
     for (size_t i = 0; i < film->count; i++) {
-        const struct shot *shot = &film->shots[i];
-        if (shot->record.kind == RECORD_DELIVERED && shot->flags & SHOT_ARROW && shot->cause)
-            film->shots[shot->cause - 1].flags |= SHOT_ARROW;
+        const struct shot *recorded = &film->shots[i];
+        if (recorded->record.kind == RECORD_DELIVERED && recorded->flags & SHOT_ARROW &&
+            recorded->cause)
+            film->shots[recorded->cause - 1].flags |= SHOT_ARROW;
     }
 }
 
 static void find_causes_and_arrows(struct film *film)
 {
-    film_causes(film);
+    recording_find_causes(film);
     mark_votes(film);
     mark_changes(film);
 }
 
 /* ---- what is left out ---- */
 
-static uint64_t length_of(const struct film_excerpt *excerpt)
+static uint64_t length_of(const struct recording_excerpt *excerpt)
 {
     return excerpt->to_ns - excerpt->from_ns;
 }
 
-/* The longest, longest first. */
+/* Inserts an excerpt into the list, which keeps only the longest ones, longest first. */
 static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint64_t from_ns,
                         uint64_t to_ns)
 {
-    struct film_excerpt excerpt = {from_ns,
-                                   to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
+    struct recording_excerpt excerpt = {from_ns,
+                                        to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
     uint32_t at = excerpts->count;
     while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
         at--;
@@ -118,7 +121,7 @@ static struct excerpts find_excerpts(const struct film *film, uint32_t most)
         if (partitions[i].cause != PARTITION_LOST_START)
             add_excerpt(&excerpts, film, partitions[i].begin_ns, partitions[i].end_ns);
     for (uint32_t i = 0; i < excerpts.count; i++) {
-        struct film_excerpt *excerpt = &excerpts.items[i];
+        struct recording_excerpt *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + length_of(excerpt) / 4;
         excerpt->from_ns = excerpt->from_ns > margin_ns ? excerpt->from_ns - margin_ns : 0;
         excerpt->to_ns += margin_ns;
@@ -126,7 +129,7 @@ static struct excerpts find_excerpts(const struct film *film, uint32_t most)
     return excerpts;
 }
 
-static bool shows(const struct excerpts *excerpts, uint64_t at_ns)
+static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
 {
     for (uint32_t i = 0; i < excerpts->count; i++)
         if (at_ns >= excerpts->items[i].from_ns && at_ns <= excerpts->items[i].to_ns)
@@ -134,13 +137,14 @@ static bool shows(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
-bool film_is_whole(const struct film *film, uint64_t at_ns)
+bool recording_is_complete_at(const struct film *film, uint64_t at_ns)
 {
-    return at_ns >= film->whole_from_ns || shows(&film->excerpts, at_ns);
+    return at_ns >= film->whole_from_ns || excerpts_contain(&film->excerpts, at_ns);
 }
 
-/* Returns true if it removed a shot: the causes are then out of date. */
-static bool keep_rest(struct film *film)
+/* Removes the records marked as dropped. Returns true if there were any; the causes are then out of
+ * date. */
+static bool remove_dropped(struct film *film)
 {
     size_t kept = 0;
     for (size_t i = 0; i < film->count; i++)
@@ -151,29 +155,32 @@ static bool keep_rest(struct film *film)
     return removed;
 }
 
-/* Traffic before `until` stays within the `most` longest outages. A message goes with its sending,
- * so causes and arrows must be up to date. Returns what keep_rest does. */
-static bool thin(struct film *film, uint32_t most, size_t until)
+/* Drops routine traffic before index `until`, except around the `most` longest outages. A delivery
+ * is dropped with its sending, so causes and arrows must be up to date. Returns true if anything
+ * was dropped. */
+static bool drop_routine_traffic(struct film *film, uint32_t most, size_t until)
 {
     film->excerpts = find_excerpts(film, most);
     film->whole_from_ns = until < film->count ? film->shots[until].record.at_ns : NS_MAX;
     for (size_t i = 0; i < film->count; i++) {
-        struct shot *shot = &film->shots[i];
-        bool arrives = shot->cause && is(shot, message_kinds);
+        struct shot *recorded = &film->shots[i];
+        bool arrives = recorded->cause && has_kind_in(recorded, message_kinds);
         if (arrives)
-            shot->dropped = film->shots[shot->cause - 1].dropped;
+            recorded->dropped = film->shots[recorded->cause - 1].dropped;
         else
-            shot->dropped = i < until && (is(shot, routine_kinds) || is(shot, quiet_kinds)) &&
-                            !(shot->flags & SHOT_ARROW) &&
-                            !shows(&film->excerpts, shot->record.at_ns);
+            recorded->dropped = i < until &&
+                                (has_kind_in(recorded, routine_kinds) ||
+                                 has_kind_in(recorded, evidence_only_kinds)) &&
+                                !(recorded->flags & SHOT_ARROW) &&
+                                !excerpts_contain(&film->excerpts, recorded->record.at_ns);
     }
-    return keep_rest(film);
+    return remove_dropped(film);
 }
 
-/* ---- its life ---- */
+/* ---- lifecycle ---- */
 
-static void note_move(struct film *film, const struct cluster_state *cluster,
-                      const struct record *record)
+static void record_partition_change(struct film *film, const struct cluster_state *cluster,
+                                    const struct record *record)
 {
     bool changed = record->kind == RECORD_PARTITION_CHANGED;
     const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
@@ -188,7 +195,8 @@ static void note_move(struct film *film, const struct cluster_state *cluster,
     };
 }
 
-/* Of the messages that one connection releases at once, the first has waited longest. */
+/* Returns true if the record follows a longer stall on the same link at the same instant. Only the
+ * first of the messages released together is kept, because it waited longest. */
 static bool repeats_stall(const struct film *film, const struct record *record)
 {
     for (size_t i = film->count; record->kind == RECORD_STALLED && i-- > 0;) {
@@ -204,7 +212,7 @@ static bool repeats_stall(const struct film *film, const struct record *record)
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
     struct film *film = state;
-    if (kinds_have(unseen_kinds, record->kind) || repeats_stall(film, record))
+    if (kinds_have(ignored_kinds, record->kind) || repeats_stall(film, record))
         return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
     if (film->popped != cluster->popped || begins)
@@ -213,10 +221,11 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     film->seen++;
     if (kinds_have(move_kinds, record->kind) &&
         !is_offsets_partition(cluster->scenario, (uint32_t)record->index))
-        note_move(film, cluster, record);
+        record_partition_change(film, cluster, record);
     if (film->count == film->full) {
         find_causes_and_arrows(film);
-        thin(film, EXCERPTS_MAX, film->count / 4 * 3); /* an outage may have begun in the rest */
+        /* keep the last quarter, where an outage may have begun */
+        drop_routine_traffic(film, EXCERPTS_MAX, film->count / 4 * 3);
         film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
     }
     film->shots = make_room(film->shots, &film->room, film->count + 1, sizeof *film->shots);
@@ -239,18 +248,19 @@ void film_open(void *state, const struct cluster_state *cluster)
 void film_finish(struct film *film, const struct record *evidence, size_t count)
 {
     for (size_t i = 0; i < film->count; i++) {
-        struct shot *shot = &film->shots[i];
+        struct shot *recorded = &film->shots[i];
         for (size_t k = 0; k < count; k++)
-            if (record_same(&shot->record, &evidence[k]))
-                shot->flags |= SHOT_EVIDENCE;
-        shot->dropped = is(shot, quiet_kinds) && !(shot->flags & SHOT_EVIDENCE);
-        if (shot->record.kind == RECORD_USER_LOG)
-            shot->dropped = !user_log_line(film->run->cluster, shot->record.value);
+            if (record_same(&recorded->record, &evidence[k]))
+                recorded->flags |= RECORDED_EVIDENCE;
+        recorded->dropped =
+            has_kind_in(recorded, evidence_only_kinds) && !(recorded->flags & RECORDED_EVIDENCE);
+        if (recorded->record.kind == RECORD_USER_LOG)
+            recorded->dropped = !user_log_line(film->run->cluster, recorded->record.value);
     }
-    keep_rest(film);
+    remove_dropped(film);
     find_causes_and_arrows(film);
     for (uint32_t most = EXCERPTS_MAX; film->count > PAGE_MAX && most; most /= 2)
-        if (thin(film, most, film->count))
+        if (drop_routine_traffic(film, most, film->count))
             find_causes_and_arrows(film);
 }
 

@@ -7,9 +7,9 @@
 #include "sim/observe/measure/service.h"
 
 struct latest {
-    uint32_t change; /* 1 + position of the partition's latest; 0: none */
-    uint32_t epoch;  /* the latest in which a broker took over */
-    uint16_t taker;  /* that broker */
+    uint32_t change;      /* 1 + the index of the partition's latest change; 0: none */
+    uint32_t epoch;       /* the latest epoch in which a broker took over */
+    uint16_t last_leader; /* the broker that took over in that epoch */
 };
 
 struct isr_history {
@@ -33,7 +33,8 @@ void isr_history_free(struct isr_history *history)
     free(history);
 }
 
-/* What happens to a partition at one instant is one change. */
+/* Returns the partition's change at `now_ns`, and creates it if needed. All updates at one instant
+ * share one change. */
 static struct isr_change *change_now(struct isr_history *history, uint32_t partition,
                                      uint64_t now_ns)
 {
@@ -55,8 +56,8 @@ static struct isr_change *change_now(struct isr_history *history, uint32_t parti
     return &history->changes[history->count - 1];
 }
 
-static void agreed(struct isr_change *change, const struct cluster_state *cluster,
-                   const struct record *record)
+static void apply_metadata(struct isr_change *change, const struct cluster_state *cluster,
+                           const struct record *record)
 {
     const struct metadata_partition *is =
         &brokers_of(cluster)->items[record->node].metadata.partitions[change->partition];
@@ -72,14 +73,14 @@ static void agreed(struct isr_change *change, const struct cluster_state *cluste
 static void set_leader(struct isr_history *history, const struct cluster_state *cluster,
                        struct isr_change *change)
 {
-    uint16_t taker = history->partitions[change->partition].taker;
+    uint16_t last_leader = history->partitions[change->partition].last_leader;
     bool leads =
-        change->leading & metadata_bit(brokers_of(cluster)->layout, change->partition, taker);
-    change->leader = leads && node_runs(cluster, taker) ? taker : 0;
+        change->leading & metadata_bit(brokers_of(cluster)->layout, change->partition, last_leader);
+    change->leader = leads && node_runs(cluster, last_leader) ? last_leader : 0;
 }
 
-static void led_or_left(struct isr_history *history, const struct cluster_state *cluster,
-                        const struct record *record)
+static void observe_leadership(struct isr_history *history, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     uint32_t partition = (uint32_t)record->index;
     struct latest *latest = &history->partitions[partition];
@@ -91,18 +92,19 @@ static void led_or_left(struct isr_history *history, const struct cluster_state 
         change->leading |= bit;
         if (record->term >= latest->epoch) {
             latest->epoch = (uint32_t)record->term;
-            latest->taker = (uint16_t)record->node;
+            latest->last_leader = (uint16_t)record->node;
         }
     }
     set_leader(history, cluster, change);
 }
 
-/* A broker is blocked, or goes on: so do the partitions that it leads. */
-static void paused_or_resumed(struct isr_history *history, const struct cluster_state *cluster,
-                              uint32_t node)
+/* Updates the leader of each partition that the broker leads, after the broker is paused or
+ * resumed. */
+static void observe_pause_or_resume(struct isr_history *history,
+                                    const struct cluster_state *cluster, uint32_t node)
 {
     for (uint32_t i = 0; i < history->partition_count; i++)
-        if (history->partitions[i].taker == node)
+        if (history->partitions[i].last_leader == node)
             set_leader(history, cluster, change_now(history, i, cluster->now_ns));
 }
 
@@ -110,11 +112,12 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
 {
     struct isr_history *history = state;
     if (record->kind == RECORD_PARTITION_CHANGED)
-        agreed(change_now(history, (uint32_t)record->index, cluster->now_ns), cluster, record);
+        apply_metadata(change_now(history, (uint32_t)record->index, cluster->now_ns), cluster,
+                       record);
     else if (record->kind == RECORD_PARTITION_LED || record->kind == RECORD_PARTITION_LEFT)
-        led_or_left(history, cluster, record);
+        observe_leadership(history, cluster, record);
     else
-        paused_or_resumed(history, cluster, record->node);
+        observe_pause_or_resume(history, cluster, record->node);
 }
 
 void isr_history_open(struct isr_history *history, const struct cluster_state *cluster)
@@ -161,7 +164,7 @@ const char *isr_gauge_words(enum isr_gauge gauge)
     return words[gauge];
 }
 
-/* A bit for each gauge that counts the partition. */
+/* Returns a bit mask of the gauges that count the partition in this state. */
 static uint32_t gauges_of(const struct isr_change *change, const struct metadata_layout *layout)
 {
     uint32_t in_sync = metadata_count(change->isr);
@@ -171,7 +174,7 @@ static uint32_t gauges_of(const struct isr_change *change, const struct metadata
            (uint32_t)(in_sync < change->factor) << GAUGE_UNDER_REPLICATED;
 }
 
-/* One more partition counts for a gauge, or one fewer. */
+/* An increment or decrement of one gauge. */
 struct step {
     uint64_t at_ns;
     uint32_t gauge;
@@ -228,8 +231,8 @@ static void add_outages(struct steps *steps, const struct measures *measures)
     }
 }
 
-/* A partition counts once, however many groups wait for it. The waits are in the order of their
- * ends, so each adds only the time before the later ones began. */
+/* Adds the steps of the consumer gauge. A partition counts once, however many groups wait for it.
+ * Waits are sorted by end time, so each adds only the time before the later ones began. */
 static void add_consumers(struct steps *steps, const struct service *service)
 {
     uint32_t partitions = service->cluster->scenario->layout.partition_count;
@@ -250,7 +253,7 @@ static void add_consumers(struct steps *steps, const struct service *service)
     free(covered_from_ns);
 }
 
-static int earlier(const void *a, const void *b)
+static int compare_step_times(const void *a, const void *b)
 {
     uint64_t x = ((const struct step *)a)->at_ns, y = ((const struct step *)b)->at_ns;
     return (x > y) - (x < y);
@@ -263,7 +266,7 @@ size_t isr_readings(const struct isr_history *history, const struct scenario *sc
     add_changes(&steps, history, scenario);
     add_consumers(&steps, measures_service(measures));
     add_outages(&steps, measures);
-    stable_sort(steps.items, steps.count, sizeof *steps.items, earlier);
+    stable_sort(steps.items, steps.count, sizeof *steps.items, compare_step_times);
     struct isr_reading *items = allocate(steps.count + 1, sizeof *items);
     size_t last = 0;
     for (size_t i = 0; i < steps.count; i++) {
