@@ -95,7 +95,7 @@ static void add_veth(struct netlink *request, uint32_t host, int hub)
     netlink_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
     netlink_string(request, IFLA_IFNAME, "eth0");
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
-    /* One segment per packet, so that each is lost independently. */
+    /* Send one TCP segment per packet, so that each is lost independently. */
     netlink_u32(request, IFLA_GSO_MAX_SEGS, 1);
     netlink_begin(request, IFLA_LINKINFO);
     netlink_string(request, IFLA_INFO_KIND, "veth");

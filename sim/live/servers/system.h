@@ -14,8 +14,7 @@ struct server {
     char preset[32];  /* the preset that models this version, or "" */
 };
 
-/* The cluster of one run. Node `id` is host `id` of the lab, and client `n` is host node_count +
- * n. */
+/* One run's cluster. In the lab, node `id` is host `id`, and client `n` is host node_count + n. */
 struct deployment {
     const struct server *server;
     const struct scenario *scenario;

@@ -263,7 +263,7 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
     member->durable = ticket;
     member->blocked = false;
     while (member->persisted < member->durable) {
-        /* Copy it: a step may move the array. */
+        /* Copy the write, because a step may reallocate the array. */
         struct raft_write write = member->writes[consumed++];
         member->persisted = write.ticket;
         release_held(member);
