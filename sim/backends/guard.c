@@ -363,7 +363,7 @@ _Noreturn static void restart_worker(struct guard *guard)
     _exit(WORKER_AGAIN);
 }
 
-void guard_review(void)
+void guard_check_after_run(void)
 {
     struct guard *guard = current_guard();
     if (!guard || guard->copy || guard->root == getpid() ||

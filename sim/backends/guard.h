@@ -32,7 +32,7 @@ const char *guard_last_output(const struct guard *guard, uint64_t id);
 const char *guard_try(struct guard *guard, void (*act)(void *context), void *context);
 /* Call this after a run. In a worker, it exits if the run changed the process's descriptors,
  * directory, locale or signal handlers, so that the job is repeated with a rehearsal. */
-void guard_review(void);
+void guard_check_after_run(void);
 
 /* A resource that lasts as long as the process, such as a loaded library (library.h). Embed it as
  * the first member of a struct; `close` frees that struct at exit. */

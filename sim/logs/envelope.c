@@ -348,7 +348,7 @@ bool envelope_part(const char *line, const char *end, struct line_part *part)
     return true;
 }
 
-bool envelope_open(struct log_entry *entry, const struct date *today)
+bool envelope_strip(struct log_entry *entry, const struct date *today)
 {
     line_fold_spaces(entry->line);
     char *line = entry->line;

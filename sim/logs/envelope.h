@@ -8,7 +8,7 @@
 /* Strips colours and all envelopes from the entry's line, and stores their origin and time. `today`
  * supplies missing years. Returns false if the line is JSON but is not itself a record; it may
  * still contain records. */
-bool envelope_open(struct log_entry *entry, const struct date *today);
+bool envelope_strip(struct log_entry *entry, const struct date *today);
 
 /* A container runtime may write a line in parts, and lines of its other stream between them. */
 struct line_part {

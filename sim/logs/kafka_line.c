@@ -30,7 +30,8 @@ static int32_t value_at(const char *at)
     uint64_t number;
     if (at && starts_with(at, "-1"))
         return KAFKA_NOBODY;
-    return kafka_number(at, "", &number) && number <= INT32_MAX ? (int32_t)number : KAFKA_UNSAID;
+    return kafka_number(at, "", &number) && number <= INT32_MAX ? (int32_t)number
+                                                                : KAFKA_NOT_LOGGED;
 }
 
 static int32_t value_after(const char *text, const char *label)
@@ -45,12 +46,12 @@ static struct kafka_brokers brokers_at(const char *at)
     struct kafka_brokers brokers = {0};
     for (at = at ? at + (*at == '[') : ""; value_at(at) >= 0;) {
         if (brokers.count == KAFKA_REPLICAS_MAX)
-            return (struct kafka_brokers){.count = KAFKA_UNSAID};
+            return (struct kafka_brokers){.count = KAFKA_NOT_LOGGED};
         brokers.ids[brokers.count++] = value_at(at);
         at += strspn(at, "0123456789");
         at += *at == ',' ? strspn(at, ", ") : 0;
     }
-    return *at == ']' || *at == ' ' ? brokers : (struct kafka_brokers){.count = KAFKA_UNSAID};
+    return *at == ']' || *at == ' ' ? brokers : (struct kafka_brokers){.count = KAFKA_NOT_LOGGED};
 }
 
 /* Returns a field's new value, or NULL. A whole partition is logged as "name=VALUE" for each field,
@@ -169,7 +170,7 @@ static void read_role(const char *text, struct kafka_line *line)
     line->isr = brokers_at(kafka_after(text, " ISR "));
     /* A follower of Kafka 3.9 names the new leader as the previous one. */
     if (line->old_leader == line->leader)
-        line->old_leader = KAFKA_UNSAID;
+        line->old_leader = KAFKA_NOT_LOGGED;
 }
 
 static void read_values(const char *text, struct kafka_line *line)
@@ -204,14 +205,14 @@ static void read_values(const char *text, struct kafka_line *line)
     line->under_min_isr = strstr(text, "(under-min-isr)") != NULL;
 }
 
-static const struct kafka_line empty_line = {.broker = KAFKA_UNSAID,
-                                             .leader = KAFKA_UNSAID,
-                                             .old_leader = KAFKA_UNSAID,
-                                             .leader_epoch = KAFKA_UNSAID,
-                                             .partition_epoch = KAFKA_UNSAID,
-                                             .number = KAFKA_UNSAID,
-                                             .isr.count = KAFKA_UNSAID,
-                                             .replicas.count = KAFKA_UNSAID};
+static const struct kafka_line empty_line = {.broker = KAFKA_NOT_LOGGED,
+                                             .leader = KAFKA_NOT_LOGGED,
+                                             .old_leader = KAFKA_NOT_LOGGED,
+                                             .leader_epoch = KAFKA_NOT_LOGGED,
+                                             .partition_epoch = KAFKA_NOT_LOGGED,
+                                             .number = KAFKA_NOT_LOGGED,
+                                             .isr.count = KAFKA_NOT_LOGGED,
+                                             .replicas.count = KAFKA_NOT_LOGGED};
 
 struct kafka_line kafka_line_read(const char *message)
 {
@@ -244,13 +245,13 @@ static const char *const verbs[] = {
     [KAFKA_MIN_ISR] = "applies min.insync.replicas of",
 };
 
-/* Numbers are packed as varints, offset from KAFKA_UNSAID: base 128, lowest digit first, with the
- * high bit set in all but the last. Most take one byte. */
+/* Numbers are packed as varints, offset from KAFKA_NOT_LOGGED: base 128, lowest digit first, with
+ * the high bit set in all but the last. Most take one byte. */
 enum { BASE = 128 };
 
 static void pack_number(struct text *text, int32_t number)
 {
-    int64_t rest = (int64_t)number - KAFKA_UNSAID;
+    int64_t rest = (int64_t)number - KAFKA_NOT_LOGGED;
     do {
         unsigned char digit = (unsigned char)(rest < BASE ? rest : BASE + rest % BASE);
         text_bytes(text, (const char *)&digit, 1);
@@ -260,7 +261,7 @@ static void pack_number(struct text *text, int32_t number)
 
 static int32_t unpack_number(const char **at)
 {
-    int64_t number = KAFKA_UNSAID;
+    int64_t number = KAFKA_NOT_LOGGED;
     for (int64_t weight = 1;; weight *= BASE) {
         unsigned char digit = (unsigned char)*(*at)++;
         number += digit % BASE * weight;

@@ -44,12 +44,12 @@ enum kafka_event {
     KAFKA_STATIC_MIN_ISR,
 };
 
-/* KAFKA_UNSAID marks a value that the line omits. Kafka itself writes -1 for "no broker". */
-enum { KAFKA_UNSAID = -2, KAFKA_NOBODY = -1, KAFKA_REPLICAS_MAX = 12 };
+/* KAFKA_NOT_LOGGED marks a value that the line omits. Kafka itself writes -1 for "no broker". */
+enum { KAFKA_NOT_LOGGED = -2, KAFKA_NOBODY = -1, KAFKA_REPLICAS_MAX = 12 };
 
 struct kafka_brokers {
     int32_t ids[KAFKA_REPLICAS_MAX];
-    int32_t count; /* or KAFKA_UNSAID */
+    int32_t count; /* or KAFKA_NOT_LOGGED */
 };
 
 struct kafka_line {

@@ -118,7 +118,7 @@ struct fact {
                          * as it does every later one. On CONNECTED or DISCONNECTED: the node was
                          * replicating. */
     bool term_at_least; /* the line has no term: the true one may be higher */
-    bool term_unsaid;   /* the line has no term: `term` comes from other lines */
+    bool term_inferred; /* the line has no term: `term` comes from other lines */
     bool coarse;        /* `at_ns` is a whole second */
     bool packed;        /* `text` was compacted by the format's `pack` */
 };

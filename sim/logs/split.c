@@ -82,7 +82,7 @@ static void handle_record(void *context, struct log_entry *entry)
     entry->is_long = strlen(entry->line) >= LINE_SIZE - 2;
     if (!*entry->origin.label && !*entry->origin.unit)
         entry->origin = splitter->origin;
-    envelope_open(entry, &splitter->splitting->today);
+    envelope_strip(entry, &splitter->splitting->today);
     deliver_lines(splitter, entry);
 }
 
@@ -200,10 +200,10 @@ static void decode_line(struct splitter *splitter, const char *begin, const char
         join_parts(splitter, begin, end);
         if (deliver_records(splitter, begin, end))
             return;
-        envelope_open(entry, today);
+        envelope_strip(entry, today);
     } else if (second) { /* the first record is cut off, or carries the shared envelope */
         const char *rest = begin + (second - entry->line);
-        envelope_open(load_line(splitter, begin, rest), today);
+        envelope_strip(load_line(splitter, begin, rest), today);
         entry->is_damaged = *entry->line != '{';
         deliver_lines(splitter, entry);
         splitter->origin = entry->origin;
@@ -212,7 +212,7 @@ static void decode_line(struct splitter *splitter, const char *begin, const char
         return;
     } else {
         join_parts(splitter, begin, end);
-        if (!envelope_open(entry, today) && deliver_records(splitter, begin, end))
+        if (!envelope_strip(entry, today) && deliver_records(splitter, begin, end))
             return;
     }
     deliver_lines(splitter, entry); /* JSON of an unknown kind is read as text */
@@ -244,7 +244,7 @@ static const char *find_last_line_of(struct splitter *splitter, const struct log
         struct stamp stamp;
         bool may_be = strstr(entry->line, origin->label) != NULL;
         if (may_be)
-            envelope_open(entry, today);
+            envelope_strip(entry, today);
         if (may_be && is_same_origin(&entry->origin, origin) &&
             (entry->received.grain_ns || stamp_find(entry->line, today, &stamp)))
             return begin;

@@ -262,7 +262,7 @@ void logs_find_terms(struct logs *logs)
 {
     resolve_announcements(logs);
     for (size_t i = 0; i < logs->count; i++)
-        logs->facts[i].term_unsaid = !logs->facts[i].term;
+        logs->facts[i].term_inferred = !logs->facts[i].term;
     resolve_campaigns(logs);
     infer_terms_from_later_lines(logs, false);
     infer_terms_from_followers(logs);

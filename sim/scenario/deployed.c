@@ -172,9 +172,9 @@ static struct hit *hit_of(struct deployment *deployment, const struct found_sett
     if (finding->topic)
         text_add(&why, "belongs to topic %.60s", finding->topic);
     if (finding->topic)
-        shape_leave_out(&deployment->lookup.shape, row->name, finding->value, finding->line);
-    lookup_leave_out(&deployment->lookup, row->name, finding->line,
-                     finding->topic ? text_of(&why) : "applies only to topics");
+        shape_add_unsimulated(&deployment->lookup.shape, row->name, finding->value, finding->line);
+    lookup_add_unused(&deployment->lookup, row->name, finding->line,
+                      finding->topic ? text_of(&why) : "applies only to topics");
     text_close(&why);
     return NULL;
 }
@@ -238,7 +238,7 @@ static void set_key(struct deployment *deployment, cJSON *object, const char *ke
     const cJSON *own = json_member(object, key);
     if (own && (size_t)own->valueint < deployment->first_mark &&
         (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
-        shape_leave_out(&deployment->lookup.shape, key, value, 0);
+        shape_add_unsimulated(&deployment->lookup.shape, key, value, 0);
         if (!strstr(text_of(&deployment->overridden), key))
             text_add(&deployment->overridden, "%s%s", deployment->overridden.count ? ", " : "",
                      key);

@@ -31,13 +31,13 @@ static inline enum paint light_paint(enum light light)
 struct short_text runs_subject(uint64_t runs, uint64_t all);
 
 /* Returns the text between an amber "PASS" and its list of harms. */
-static inline const char *amber_words(uint32_t unexpected_harms)
+static inline const char *amber_separator(uint32_t unexpected_harms)
 {
     return unexpected_harms ? ", but " : ", with expected harm: ";
 }
 
 /* Returns the opening words of the sentence about each further harm. */
-static inline const char *further_harm_words(bool expected)
+static inline const char *further_harm_prefix(bool expected)
 {
     return expected ? "Also expected: " : "Also, ";
 }

@@ -10,19 +10,19 @@
 
 struct evidence;
 struct live_facts; /* sim/live/driver/facts.h */
-struct film;       /* sim/observe/timeline/film.h */
+struct recording;  /* sim/observe/timeline/recording.h */
 
 struct report {
     const struct run *run;
     const struct strip *strip;
     const struct evidence *evidence;
-    const struct film *film;          /* for an output that needs it */
-    const struct live_facts *live;    /* NULL: the run was simulated */
-    const struct settings *simulated; /* live: the changes that simulate the same */
-    const char *program;              /* as it was called */
-    const struct settings *settings;  /* changes made by --set */
-    const char *flags;                /* others that the replay needs: " --max-events 5"; or "" */
-    uint32_t columns;                 /* of a page */
+    const struct recording *recording; /* for an output that needs it */
+    const struct live_facts *live;     /* NULL: the run was simulated */
+    const struct settings *simulated;  /* live: the changes that simulate the same */
+    const char *program;               /* as it was called */
+    const struct settings *settings;   /* changes made by --set */
+    const char *flags;                 /* others that the replay needs: " --max-events 5"; or "" */
+    uint32_t columns;                  /* of a page */
     bool colour;
     bool brief;          /* of a page: only what fits a screen */
     bool only_elections; /* of a page: no verdict, settings or commands */

@@ -61,7 +61,7 @@ static void add_connections(const struct scenario *scenario, struct text *text)
     text_add(text, ")");
 }
 
-void transport_words(const struct scenario *scenario, struct text *text)
+void transport_text(const struct scenario *scenario, struct text *text)
 {
     if (scenario->tcp)
         add_connections(scenario, text);

@@ -7,7 +7,7 @@
 
 /* Adds the transport settings that the scenario has, such as ", tcp (connections like etcd),
  * bandwidth 10 Mbit/s". */
-void transport_words(const struct scenario *scenario, struct text *text);
+void transport_text(const struct scenario *scenario, struct text *text);
 /* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
 /* Adds a warning if the scenario models a real system, chooses no transport, and has a fault that

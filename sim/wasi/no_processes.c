@@ -72,6 +72,6 @@ void guard_rehearse(void (*run)(void *context), void *context)
     (void)run, (void)context;
 }
 
-void guard_review(void)
+void guard_check_after_run(void)
 {
 }

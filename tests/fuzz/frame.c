@@ -11,16 +11,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void check_message(const uint8_t *bytes, size_t size)
 {
-    struct letter letter = {0};
+    struct decoded_message decoded_message = {0};
     struct bytes again = {0};
-    if (codec_decode(bytes, size, &letter)) {
-        const struct raft_message *message = &letter.message;
+    if (codec_decode(bytes, size, &decoded_message)) {
+        const struct raft_message *message = &decoded_message.message;
         must(message->kind != RAFT_MSG_APPEND ||
              (uint64_t)message->entry_count * sizeof(struct raft_entry) <= message->body_size);
-        codec_encode(&again, letter.id, message, letter.body);
+        codec_encode(&again, decoded_message.id, message, decoded_message.body);
         must(again.size == size && memcmp(again.data, bytes, size) == 0);
     }
-    free(letter.body);
+    free(decoded_message.body);
     free(again.data);
 }
 
@@ -46,7 +46,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     uint8_t *mended = memcpy(allocate(size, 1), data, size);
     for (uint64_t at = 0; mend_checksum(mended, size, at, FRAME_HEADER - 4);) {
         const uint8_t *field = mended + at + FRAME_HEADER - 8;
-        uint64_t payload = take_u32(&field);
+        uint64_t payload = read_be32(&field);
         mend_checksum(mended, size, at + FRAME_HEADER, payload);
         at += FRAME_HEADER + payload + FRAME_TRAILER;
     }

@@ -16,9 +16,10 @@ static void check(const uint8_t *bytes, size_t size)
     struct bytes file = {0};
     const struct raft_durable *found = &wal.durable;
     enum wal_status status = wal_decode(bytes, size, &wal);
-    must(wal.sound <= size && (size == 0 || (status == WAL_WHOLE) == (wal.sound == size)));
-    bytes_add(&file, bytes, wal.sound);
-    if (wal.sound == 0)
+    must(wal.valid_size <= size &&
+         (size == 0 || (status == WAL_WHOLE) == (wal.valid_size == size)));
+    bytes_add(&file, bytes, wal.valid_size);
+    if (wal.valid_size == 0)
         wal_encode_header(&file);
     wal_encode(&file, &(struct raft_write){.term = found->term,
                                            .from = found->count + 1,
@@ -37,7 +38,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     uint8_t *mended = memcpy(allocate(size, 1), data, size);
     for (uint64_t at = HEADER; mend_checksum(mended, size, at, FIELDS);) {
         const uint8_t *field = mended + at + FIELDS - 4;
-        uint64_t entries = (uint64_t)take_u32(&field) * ENTRY;
+        uint64_t entries = (uint64_t)read_be32(&field) * ENTRY;
         mend_checksum(mended, size, at + FIELDS + 4, entries);
         at += FIELDS + 4 + entries + 5;
     }

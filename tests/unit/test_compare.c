@@ -308,7 +308,7 @@ TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
     make(runs, seeds, countof(seeds), 400);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){.title = "failover"});
     change_sentence(
-        &(struct change_verdict){.worth = c.verdict, .of_criteria = c.verdict, .decider = &c}, &c,
+        &(struct change_verdict){.worth = c.verdict, .of_criteria = c.verdict, .deciding = &c}, &c,
         &sentence);
     ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name,
                   text_of(&sentence));
@@ -392,9 +392,9 @@ TEST_EACH(the_first_criterion_that_changed_decides, 0, countof(rankings))
 {
     struct ranked got = ranking_decide(rankings[_i].moves, 3);
     const struct ranked *wanted = &rankings[_i].wanted;
-    ck_assert_msg(got.worth == wanted->worth && got.decider == wanted->decider &&
+    ck_assert_msg(got.worth == wanted->worth && got.deciding == wanted->deciding &&
                       got.against == wanted->against,
-                  "%s: %s by %d against %d", rankings[_i].name, worth_name(got.worth), got.decider,
+                  "%s: %s by %d against %d", rankings[_i].name, worth_name(got.worth), got.deciding,
                   got.against);
 }
 

@@ -105,26 +105,27 @@ static const struct raft_message append = {.kind = RAFT_MSG_APPEND,
 TEST(a_message_comes_back_as_it_was)
 {
     struct bytes out = {0};
-    struct letter letter = {0};
-    const struct raft_message *back = &letter.message;
+    struct decoded_message decoded_message = {0};
+    const struct raft_message *back = &decoded_message.message;
     codec_encode(&out, 77, &append, two_entries);
-    ck_assert(codec_decode(out.data, out.size, &letter));
-    ck_assert(letter.id == 77 && back->kind == RAFT_MSG_APPEND && back->transfer && !back->reject);
+    ck_assert(codec_decode(out.data, out.size, &decoded_message));
+    ck_assert(decoded_message.id == 77 && back->kind == RAFT_MSG_APPEND && back->transfer &&
+              !back->reject);
     ck_assert(back->term == 5 && back->index == append.index && back->log_term == 3);
     ck_assert(back->commit == 7 && back->entry_count == 2 && back->body_size == append.body_size);
-    ck_assert_mem_eq(letter.body, two_entries, sizeof two_entries);
-    free(letter.body);
+    ck_assert_mem_eq(decoded_message.body, two_entries, sizeof two_entries);
+    free(decoded_message.body);
     free(out.data);
 }
 
 TEST(no_beginning_of_an_append_is_a_message)
 {
     struct bytes out = {0};
-    struct letter letter = {0};
+    struct decoded_message decoded_message = {0};
     codec_encode(&out, 77, &append, two_entries);
     for (size_t size = 0; size < out.size; size++)
-        assert_quietly(!codec_decode(out.data, size, &letter));
-    free(letter.body);
+        assert_quietly(!codec_decode(out.data, size, &decoded_message));
+    free(decoded_message.body);
     free(out.data);
 }
 
@@ -143,10 +144,10 @@ static const struct {
 TEST_EACH(a_body_that_the_core_cannot_take_is_refused, 0, countof(unfit))
 {
     struct bytes out = {0};
-    struct letter letter = {0};
+    struct decoded_message decoded_message = {0};
     codec_encode(&out, 1, &unfit[_i].message, unfit[_i].body);
-    ck_assert(!codec_decode(out.data, out.size, &letter));
-    free(letter.body);
+    ck_assert(!codec_decode(out.data, out.size, &decoded_message));
+    free(decoded_message.body);
     free(out.data);
 }
 
@@ -154,12 +155,12 @@ TEST(kinds_that_live_nodes_never_send_are_refused)
 {
     const uint8_t kinds[] = {RAFT_MSG_SNAPSHOT, RAFT_MSG_READ_INDEX, RAFT_MSG_KINDS, UINT8_MAX};
     struct bytes out = {0};
-    struct letter letter = {0};
+    struct decoded_message decoded_message = {0};
     codec_encode(&out, 1, &(struct raft_message){.kind = RAFT_MSG_HEARTBEAT}, NULL);
-    ck_assert(codec_decode(out.data, out.size, &letter));
+    ck_assert(codec_decode(out.data, out.size, &decoded_message));
     for (size_t i = 0; i < countof(kinds); i++) {
         out.data[3] = kinds[i];
-        ck_assert(!codec_decode(out.data, out.size, &letter));
+        ck_assert(!codec_decode(out.data, out.size, &decoded_message));
     }
     free(out.data);
 }

@@ -69,7 +69,7 @@ static void check_lines(const struct line *lines)
     parse(&scenario, BROKERS(""));
     struct deployment deployment = {.scenario = &scenario,
                                     .state = allocate(1, system_kafka.state_size),
-                                    .tell = describe,
+                                    .emit = describe,
                                     .context = &told};
     for (; lines->node; lines++) {
         text_clear(&told);

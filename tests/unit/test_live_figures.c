@@ -365,10 +365,11 @@ TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning,
     add_runs(&stage, 1, 20, study.simulated);
     add_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
-    ck_assert_int_eq(live_study_has(&study, figure_named("outage.total_ms")), rows[_i].compared);
-    ck_assert_int_eq(live_study_has(&study, figure_named("elected_after_fault_ms")),
+    ck_assert_int_eq(live_study_has_figure(&study, figure_named("outage.total_ms")),
+                     rows[_i].compared);
+    ck_assert_int_eq(live_study_has_figure(&study, figure_named("elected_after_fault_ms")),
                      !rows[_i].compared);
-    ck_assert(live_study_has(&study, figure_named("elections")));
+    ck_assert(live_study_has_figure(&study, figure_named("elections")));
     live_study_close(&study);
     stage_close(&stage);
 }

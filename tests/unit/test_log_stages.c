@@ -125,7 +125,7 @@ TEST(an_envelope_gives_its_origin_and_time_and_leaves_the_line)
     for (size_t i = 0; i < countof(rows); i++) {
         struct log_entry entry = {0};
         snprintf(entry.line, LINE_SIZE, "%s", rows[i].wrapped);
-        ck_assert(envelope_open(&entry, &today));
+        ck_assert(envelope_strip(&entry, &today));
         ck_assert_str_eq(entry.line, LINE);
         ck_assert_str_eq(entry.origin.label, rows[i].label);
         ck_assert_str_eq(entry.origin.unit, rows[i].unit);
@@ -147,7 +147,7 @@ TEST(a_programs_own_words_are_no_envelope)
     for (size_t i = 0; i < countof(lines); i++) {
         struct log_entry entry = {0};
         snprintf(entry.line, LINE_SIZE, "%s", lines[i]);
-        ck_assert(envelope_open(&entry, &today));
+        ck_assert(envelope_strip(&entry, &today));
         ck_assert_str_eq(entry.line, lines[i]);
         ck_assert_str_eq(entry.origin.label, "");
     }
@@ -247,7 +247,7 @@ static const struct track *add_line(struct tracks *tracks, const char *line)
 {
     struct log_entry entry = {0};
     snprintf(entry.line, LINE_SIZE, "%s", line);
-    envelope_open(&entry, &today);
+    envelope_strip(&entry, &today);
     return tracks_add(tracks, &entry);
 }
 

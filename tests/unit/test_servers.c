@@ -202,7 +202,7 @@ static struct run *run_of(const char *preset, const char *cluster, const char *m
     run->deployment = (struct deployment){.server = &run->server,
                                           .scenario = &run->scenario,
                                           .state = allocate(1, run->server.system->state_size),
-                                          .tell = note_record,
+                                          .emit = note_record,
                                           .context = &run->told};
     return run;
 }
@@ -311,7 +311,7 @@ TEST(every_option_that_matters_to_a_live_run_is_compared)
         char name[64], list[256];
         snprintf(name, sizeof name, " %s ", option_at(i)->name);
         snprintf(list, sizeof list, " %s ", idle);
-        ck_assert_msg(!option_that_differs(&a, &b) == !!strstr(list, name), "%s", name);
+        ck_assert_msg(!first_differing_option(&a, &b) == !!strstr(list, name), "%s", name);
     }
 }
 

@@ -31,7 +31,7 @@ static struct candidate candidate_of(const struct setting *setting)
         .needless = {setting->rate < 0 ? NEEDLESS_UNKNOWN : NEEDLESS_SAMPLED,
                      setting->rate,
                      {0, fmax(setting->rate, setting->high)}},
-        .patience_ns = timeout_ns,
+        .tolerated_pause_ns = timeout_ns,
     };
 }
 
@@ -127,7 +127,7 @@ TEST(lost_heartbeats_run_timers_out_as_often_as_the_closed_form_says)
                                         .heartbeat = 75 * NS_PER_MS};
     const struct heartbeat_path path = {&(struct distribution){0}, .lost = 0.1,
                                         .longest_ns = INFINITY};
-    ck_assert_double_eq_tol(86400 / timeouts_a_day(&path, &timers), 15.1, 0.1);
+    ck_assert_double_eq_tol(86400 / timeouts_per_day(&path, &timers), 15.1, 0.1);
 }
 
 /* ---- options ---- */

@@ -74,7 +74,7 @@ TEST_EACH(a_file_cut_anywhere_keeps_its_whole_records, 0, 2)
         size_t records = records_within(&whole, size);
         bool torn = zeros > 0 || size != whole.ends[records];
         assert_quietly(wal_decode(copy, size + zeros, &wal) == (torn ? WAL_TORN : WAL_WHOLE));
-        assert_quietly(wal.sound == sound_within(&whole, size));
+        assert_quietly(wal.valid_size == sound_within(&whole, size));
         assert_quietly(wal.durable.term == terms[records] && wal.durable.count == counts[records]);
         free(wal.entries);
         free(copy);
@@ -94,7 +94,7 @@ TEST(any_change_of_any_byte_is_damage_at_its_record)
             bool cut = at == whole.file.size - 1 && bytes[at] == 0;
             assert_quietly(wal_decode(bytes, whole.file.size, &wal) ==
                            (cut ? WAL_TORN : WAL_DAMAGED));
-            assert_quietly(wal.sound == sound_within(&whole, at));
+            assert_quietly(wal.valid_size == sound_within(&whole, at));
             bytes[at] ^= (uint8_t)flip;
             free(wal.entries);
         }
@@ -107,7 +107,7 @@ TEST(zeros_before_a_good_record_are_damage)
     struct wal wal;
     memset(whole.file.data + whole.ends[2], 0, whole.ends[3] - whole.ends[2]);
     ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_DAMAGED);
-    ck_assert_uint_eq(wal.sound, whole.ends[2]);
+    ck_assert_uint_eq(wal.valid_size, whole.ends[2]);
     free(wal.entries);
     free(whole.file.data);
 }
@@ -119,7 +119,7 @@ TEST(entries_that_leave_a_gap_are_damage)
     wal_encode(&whole.file,
                &(struct raft_write){.term = 2, .from = 4, .entries = later, .entry_count = 1});
     ck_assert_int_eq(wal_decode(whole.file.data, whole.file.size, &wal), WAL_DAMAGED);
-    ck_assert_uint_eq(wal.sound, whole.ends[countof(writes)]);
+    ck_assert_uint_eq(wal.valid_size, whole.ends[countof(writes)]);
     free(wal.entries);
     free(whole.file.data);
 }

@@ -285,7 +285,7 @@ static const char *why_undecided(const struct baseline_check *check)
         return "cannot tell: needless elections may exceed the limit";
     if (change->reason == REASON_COPIES)
         return "cannot tell: acknowledgements may be weaker";
-    return change->decider->seeds_needed
+    return change->deciding->seeds_needed
                ? "cannot tell: too few runs; save more seeds without the change"
                : "cannot tell: a metric has no values to compare";
 }
@@ -357,7 +357,7 @@ static void adjust_for_objectives(struct baseline_check *check)
 
 static void judge_change(struct baseline_check *check, uint32_t before)
 {
-    criteria_settle(&check->criteria, check->runs);
+    criteria_find_listed(&check->criteria, check->runs);
     check->change = change_judge(check->runs, &check->criteria, before, NOW, check->tolerance);
     check->pairs = check->runs->done;
     for (uint32_t i = 0; i < check->change.count; i++) {

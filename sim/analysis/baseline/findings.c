@@ -65,8 +65,8 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
     /* A producer that drops its records waits less, which is no gain. */
     if (worth == WORTH_BETTER && harms->rows[HARM_records_dropped].worth == WORTH_WORSE)
         return;
-    if (verdict->decider->verdict == worth)
-        write_criterion(verdict, verdict->decider, label, doc);
+    if (verdict->deciding->verdict == worth)
+        write_criterion(verdict, verdict->deciding, label, doc);
     if (verdict->against && verdict->against->verdict == worth)
         write_criterion(verdict, verdict->against, label, doc);
 }
@@ -108,7 +108,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     if (!change->reason && (!change->avoided || change->harms.verdict != WORTH_BETTER))
         change_offset_text(change, "in the baseline", doc_paragraph(doc, "    but", LABEL));
     if (check->verdict == VERDICT_PASS && change->of_criteria == WORTH_SAME)
-        compare_unjudged_tail(change->decider, doc_paragraph(doc, "    note", LABEL));
+        compare_unjudged_tail(change->deciding, doc_paragraph(doc, "    note", LABEL));
     if (change->worth != WORTH_WORSE)
         harms_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
     write_missing_data_note(check, doc);
@@ -117,7 +117,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
 void baseline_add_worst(const struct baseline_check *check, struct text *text)
 {
     const struct harm_comparison *harms = &check->change.harms;
-    const struct comparison *c = check->change.decider;
+    const struct comparison *c = check->change.deciding;
     if (harms->verdict == WORTH_WORSE) {
         text_add(text, "%s", harm_row_name(harms_leading_row(harms)));
         return;

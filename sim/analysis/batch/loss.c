@@ -75,7 +75,7 @@ static double heartbeats_per_day(const struct heartbeat_path *path, double heart
     return (double)DAY_NS / heartbeat_ns * (1 - path->lost);
 }
 
-double timeouts_a_day(const struct heartbeat_path *path, const struct raft_options *timers)
+double timeouts_per_day(const struct heartbeat_path *path, const struct raft_options *timers)
 {
     double unit_ns = (double)timer_unit_ns(timers), sum = 0;
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
@@ -191,7 +191,7 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     if (calc->scenario->tcp)
         set_resends(calc, link, back, &path);
     one->back = back;
-    one->timeouts = in_time ? 0 : timeouts_a_day(&path, timers);
+    one->timeouts = in_time ? 0 : timeouts_per_day(&path, timers);
     one->willing =
         one->timeouts > 0 ? silent_time_fraction(&path, timers, timers->election_base) : 0;
     one->missed = in_time ? 0 : no_reply_probability(&path, timers);
@@ -257,7 +257,7 @@ static double added_loss(const struct scenario *scenario, const struct raft_opti
     return 1 - arrives;
 }
 
-double loss_bound_a_day(const struct scenario *scenario, const struct raft_options *timers)
+double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers)
 {
     struct calculation calc = {scenario, timers, .added_loss = added_loss(scenario, timers)};
     if (calc.added_loss > LOSS_MAX)
@@ -282,7 +282,7 @@ double loss_bound_of_voters(const struct scenario *scenario)
     for (uint32_t id = 0; (id = raft_set_next(voters, id));) {
         struct raft_options own = scenario->nodes[id].options;
         own.heartbeat = (heartbeat_ns + timer_unit_ns(&own) - 1) / timer_unit_ns(&own);
-        most = fmax(most, loss_bound_a_day(scenario, &own));
+        most = fmax(most, loss_bound_per_day(scenario, &own));
     }
     return most;
 }

@@ -18,12 +18,12 @@ struct heartbeat_path {
 };
 
 /* Returns how many times per day a follower's election timer expires on this path. */
-double timeouts_a_day(const struct heartbeat_path *path, const struct raft_options *timers);
+double timeouts_per_day(const struct heartbeat_path *path, const struct raft_options *timers);
 
 /* Returns a bound on the elections per day for the leader with the worst links. Its followers may
  * miss heartbeats, or with check-quorum it may miss their replies. If voters that have a leader
  * refuse pre-votes, half of them must miss its heartbeats at the same time. */
-double loss_bound_a_day(const struct scenario *scenario, const struct raft_options *timers);
+double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers);
 /* Returns the highest loss_bound_per_day over the timers of all voters. */
 double loss_bound_of_voters(const struct scenario *scenario);
 /* Returns true if the item loses so many packets that it is treated as an outage, like a pause,

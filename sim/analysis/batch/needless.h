@@ -92,8 +92,8 @@ double needless_limit(const struct scenario *scenario);
 bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario);
 /* Evaluates the objective needless_per_month, if there is one. The result does not depend on the
  * user's seed. */
-void needless_answer(struct objective_answers *answers, const struct scenario *scenario,
-                     uint32_t jobs);
+void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
+                                 uint32_t jobs);
 
 /* ---- needless_text.c ---- */
 
@@ -105,7 +105,7 @@ const char *needless_method_name(enum needless_method method);
 /* Formats a daily rate as a monthly one with two significant digits, such as "0.44" or "1,200". */
 struct short_text per_month(double a_day);
 /* Appends the monthly rate, such as "4.7 [3.1, 6.8]", "at most 0.3" or "unknown". */
-void needless_figure(const struct needless *needless, struct text *text);
+void needless_rate_text(const struct needless *needless, struct text *text);
 /* Appends the rest of a sentence that begins like "A timeout of 1 s ". */
 void needless_text(const struct needless *needless, bool with_cause, struct text *text);
 

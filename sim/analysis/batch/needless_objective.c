@@ -31,8 +31,8 @@ bool needless_drop_unproven_bound(struct needless *found, const struct scenario 
     return true;
 }
 
-void needless_answer(struct objective_answers *answers, const struct scenario *scenario,
-                     uint32_t jobs)
+void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
+                                 uint32_t jobs)
 {
     if (objectives_needless_limit(scenario) == 0)
         return;
@@ -41,7 +41,7 @@ void needless_answer(struct objective_answers *answers, const struct scenario *s
                                    .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
     const char *reason = needless_drop_unproven_bound(&found, scenario) ? found.obstacle : NULL;
     struct text figure = {0};
-    needless_figure(&found, &figure);
+    needless_rate_text(&found, &figure);
     objectives_answer_needless(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},

@@ -36,7 +36,7 @@ static bool is_lower_bound(const struct needless *needless)
     return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;
 }
 
-void needless_figure(const struct needless *needless, struct text *text)
+void needless_rate_text(const struct needless *needless, struct text *text)
 {
     if (is_lower_bound(needless))
         text_add(text, "at least %s", per_month(needless->bounds.low).text);

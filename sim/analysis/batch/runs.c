@@ -207,7 +207,7 @@ static bool has_less_patience(const struct run *run)
     const struct stall_watch *stall = &health_of(run->cluster)->stall;
     uint64_t own_ns = min_u64(run->cluster->shortest_timeout_ns + stall->usual_ns,
                               longest_timeout_ns(run->scenario));
-    return stall->patience_ns < own_ns;
+    return stall->tolerated_pause_ns < own_ns;
 }
 
 /* A run that passes without harm under such a yardstick would do so without it. */
@@ -232,7 +232,7 @@ static bool yardstick_matters(const struct scenario *yardstick, const struct run
     cluster.yardstick = yardstick;
     stall_open(&stall, &cluster);
     return has_shorter_timeouts(yardstick, scenario) ||
-           stall.patience_ns < health_of(run->cluster)->stall.patience_ns;
+           stall.tolerated_pause_ns < health_of(run->cluster)->stall.tolerated_pause_ns;
 }
 
 /* Takes the verdict from `run`, unless other limits or --strict may have changed it. */
@@ -615,7 +615,7 @@ double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint6
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
 {
     struct objective_answers answers = objectives_judge(&runs->sides[side].objectives);
-    needless_answer(&answers, runs->sides[side].plan, runs->jobs);
+    needless_evaluate_objective(&answers, runs->sides[side].plan, runs->jobs);
     return answers;
 }
 

@@ -197,7 +197,7 @@ static uint64_t voter_timeout_ns(const struct scenario *scenario)
     return timers->election_base * timer_unit_ns(timers);
 }
 
-uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers)
+uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers)
 {
     uint64_t unit_ns = timer_unit_ns(timers);
     uint64_t least_ns = timer_least_ns(timers, timers->election_min);
@@ -207,7 +207,7 @@ uint64_t patience_ns(const struct scenario *scenario, const struct raft_options 
 bool tightens_timers(const struct scenario *was, const struct scenario *is)
 {
     return shortens_timeouts(was, is) ||
-           patience_ns(is, voter_timers(is)) < patience_ns(is, voter_timers(was));
+           tolerated_pause_ns(is, voter_timers(is)) < tolerated_pause_ns(is, voter_timers(was));
 }
 
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
@@ -220,8 +220,8 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
         return explain_rejection(voter_timeout_ns(scenario), &found, why);
-    uint64_t relaxed_ns = patience_ns(relaxed, voter_timers(relaxed));
-    if (patience_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
+    uint64_t relaxed_ns = tolerated_pause_ns(relaxed, voter_timers(relaxed));
+    if (tolerated_pause_ns(scenario, voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
         return false;
     text_add(why, "A pause of %s can depose the leader.", short_duration(USUAL_PAUSE_NS).text);
@@ -343,7 +343,7 @@ bool timeouts_are_excessive(const struct scenario *was, const struct scenario *i
     return excessive;
 }
 
-bool needless_exceed(const struct scenario *scenario, struct text *why)
+bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate_needless(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&

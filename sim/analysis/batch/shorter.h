@@ -29,7 +29,7 @@ bool shorter_is_forbidden(const struct scenario *was, const struct scenario *is,
 #define USUAL_PAUSE_NS (100 * NS_PER_MS)
 /* Returns how long a leader can pause before a follower times out, assuming that its next message
  * is slow. Returns 0 if there is no margin. */
-uint64_t patience_ns(const struct scenario *scenario, const struct raft_options *timers);
+uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers);
 /* Does a leader have less time under the new timers, by a shorter timeout or fewer heartbeats? */
 bool tightens_timers(const struct scenario *was, const struct scenario *is);
 /* Are the scenario's timeouts too short by the default rules of `tune`? Not surviving
@@ -40,7 +40,7 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 /* Works like timers_are_too_tight when there are no relaxed timers to compare with. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Returns true if the rate of needless elections is significantly above needless_limit. */
-bool needless_exceed(const struct scenario *scenario, struct text *why);
+bool needless_exceeds_limit(const struct scenario *scenario, struct text *why);
 /* Does the change significantly raise the rate of needless elections above needless_limit, or lower
  * a rate that was above it? If so, `rates` gets both estimates. A rate that rests on placeholder
  * delays is never too high. */

@@ -38,8 +38,8 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
     }
     struct ranked ranked = ranking_decide(moves, (int)criteria->count);
     verdict->of_criteria = ranked.worth;
-    verdict->decider = ranked.decider == NO_MOVE ? &verdict->comparisons[first_listed(criteria)]
-                                                 : &verdict->comparisons[ranked.decider];
+    verdict->deciding = ranked.deciding == NO_MOVE ? &verdict->comparisons[first_listed(criteria)]
+                                                   : &verdict->comparisons[ranked.deciding];
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
 }
 
@@ -82,7 +82,7 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
  * leader, or a metric that the user named. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
-    const struct comparison *decider = verdict->decider;
+    const struct comparison *deciding = verdict->deciding;
     const struct harm_comparison *harms = &verdict->harms;
     uint32_t lessened = lessened_harms(harms);
     verdict->worth = worth_worst(harms->verdict, verdict->of_criteria);
@@ -95,9 +95,9 @@ static void adjust_for_harms(struct change_verdict *verdict)
             verdict->avoided = 1U << first;
         }
     }
-    if (harms->verdict == WORTH_WORSE || !decider->tolerance.title ||
-        decider->rates[RATE_BROKEN].sides[1].hits > 0 ||
-        decider->rates[RATE_UNENDED].sure == WORTH_WORSE)
+    if (harms->verdict == WORTH_WORSE || !deciding->tolerance.title ||
+        deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
+        deciding->rates[RATE_UNENDED].sure == WORTH_WORSE)
         return;
     if (any_is_fixed(harms, lessened)) {
         verdict->worth = WORTH_BETTER;
@@ -191,7 +191,7 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
         runs_add_side(runs, plans[1]);
     criteria_add_usual(&criteria, runs);
     runs_execute(runs, jobs, "seeds with and without a change");
-    criteria_settle(&criteria, runs);
+    criteria_find_listed(&criteria, runs);
     runs->sides[0].lacks = 1U << ROW_MISSED;
     trial->verdict = judge_without_veto(runs, &criteria, 0, runs->side_count - 1, tolerance);
     return trial;
@@ -248,8 +248,8 @@ uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
     for (uint32_t i = 0; i < verdict->count; i++)
         needed = max_u64(needed, verdict->comparisons[i].seeds_needed);
     uint64_t most = min_u64(min_u64(TIMES_MAX * runs->done, SEEDS_MAX), UINT64_MAX - runs->first);
-    return verdict->decider->seeds_needed <= most && runs->done < most ? min_u64(2 * needed, most)
-                                                                       : 0;
+    return verdict->deciding->seeds_needed <= most && runs->done < most ? min_u64(2 * needed, most)
+                                                                        : 0;
 }
 
 bool change_has_caveat(const struct change_verdict *verdict)

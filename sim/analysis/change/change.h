@@ -26,7 +26,7 @@ struct change_verdict {
     struct comparison *comparisons; /* one for each criterion */
     uint32_t count;
     /* The criterion that decided `of_criteria`. If nothing changed, it is the first listed one. */
-    const struct comparison *decider;
+    const struct comparison *deciding;
     const struct comparison *against; /* a criterion that moved the other way, or NULL */
     /* These two fields explain why slower times are judged MIXED: the harms that the slower side
      * avoids, or the reason why the faster side's timeouts are too short. */

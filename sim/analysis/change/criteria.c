@@ -187,7 +187,7 @@ void criteria_add_usual(struct criteria *criteria, struct runs *runs)
 
 /* ---- after the runs ---- */
 
-void criteria_settle(struct criteria *criteria, struct runs *runs)
+void criteria_find_listed(struct criteria *criteria, struct runs *runs)
 {
     bool any = false;
     for (uint32_t i = 0; i < criteria->count; i++) {

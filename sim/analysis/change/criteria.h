@@ -56,7 +56,7 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
 void criteria_add_usual(struct criteria *criteria, struct runs *runs);
 /* Decides which criteria get a table, and marks their metrics as compared. Call it after the
  * runs. */
-void criteria_settle(struct criteria *criteria, struct runs *runs);
+void criteria_find_listed(struct criteria *criteria, struct runs *runs);
 /* Returns the tolerance for one criterion. `share` is the user's tolerance as a fraction. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,

@@ -52,9 +52,10 @@ static enum worth data_safety_verdict(const struct harm_comparison *harms)
 /* A newly met objective excuses longer times, but not a new harm or a worse --metric. */
 static enum worth verdict_if_objective_gained(const struct change_verdict *verdict)
 {
-    const struct comparison *decider = verdict->decider;
-    if (verdict->harms.verdict == WORTH_WORSE || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
-        (!decider->tolerance.title && decider->verdict == WORTH_WORSE))
+    const struct comparison *deciding = verdict->deciding;
+    if (verdict->harms.verdict == WORTH_WORSE ||
+        deciding->rates[RATE_UNENDED].sure == WORTH_WORSE ||
+        (!deciding->tolerance.title && deciding->verdict == WORTH_WORSE))
         return WORTH_MIXED;
     bool unsure =
         verdict->harms.verdict == WORTH_UNSURE || verdict->undecided || verdict->unexercised.count;
@@ -66,7 +67,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
 {
     enum worth data = data_safety_verdict(&verdict->harms);
     if (data == WORTH_WORSE || verdict->harms.acks.worth != WORTH_SAME ||
-        verdict->decider->rates[RATE_BROKEN].sides[1].hits)
+        verdict->deciding->rates[RATE_BROKEN].sides[1].hits)
         return;
     struct text words = {0};
     bool gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &words);

@@ -52,14 +52,14 @@ struct ranked ranking_decide(const struct criterion_change *moves, int count)
     int at = find_deciding_criterion(moves, count);
     if (at == NO_MOVE)
         return (struct ranked){WORTH_SAME, NO_MOVE, NO_MOVE};
-    const struct criterion_change *decider = &moves[at];
-    struct ranked ranked = {decider->worth, at, NO_MOVE};
-    bool better = decider->worth == WORTH_BETTER;
-    if (!better && (decider->worth != WORTH_WORSE || decider->named))
+    const struct criterion_change *deciding = &moves[at];
+    struct ranked ranked = {deciding->worth, at, NO_MOVE};
+    bool better = deciding->worth == WORTH_BETTER;
+    if (!better && (deciding->worth != WORTH_WORSE || deciding->named))
         return ranked;
 
     enum worth opposite = better ? WORTH_WORSE : WORTH_BETTER;
-    double size = decider->named ? 0 : change_size_ms(decider, decider->worth);
+    double size = deciding->named ? 0 : change_size_ms(deciding, deciding->worth);
     ranked.against = find_largest_change(moves, count, opposite);
     if (ranked.against != NO_MOVE &&
         (moves[ranked.against].named ||

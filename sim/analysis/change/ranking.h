@@ -16,8 +16,8 @@ enum { NO_MOVE = -1 };
 
 struct ranked {
     enum worth worth;
-    int decider; /* index of the deciding criterion, or NO_MOVE if all are SAME */
-    int against; /* index of the largest opposite change, or NO_MOVE */
+    int deciding; /* index of the deciding criterion, or NO_MOVE if all are SAME */
+    int against;  /* index of the largest opposite change, or NO_MOVE */
 };
 
 /* The first criterion that changed decides. A later one that changed the other way is reported in

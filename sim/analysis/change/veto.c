@@ -10,8 +10,8 @@ void veto_check_faster_side(struct change_verdict *verdict, const struct scenari
 {
     bool faster = verdict->worth == WORTH_BETTER; /* the index of the faster side */
     if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
-        verdict->harms.verdict == verdict->worth || !verdict->decider->tolerance.title ||
-        isinf(faster ? verdict->decider->gain : verdict->decider->loss))
+        verdict->harms.verdict == verdict->worth || !verdict->deciding->tolerance.title ||
+        isinf(faster ? verdict->deciding->gain : verdict->deciding->loss))
         return;
     if (tightens_timers(plans[!faster], plans[faster]) &&
         timers_are_too_tight(plans[faster], plans[!faster], &verdict->too_short))
@@ -33,9 +33,9 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
              worth == WORTH_WORSE    ? "rise"
              : worth == WORTH_UNSURE ? "may rise"
                                      : "fall");
-    needless_figure(before, words);
+    needless_rate_text(before, words);
     text_add(words, " to ");
-    needless_figure(after, words);
+    needless_rate_text(after, words);
     text_add(words, " (limit: %s)", per_month(limit).text);
     if (worth == WORTH_WORSE && *after->cause)
         text_add(words, ", mostly due to %s", after->cause);
@@ -45,9 +45,9 @@ static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
 static bool has_other_cost(const struct change_verdict *verdict, const struct scenario *before,
                            const struct scenario *after)
 {
-    const struct comparison *decider = verdict->decider;
-    return verdict->reason || verdict->harms.verdict != WORTH_SAME || !decider->tolerance.title ||
-           isinf(decider->loss) || decider->rates[RATE_UNENDED].sure == WORTH_WORSE ||
+    const struct comparison *deciding = verdict->deciding;
+    return verdict->reason || verdict->harms.verdict != WORTH_SAME || !deciding->tolerance.title ||
+           isinf(deciding->loss) || deciding->rates[RATE_UNENDED].sure == WORTH_WORSE ||
            (verdict->worth != WORTH_SAME && !tightens_timers(after, before));
 }
 
@@ -66,7 +66,7 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
     if (!slower) {
         const struct scenario *const plans[2] = {&retimed, after};
         struct change_trial *rest = change_try(plans, runs->first, runs->done, runs->jobs,
-                                               verdict->decider->tolerance.share);
+                                               verdict->deciding->tolerance.share);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);
     }
@@ -106,7 +106,7 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
 {
     if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == WORTH_BETTER)
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
-    const struct rate *broken = &verdict->decider->rates[RATE_BROKEN];
+    const struct rate *broken = &verdict->deciding->rates[RATE_BROKEN];
     if (!broken->sides[0].hits && !broken->sides[1].hits)
         adjust_for_needless_elections(verdict, before, after);
 }

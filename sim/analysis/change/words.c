@@ -355,10 +355,10 @@ static const char *headline_of(const struct change_verdict *verdict)
     if (verdict->of_criteria == WORTH_BETTER && verdict->veto.count &&
         (verdict->worth == WORTH_BETTER || verdict->too_short.count))
         return veto_headline(verdict);
-    if (verdict->worth == WORTH_UNSURE && !verdict->decider->seeds_needed)
+    if (verdict->worth == WORTH_UNSURE && !verdict->deciding->seeds_needed)
         return "CANNOT TELL";
-    return verdict->worth == WORTH_SAME && is_identical(verdict->decider) ? "THE SAME"
-                                                                          : words[verdict->worth];
+    return verdict->worth == WORTH_SAME && is_identical(verdict->deciding) ? "THE SAME"
+                                                                           : words[verdict->worth];
 }
 
 static void add_against(const struct change_verdict *verdict, struct text *text)
@@ -410,7 +410,7 @@ void change_loss_text(const struct change_verdict *verdict, const char *before, 
     else if (verdict->harms.verdict == WORTH_WORSE)
         harm_change_text(&verdict->harms, harms_leading_row(&verdict->harms), before, text);
     else
-        compare_text(verdict->decider, text);
+        compare_text(verdict->deciding, text);
 }
 
 void change_offset_text(const struct change_verdict *verdict, const char *before, struct text *text)
@@ -429,7 +429,7 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
         [WORTH_SAME] = "No change",   [WORTH_BETTER] = "Better",     [WORTH_WORSE] = "Worse",
         [WORTH_MIXED] = "Mixed",      [WORTH_UNSAFE] = "Not judged", [WORTH_UNSURE] = "Undecided",
         [WORTH_DIFFERS] = "Different"};
-    if (c == verdict->decider && verdict->reason) {
+    if (c == verdict->deciding && verdict->reason) {
         text_add(text, "%s: ", headline_of(verdict));
         change_reason_text(verdict, "under A", text);
         text_add(text, ".");
@@ -446,7 +446,7 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
                                              : "B IS BETTER");
         return;
     }
-    bool decides = c == verdict->decider;
+    bool decides = c == verdict->deciding;
     bool offset = verdict->avoided || verdict->too_short.count;
     bool leads = decides && (verdict->of_criteria == verdict->worth || offset) &&
                  !(verdict->worth == WORTH_SAME && change_has_caveat(verdict));

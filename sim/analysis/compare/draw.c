@@ -30,7 +30,7 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
 
 const struct comparison *compare_charted(const struct compare_report *report)
 {
-    const struct comparison *c = report->variants[1].change.decider;
+    const struct comparison *c = report->variants[1].change.deciding;
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 

@@ -46,7 +46,7 @@ static struct pair_figure figure_of_fault(const struct compared_fault *fault)
     if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
         return figure_of_comparison(change->comparisons);
     if (fault->excuse && change->harms.verdict != WORTH_WORSE)
-        return figure_of_comparison(change->decider);
+        return figure_of_comparison(change->deciding);
     return figure_of_headline(&fault->report);
 }
 
@@ -62,7 +62,7 @@ static uint64_t seed_to_explain(const struct compared_fault *fault)
         return missed->seed;
     if (row != HARM_ROWS && harms->rows[row].runs[1] && harms->verdict == fault->worth)
         return harms->rows[row].seed;
-    uint64_t seed = b->change.decider->rose.seed;
+    uint64_t seed = b->change.deciding->rose.seed;
     return seed == UINT64_MAX ? harms->runs->first : seed;
 }
 

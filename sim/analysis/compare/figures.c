@@ -45,7 +45,7 @@ static struct pair_figure figure_of_needless(const struct change_verdict *change
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
         struct text words = {0};
-        needless_figure(needless, &words);
+        needless_rate_text(needless, &words);
         const char *interval = strstr(text_of(&words), " [");
         figure.values[side] =
             (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
@@ -151,7 +151,7 @@ const char *figure_metric_name(const struct comparison *c)
 }
 
 /* A missed limit comes first, unless the change itself has a more serious verdict. */
-bool compare_limit_leads(const struct compare_report *report)
+bool compare_missed_limit_comes_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
     return !compare_is_unsafe(report->runs) &&
@@ -162,7 +162,7 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;
     const struct objective_answer *answer = objectives_deciding(&report->variants[1].objectives);
-    if (answer && compare_limit_leads(report))
+    if (answer && compare_missed_limit_comes_first(report))
         return figure_of_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
     for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
@@ -183,5 +183,5 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
     free(findings.items);
     if (first.kind == FOUND_HARMS && row != HARM_ROWS)
         return figure_of_harm(&change->harms, row);
-    return figure_of_comparison(first.comparison ? first.comparison : change->decider);
+    return figure_of_comparison(first.comparison ? first.comparison : change->deciding);
 }

@@ -31,6 +31,6 @@ void figure_capitalise(struct pair_figure *figure);
 /* Returns the name of the metric for use in charts. */
 const char *figure_metric_name(const struct comparison *c);
 /* Returns true if an objective or check that B misses would come first in the headline. */
-bool compare_limit_leads(const struct compare_report *report);
+bool compare_missed_limit_comes_first(const struct compare_report *report);
 
 #endif

@@ -42,7 +42,7 @@ static enum worth metric_sort_verdict(const struct change_verdict *change,
                                       const struct comparison *c)
 {
     enum worth worth =
-        c == change->decider || c->verdict != WORTH_SAME ? change->of_criteria : WORTH_SAME;
+        c == change->deciding || c->verdict != WORTH_SAME ? change->of_criteria : WORTH_SAME;
     return worth_rank(worth) < worth_rank(change->worth) ? change->worth : worth;
 }
 
@@ -54,7 +54,7 @@ static int finding_sort_key(const struct compare_report *report,
     const struct change_verdict *change = &report->variants[finding->side].change;
     const struct harm_comparison *harms = &change->harms;
     if (change->reason) /* the deciding criterion's sentence gives the reason */
-        return 2 * worth_rank(change->worth) - (finding->comparison == change->decider);
+        return 2 * worth_rank(change->worth) - (finding->comparison == change->deciding);
     if (finding->kind == FOUND_METRIC)
         return 2 * worth_rank(metric_sort_verdict(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
@@ -88,11 +88,11 @@ struct compare_findings findings_in_order(const struct compare_report *report)
         if (variant->change.unexercised.count)
             insert_sorted(report, &findings,
                           (struct compare_finding){FOUND_UNEXERCISED, side, NULL});
-        const struct comparison *decider = variant->change.decider;
-        insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, decider});
+        const struct comparison *deciding = variant->change.deciding;
+        insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, deciding});
         for (uint32_t i = 0; i < report->metric_count; i++) {
             const struct comparison *c = report_comparison(report, side, i);
-            if (c != decider)
+            if (c != deciding)
                 insert_sorted(report, &findings, (struct compare_finding){FOUND_METRIC, side, c});
         }
     }
@@ -104,7 +104,7 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct change_verdict *change = &report->variants[side].change;
         const struct comparison *c = &change->comparisons[criterion];
-        if (c == change->decider || c == change->against)
+        if (c == change->deciding || c == change->against)
             return true;
     }
     return false;
@@ -234,7 +234,7 @@ static void add_harms(const struct variant *variant, struct text *text)
 static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
 {
     const struct comparison *loss =
-        change->decider->verdict == WORTH_BETTER ? change->against : change->decider;
+        change->deciding->verdict == WORTH_BETTER ? change->against : change->deciding;
     if (change->worth != WORTH_BETTER || change->reason || !loss ||
         (loss->verdict != WORTH_WORSE && loss->verdict != WORTH_MIXED))
         return;
@@ -251,7 +251,7 @@ void finding_sentence(const struct compare_report *report, const struct compare_
         change_sentence(&variant->change, finding->comparison, text);
         if (finding->comparison->verdict == WORTH_BETTER)
             add_failed_checks(report, finding->side, text);
-        if (finding->comparison == variant->change.decider && variant->change.worth != WORTH_WORSE)
+        if (finding->comparison == variant->change.deciding && variant->change.worth != WORTH_WORSE)
             harms_gone_text(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
         add_harms(variant, text);

@@ -130,7 +130,7 @@ static void add_table(const struct compare_report *report, struct doc *doc)
         if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
             add_row(figure_of_harm(&change->harms, row), &titles, doc);
     }
-    add_row(figure_of_comparison(change->decider), &titles, doc);
+    add_row(figure_of_comparison(change->deciding), &titles, doc);
     for (uint32_t i = 0; i < report->metric_count; i++)
         if (report_comparison(report, 1, i)->verdict != WORTH_SAME)
             add_row(figure_of_comparison(report_comparison(report, 1, i)), &titles, doc);

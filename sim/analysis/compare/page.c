@@ -531,7 +531,7 @@ void compare_headline(const struct compare_report *report, struct text *text)
     struct compare_findings findings = findings_in_order(report);
     must(findings.count > 0);
     size_t start = text->count;
-    if (compare_limit_leads(report))
+    if (compare_missed_limit_comes_first(report))
         side_limit_sentence(&report->variants[1], text);
     bool follows = text->count > start;
     text_add(text, "%s", follows ? " " : "");
@@ -575,7 +575,7 @@ static bool is_only_named(const struct change_verdict *change, const struct comp
     bool by_rate = c->by_outages;
     for (int row = 0; row < RATES; row++)
         by_rate |= row != RATE_BROKEN && c->rates[row].judged == WORTH_WORSE;
-    return c != change->decider && c->tolerance.title && (!by_rate || c->tolerance.without_churn);
+    return c != change->deciding && c->tolerance.title && (!by_rate || c->tolerance.without_churn);
 }
 
 static void add_other_metrics(const struct compare_report *report, struct text *text)
@@ -638,7 +638,7 @@ static void print_brief_details(const struct compare_report *report, struct doc 
     for (uint32_t i = 0; i < report->metric_count; i++) {
         const struct comparison *c = report_comparison(report, 1, i);
         if (c->tolerance.title &&
-            (c != change->decider || harms_lead || harm_rows > 1 || !compare_has_changed(c)))
+            (c != change->deciding || harms_lead || harm_rows > 1 || !compare_has_changed(c)))
             continue;
         doc_print(doc, "\n");
         compare_table(c, c->runs->metrics[c->metric].name, doc);
@@ -646,7 +646,7 @@ static void print_brief_details(const struct compare_report *report, struct doc 
             print_counts(c, doc);
     }
     if (!harms_lead || !add_harm_command(report, 1, doc_command(doc, "\nTo see why:", 12)))
-        print_extremes(report, change->decider, doc);
+        print_extremes(report, change->deciding, doc);
 }
 
 void compare_page(const struct compare_report *report, FILE *out)

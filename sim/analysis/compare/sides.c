@@ -225,7 +225,7 @@ void sides_compare(struct compare_report *report, const struct comparison_reques
     if (request->for_csv)
         compare_csv_ask(runs);
     sides_execute(report, request->jobs);
-    criteria_settle(&report->criteria, runs);
+    criteria_find_listed(&report->criteria, runs);
     compare_judge(report, request->tolerance);
 }
 

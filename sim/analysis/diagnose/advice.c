@@ -1,7 +1,7 @@
 /* Writes advice for each cause of an outage. A setting is simulated with the logged faults before
  * it is recommended. */
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/explain.h"
 #include "sim/scenario/system_settings.h"
 #include "sim/scenario/system_tools.h"
@@ -33,7 +33,7 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
 static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
                                  uint32_t seeds, struct simulation *simulation)
 {
-    struct trials trials = {logged, .aim = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
+    struct trials trials = {logged, .goal = {HARM_COUNT, .gauge = GAUGE_LEADERLESS}, .seed = 1,
                             .jobs = 1, .event_limit = EVENTS_BUDGET};
     struct trial_variant without = {0};
     for (uint32_t i = 0; i < seeds && trials.spent < 2 * (uint64_t)EVENTS_BUDGET; i++) {

@@ -542,7 +542,7 @@ void brokers_json(cJSON *object, const struct logged_brokers *brokers)
         add_broker(tree, "leader", partition->leader);
         add_brokers(tree, "isr", &partition->isr);
         add_brokers(tree, "replicas", &partition->replicas);
-        add_broker(tree, "min_isr", partition->min_isr ? partition->min_isr : KAFKA_UNSAID);
+        add_broker(tree, "min_isr", partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
         cJSON_AddItemToArray(partitions, tree);
     }
     cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");

@@ -16,7 +16,7 @@ struct diagnosis {
 };
 
 /* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
-void diagnose_lower(struct incident *incident);
+void diagnose_downgrade_contradicted(struct incident *incident);
 
 /* Stores advice for each cause in the incident. A setting is first simulated on up to `seeds`
  * seeds. */
@@ -44,6 +44,6 @@ bool diagnose_picture(const struct incident *incident, const char *command, cons
 
 /* Returns true if an outage's cause or a partition's state is unknown, or no line shows a leader at
  * the end. */
-bool diagnosis_is_open(const struct incident *incident);
+bool diagnosis_is_inconclusive(const struct incident *incident);
 
 #endif

@@ -9,7 +9,7 @@
 #include "sim/analysis/diagnose/unread_words.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 #include "sim/record.h"
 
 /* An extra message kind, after those of raft.h, for a reply that reports a higher term. */
@@ -105,7 +105,7 @@ static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
                                   const struct picture_record *message)
 {
     uint64_t ends = (uint64_t)message->node << 32 | message->peer;
-    bool prevote = message->flags & SHOT_PREVOTE;
+    bool prevote = message->flags & RECORDED_PREVOTE;
     return map_put(&drawing->sent, ends, (message->term * SENT_KINDS + what) << 1 | prevote, 0);
 }
 
@@ -117,7 +117,7 @@ static uint32_t add_arrival(struct drawing *drawing, enum sent what, struct pict
     message.node = arrival.peer;
     message.peer = arrival.node;
     message.kind = RECORD_SENT;
-    message.flags |= SHOT_ARROW;
+    message.flags |= RECORDED_ARROW;
     message.besides = 0;
     if (!message.node)
         return 0;
@@ -130,7 +130,7 @@ static uint32_t add_arrival(struct drawing *drawing, enum sent what, struct pict
 static void add_sent(struct drawing *drawing, enum sent what, struct picture_record message)
 {
     message.kind = RECORD_SENT;
-    message.flags |= SHOT_ARROW;
+    message.flags |= RECORDED_ARROW;
     if (message.peer)
         *sent_record_slot(drawing, what, &message) = add_record(drawing, message);
 }
@@ -152,7 +152,7 @@ static uint32_t add_vote(struct drawing *drawing, const struct fact *fact,
     if (ignores)
         return line;
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
-    record.flags |= votes ? 0 : SHOT_REJECT;
+    record.flags |= votes ? 0 : RECORDED_REJECT;
     record.word = votes ? WORD_NONE : older ? WORD_LOG : WORD_VOTED;
     add_sent(drawing, SENT_REPLY, record);
     return line;
@@ -165,7 +165,7 @@ static uint32_t add_vote_reply(struct drawing *drawing, const struct fact *fact,
 {
     bool grant = fact->kind == FACT_GRANT;
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
-    record.flags |= grant ? 0 : SHOT_REJECT;
+    record.flags |= grant ? 0 : RECORDED_REJECT;
     if (record.peer == record.node)
         return 0;
     record.besides = drawing->grants[record.node];
@@ -226,7 +226,7 @@ static uint32_t add_line(struct drawing *drawing, const struct fact *fact)
                                     .node = node_number_of(drawing, fact->node),
                                     .peer = node_number_of(drawing, fact->peer),
                                     .sentence = add_fact_caption(drawing, fact),
-                                    .flags = fact->prevote ? SHOT_PREVOTE : 0};
+                                    .flags = fact->prevote ? RECORDED_PREVOTE : 0};
     switch ((int)fact->kind) {
     case FACT_ASKED:
         record.message = fact->prevote ? RAFT_MSG_PREVOTE : RAFT_MSG_VOTE;
@@ -264,7 +264,7 @@ static void add_campaign(struct drawing *drawing, const struct logged_campaign *
                                     .node = node_number_of(drawing, campaign->node),
                                     .sentence = add_fact_caption(drawing, fact),
                                     .kind = RECORD_CAMPAIGN,
-                                    .flags = campaign->prevote ? SHOT_PREVOTE : 0};
+                                    .flags = campaign->prevote ? RECORDED_PREVOTE : 0};
     drawing->lines[campaign->at] = add_record(drawing, record);
 }
 
@@ -410,7 +410,7 @@ static cJSON *tree_of_terms(const struct drawing *drawing, const struct member *
         const struct fact *fact = &drawing->logs->facts[i];
         if (fact->node != member->id || !(shows_own_term(fact) || fact->term_at_least))
             continue;
-        uint64_t term = fact->term_unsaid ? 0 : fact->term;
+        uint64_t term = fact->term_inferred ? 0 : fact->term;
         if (term == last_term)
             continue;
         cJSON *item = cJSON_CreateArray();
@@ -619,7 +619,7 @@ static void add_summary(const struct drawing *drawing, const char *command, cJSO
     add_text_and_close(tree, "verdict", &text);
     remedy_text(incident, &text);
     add_text_and_close(tree, "gist", &text);
-    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_open(incident));
+    cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_inconclusive(incident));
     cJSON_AddStringToObject(tree, "replay", command);
     cJSON_AddItemToObject(tree, "origin", number(drawing->origin_ns / NS_PER_MS));
     cJSON_AddItemToObject(tree, "end", number(last_us + incident->election_ns / NS_PER_US));

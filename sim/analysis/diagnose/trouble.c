@@ -107,18 +107,18 @@ static enum majority majority_status(const struct incident *incident, enum reaso
     if (incident->end.leading == LEADING_YES || answers || !misses_majority(incident))
         return MAJORITY_UNKNOWN;
     if (!incident->end.voters_known)
-        return incident->said_gone || logs_vote_requests(incident) ? MAJORITY_MISSING
-                                                                   : MAJORITY_UNKNOWN;
+        return incident->declared_gone || logs_vote_requests(incident) ? MAJORITY_MISSING
+                                                                       : MAJORITY_UNKNOWN;
     /* However long a member is down, it may start again. Only its own log shows that it cannot. */
     bool is_proven = count_damaged(incident) > incident->voters / 2;
-    return is_proven || incident->said_gone ? MAJORITY_LOST : MAJORITY_MISSING;
+    return is_proven || incident->declared_gone ? MAJORITY_LOST : MAJORITY_MISSING;
 }
 
 /* Returns the sentence that explains why forcing a new cluster is not advised, or NULL if no
  * explanation is needed. */
 static const char *why_not_force(const struct incident *incident, const struct trouble *trouble)
 {
-    if (!incident->said_gone)
+    if (!incident->declared_gone)
         return trouble->majority == MAJORITY_MISSING
                    ? "These logs do not prove that a majority is permanently lost. If it is, add "
                      "--gone for recovery steps."
@@ -154,7 +154,7 @@ static void ladder_of(const struct incident *incident, struct ladder *ladder)
     if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER)
         trouble.absent_count = (uint32_t)names_by_activity_text(incident, ACTIVITY_DOWN, &absent);
     trouble.absent = text_of(&absent);
-    trouble.stays_away = incident->said_gone && obstacle.kind != OBSTACLE_NONE &&
+    trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
     trouble.unsure = why_not_force(incident, &trouble);
     ladder_add_trouble(ladder, &trouble);

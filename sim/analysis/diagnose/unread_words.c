@@ -106,7 +106,7 @@ static const struct unread *unread_contradicting_outage(const struct incident *i
     return NULL;
 }
 
-void diagnose_lower(struct incident *incident)
+void diagnose_downgrade_contradicted(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         incident->outages[i].is_proven &=

@@ -597,7 +597,7 @@ void answer_text(const struct incident *incident, struct text *text)
         brokers_answer(incident->brokers, text);
 }
 
-bool diagnosis_is_open(const struct incident *incident)
+bool diagnosis_is_inconclusive(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT)

@@ -235,7 +235,7 @@ bool is_forced(const struct campaign *campaign)
     return campaign->trigger == TRIGGER_FORCED || campaign->trigger == TRIGGER_TRANSFER;
 }
 
-void between_text(const struct explain *explain, uint32_t at, struct text *text)
+void separating_fault_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     const struct campaign_start *start = &explain->watch->starts[at];
     const struct campaign *campaign = &explain->page.campaigns[at];
@@ -301,13 +301,13 @@ static void deviation_text(const struct explain *explain, uint32_t at, struct te
     text_add(text, ".");
 }
 
-void waited_text(const struct explain *explain, uint32_t at, struct text *text)
+void timer_duration_text(const struct explain *explain, uint32_t at, struct text *text)
 {
     restart_text(explain, at, text);
     deviation_text(explain, at, text);
 }
 
-uint32_t campaign_timed_out(const struct explain *explain, uint32_t at)
+uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t at)
 {
     const struct campaign_start *calls = explain->watch->starts;
     for (uint32_t i = at; i-- > 0 && (calls[at].after_prevote || calls[at].made_up);)
@@ -344,7 +344,7 @@ void timeout_text(const struct explain *explain, uint32_t at, struct text *text)
         drawn_text(start, text);
     }
     text_add(text, ".");
-    waited_text(explain, at, text);
+    timer_duration_text(explain, at, text);
     if (start->polled && !deviation.count && !timer_ran_as_drawn(explain, at))
         text_add(text, " This timer fires periodically, and heartbeats do not reset it.");
     text_close(&deviation);

@@ -84,18 +84,18 @@ bool is_forced(const struct campaign *campaign);
 void timeout_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Describes when the candidate's timer started, and why it ran longer or shorter than its random
  * timeout. This is the second part of timeout_text. */
-void waited_text(const struct explain *explain, uint32_t campaign, struct text *text);
+void timer_duration_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Returns true if a timeout started the campaign, and the timer ran for just its randomly chosen
  * duration. */
 bool timer_ran_as_drawn(const struct explain *explain, uint32_t campaign);
 /* Returns the first campaign caused by the same timeout, such as the pre-vote before a vote. */
-uint32_t campaign_timed_out(const struct explain *explain, uint32_t campaign);
+uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
 /* Explains why KRaft's vote was split in episode `at`. Returns false if it was not split, or if the
  * fetch timeout was not the reason. */
 bool split_text(const struct explain *explain, uint32_t at, struct text *text);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Adds a sentence about the link fault that separated the candidate from its leader. */
-void between_text(const struct explain *explain, uint32_t campaign, struct text *text);
+void separating_fault_text(const struct explain *explain, uint32_t campaign, struct text *text);
 
 #endif

@@ -41,7 +41,8 @@ const struct deed *deed_causing_episode(const struct explain *explain,
     return found;
 }
 
-void behind_text(const struct explain *explain, const struct episode *episode, struct text *text)
+void episode_fault_text(const struct explain *explain, const struct episode *episode,
+                        struct text *text)
 {
     const struct deed *deed = deed_causing_episode(explain, episode);
     if (!deed)
@@ -217,7 +218,7 @@ void transferee_text(const struct explain *explain, uint32_t at, struct text *te
                  dropped == 1 ? "command was" : "commands were");
 }
 
-void host_text(const struct explain *explain, uint32_t node, struct text *text)
+void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text)
 {
     static const char *const helps[] = {
 #define X(id, key, help) help,
@@ -420,12 +421,12 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
                            : ", as the leader's successor.");
         return;
     }
-    if (first != campaign_timed_out(explain, deposing))
+    if (first != first_campaign_of_timeout(explain, deposing))
         text_add(text, ", after campaigning since %s",
                  short_at(explain->page.campaigns[first].at_ns).text);
     text_add(text, ".");
-    waited_text(explain, first, text);
-    between_text(explain, first, text);
+    timer_duration_text(explain, first, text);
+    separating_fault_text(explain, first, text);
 }
 
 /* ---- all episodes ---- */

@@ -21,12 +21,13 @@ void challenger_text(const struct explain *explain, uint32_t episode, struct tex
 /* Describes why a leadership transfer failed, and how many commands were dropped. */
 void transferee_text(const struct explain *explain, uint32_t episode, struct text *text);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
-void host_text(const struct explain *explain, uint32_t node, struct text *text);
+void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text);
 /* Returns the deed that caused the episode, or NULL. */
 const struct deed *deed_causing_episode(const struct explain *explain,
                                         const struct episode *episode);
 /* Names the deed that caused the episode, if there is one. */
-void behind_text(const struct explain *explain, const struct episode *episode, struct text *text);
+void episode_fault_text(const struct explain *explain, const struct episode *episode,
+                        struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
 void causes_text(const struct explain *explain, struct text *text);
 
@@ -68,7 +69,7 @@ struct forgotten {
 };
 
 /* Returns true, and fills in `forgotten`, if a loss of durable state broke the safety rule. */
-bool memory_find(const struct explain *explain, struct forgotten *forgotten);
+bool find_lost_durable_state(const struct explain *explain, struct forgotten *forgotten);
 /* Warns of a voter that forgot entries without breaking a rule. Returns false if none did. */
 bool memory_risk_line(const struct explain *explain, struct lines *lines);
 void memory_text(const struct explain *explain, const struct forgotten *forgotten,

@@ -88,7 +88,7 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
 
 /* If heartbeats are sent as calls, a delayed reply also delays the next heartbeat, so replies count
  * too. */
-const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign)
+const struct message_wait *wait_before_campaign(const struct explain *explain, uint32_t campaign)
 {
     const struct connections *connections = &explain->page.scenario->connections;
     const struct campaign *begun = &explain->page.campaigns[campaign];
@@ -256,7 +256,7 @@ static bool dial_fault_text(const struct explain *explain, const struct message_
     return true;
 }
 
-void connections_gist(const struct explain *explain, uint32_t episode, struct text *text)
+void connections_summary(const struct explain *explain, uint32_t episode, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[episode];
     const struct message_wait *vote = NULL, *first = NULL;
@@ -272,7 +272,7 @@ void connections_gist(const struct explain *explain, uint32_t episode, struct te
         }
     }
     if (outage->campaign_count)
-        first = wait_before(explain, outage->campaign_first);
+        first = wait_before_campaign(explain, outage->campaign_first);
     first = first ? first : waits_of_lost_leader(explain, episode).items[0];
     first = first ? first : waits_of_new_leader(explain, episode).items[0];
     if (!dial_fault_text(explain, first, text))

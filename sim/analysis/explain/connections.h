@@ -7,7 +7,7 @@
 
 /* Returns the delayed message that explains why the candidate had not heard from its leader, or
  * NULL if no connection was to blame. */
-const struct message_wait *wait_before(const struct explain *explain, uint32_t campaign);
+const struct message_wait *wait_before_campaign(const struct explain *explain, uint32_t campaign);
 /* Returns the delayed request or reply that explains a missing vote, or NULL. */
 const struct message_wait *wait_of_ballot(const struct explain *explain, uint32_t campaign,
                                           const struct watched_vote *ballot);
@@ -27,7 +27,7 @@ void wait_text(const struct explain *explain, const struct message_wait *wait, s
 
 /* Describes the dials that failed in the episode, or else the message delay that best explains
  * it. */
-void connections_gist(const struct explain *explain, uint32_t episode, struct text *text);
+void connections_summary(const struct explain *explain, uint32_t episode, struct text *text);
 /* These add a line per delayed message that cut the episode's old leader off from its followers, or
  * that kept the new leader from committing. */
 void lost_leader_waits(const struct explain *explain, uint32_t episode, struct lines *lines);

@@ -127,7 +127,7 @@ static void coordinator_unreachable_text(const struct explain *explain, struct t
     }
 }
 
-void consumers_gist(const struct explain *explain, struct text *text)
+void consumers_summary(const struct explain *explain, struct text *text)
 {
     const struct service_wait *wait =
         longest_consumer_wait(measures_service(explain->run->measures));

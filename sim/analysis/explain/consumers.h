@@ -6,6 +6,6 @@
 
 /* Describes the longest wait of a consumer, if its coordinator caused it or producers waited much
  * less. The text ends with a space. */
-void consumers_gist(const struct explain *explain, struct text *text);
+void consumers_summary(const struct explain *explain, struct text *text);
 
 #endif

@@ -66,7 +66,7 @@ static void removed_text(const struct explain *explain, const struct episode *ep
         text_add(text,
                  " The removed leader keeps running for %s, and its %s stop the others from "
                  "campaigning. Transfer leadership before you remove a leader.",
-                 short_duration(host->exit_ns).text, leader_signs(explain));
+                 short_duration(host->exit_ns).text, leader_heartbeat_noun(explain));
     else
         text_add(text, " Followers do not campaign while the removed leader sends them heartbeats, "
                        "so stop its process.");
@@ -105,7 +105,7 @@ static void lost_leader_text(const struct explain *explain, uint32_t at, struct 
     const char *lost = name_of(explain, episode->lost);
     if (is_still_heard(explain, at))
         text_add(text, " %s kept sending %s, so no follower campaigned.", lost,
-                 leader_signs(explain));
+                 leader_heartbeat_noun(explain));
     else if (former->quit && scenario_is_kraft(explain->page.scenario))
         text_add(
             text,
@@ -143,7 +143,7 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
         cause_text(explain, at, &cause);
         text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
         text_close(&cause);
-        behind_text(explain, episode, text);
+        episode_fault_text(explain, episode, text);
         if (!missing)
             lost_leader_text(explain, at, text);
         transferee_text(explain, at, text);
@@ -204,7 +204,7 @@ static uint32_t first_told(const struct explain *explain, uint32_t at)
     uint32_t first = trigger_of(explain, at);
     if (first == NO_CAMPAIGN && episode->campaign_count)
         first = episode->campaign_first;
-    return first == NO_CAMPAIGN ? first : campaign_timed_out(explain, first);
+    return first == NO_CAMPAIGN ? first : first_campaign_of_timeout(explain, first);
 }
 
 /* Campaigns of a node that no episode counts, between the last episode and this one. */
@@ -265,10 +265,11 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     if (at && !before)
         text_add(text, " The campaign began %s after the leader was lost.",
                  short_span(campaign->at_ns - episode->begin_ns).text);
-    wait_text(explain, unless_partitioned(explain, wait_before(explain, first), episode->end_ns),
+    wait_text(explain,
+              unless_partitioned(explain, wait_before_campaign(explain, first), episode->end_ns),
               text);
     if (before)
-        between_text(explain, first, text);
+        separating_fault_text(explain, first, text);
     if (deposed)
         text_add_terms(
             text, explain->page.scenario,
@@ -548,7 +549,7 @@ void episode_lines(const struct explain *explain, uint32_t at, struct lines *lin
 
 /* ---- campaigns that no episode explains ---- */
 
-void idle_lines(const struct explain *explain, struct lines *lines)
+void idle_campaign_lines(const struct explain *explain, struct lines *lines)
 {
     for (uint32_t id = 1; id <= explain->page.scenario->node_count; id++) {
         struct answers answers = {{0}, 0};
@@ -560,7 +561,7 @@ void idle_lines(const struct explain *explain, struct lines *lines)
             const struct campaign *campaign = &explain->page.campaigns[i];
             if (campaign->node != id || campaign->episode != UINT32_MAX || campaign->won)
                 continue;
-            wait = wait ? wait : wait_before(explain, i);
+            wait = wait ? wait : wait_before_campaign(explain, i);
             from_ns = count++ ? from_ns : campaign->at_ns;
             to_ns = campaign->at_ns;
             last_term = campaign->prevote ? last_term : campaign->term;

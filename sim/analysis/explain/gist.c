@@ -61,7 +61,7 @@ bool partitions_are_worst(const struct explain *explain)
         return true;
     return gravest != HARM_safety && gravest != HARM_no_leader &&
            explain->page.episodes[0].outcome != OUTCOME_OPEN &&
-           (records_lost_gist(explain, NULL) ||
+           (records_lost_summary(explain, NULL) ||
             partition_headline(explain, raft_harm_ns(explain), NULL));
 }
 
@@ -70,7 +70,8 @@ bool catch_up_is_worst(const struct explain *explain)
     const struct run *run = explain->run;
     const struct catch_up *one = troubled_catch_up(run);
     for (uint32_t i = 0; one && i < explain->page.episode_count; i++)
-        if (explain->page.episodes[i].outcome == OUTCOME_OPEN || starving_shipment(explain, i))
+        if (explain->page.episodes[i].outcome == OUTCOME_OPEN ||
+            snapshot_blocking_heartbeats(explain, i))
             return false;
     return one && !run->cluster->stream->judge.broken && !partitions_are_worst(explain) &&
            one->end_ns - one->begin_ns > without_ns(explain);
@@ -215,8 +216,9 @@ static void detection_text(const struct explain *explain, uint32_t at, struct te
         start->restart.at_ns <= episode->quorum_ns + detect_ns / 2)
         text_add(text, " because of the %s.", timeout);
     else if (start->heard == episode->lost && start->heard_ns > episode->quorum_ns + detect_ns / 4)
-        text_add(text, " because %s from %s kept arriving until %s.", leader_signs(explain),
-                 name_of(explain, episode->lost), short_at(start->heard_ns).text);
+        text_add(text, " because %s from %s kept arriving until %s.",
+                 leader_heartbeat_noun(explain), name_of(explain, episode->lost),
+                 short_at(start->heard_ns).text);
     else if (factor > 1 && start->drawn > start->high &&
              !fault_find(explain->cluster,
                          (struct fault_query){.node = node, .effects = EFFECT(SETS_TIMEOUT)}))
@@ -290,23 +292,23 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         if (quorum_explains(explain, at))
             return;
     } else if (episode->awaited) {
-        behind_text(explain, episode, text);
+        episode_fault_text(explain, episode, text);
     }
     challenger_text(explain, at, text);
-    starved_text(explain, at, text);
+    blocked_heartbeats_text(explain, at, text);
     if (is_still_heard(explain, at))
         text_add(text, " %s kept sending %s, so no follower campaigned.",
-                 name_of(explain, episode->lost), leader_signs(explain));
+                 name_of(explain, episode->lost), leader_heartbeat_noun(explain));
     transferee_text(explain, at, text);
     phase_text(explain, at, text);
     struct text split = {0};
     if (split_text(explain, at, &split))
         text_add(text, " %s", text_of(&split));
     text_close(&split);
-    connections_gist(explain, at, text);
+    connections_summary(explain, at, text);
     if (!node_was_silent(silent_node_find(explain->run->silence, explain->cluster)))
         failures_text(explain, at, text);
-    host_text(explain, at ? episode->lost : 1, text);
+    host_bugs_text(explain, at ? episode->lost : 1, text);
 }
 
 /* Since when a leader of a term has led. */
@@ -365,12 +367,12 @@ static void broken_text(const struct explain *explain, struct text *text)
     struct forgotten forgotten;
     text_add(text, "%s. ", explain->cluster->stream->judge.sentence);
     read_text(explain, text);
-    if (memory_find(explain, &forgotten)) {
+    if (find_lost_durable_state(explain, &forgotten)) {
         memory_text(explain, &forgotten, text);
         text_add(text, " ");
     }
     if (measures_of_topics(explain->run->measures))
-        records_lost_gist(explain, text);
+        records_lost_summary(explain, text);
     damage_text(explain->cluster, text);
 }
 
@@ -382,7 +384,7 @@ static void liveness_reason_text(const struct run *run, struct text *text)
              run_liveness_reason(run).text);
 }
 
-void gist_text(const struct explain *explain, struct text *text)
+void summary_text(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
     uint32_t at = worst_episode(explain), count = explain->page.episode_count - 1;
@@ -391,11 +393,11 @@ void gist_text(const struct explain *explain, struct text *text)
         broken_text(explain, text);
         return;
     }
-    consumers_gist(explain, text);
-    gravest_harm_gist(explain, text);
+    consumers_summary(explain, text);
+    worst_harm_summary(explain, text);
     const struct service_wait *wait = run_long_wait(run);
     if (wait)
-        long_wait_gist(explain, wait, text);
+        long_wait_summary(explain, wait, text);
     if (latency_missed(run) != UINT32_MAX) {
         latency_text(explain, latency_missed(run), text);
         text_add(text, " ");
@@ -405,9 +407,9 @@ void gist_text(const struct explain *explain, struct text *text)
     bool topics = measures_of_topics(run->measures);
     bool office = has_controller(explain->run);
     uint32_t told = UINT32_MAX;
-    records_lost_gist(explain, text);
+    records_lost_summary(explain, text);
     if (topics && first->outcome != OUTCOME_OPEN)
-        told = partition_outage_gist(explain, raft_harm_ns(explain), text);
+        told = partition_outage_summary(explain, raft_harm_ns(explain), text);
     bool skips_start = is_brief(explain) && told != UINT32_MAX && !count;
     if (told != UINT32_MAX && !skips_start)
         text_add(text, " ");
@@ -443,7 +445,7 @@ void gist_text(const struct explain *explain, struct text *text)
     if (count || first->outcome == OUTCOME_OPEN) {
         episode_text(explain, at, text);
     } else if (!skips_start) {
-        connections_gist(explain, 0, text);
+        connections_summary(explain, 0, text);
         failures_text(explain, 0, text);
     }
     if (count && at == 0)
@@ -454,9 +456,9 @@ void gist_text(const struct explain *explain, struct text *text)
                  short_span(without_ns(explain)).text);
     if (!run->liveness_absent && !run->liveness_holds)
         liveness_reason_text(run, text);
-    partition_gist(explain, told, text);
-    catch_up_gist(explain, text);
-    lesser_harms_gist(explain, text);
+    partitions_summary(explain, told, text);
+    catch_up_summary(explain, text);
+    lesser_harms_summary(explain, text);
 }
 
 void cut_off_text(const struct explain *explain, struct text *text)

@@ -5,10 +5,10 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* headline_text names the most serious harm, or else the most notable event, in one line. gist_text
- * summarizes the run in a few sentences. */
+/* headline_text names the most serious harm, or else the most notable event, in one line.
+ * summary_text summarizes the run in a few sentences. */
 void headline_text(const struct explain *explain, struct text *text);
-void gist_text(const struct explain *explain, struct text *text);
+void summary_text(const struct explain *explain, struct text *text);
 /* Returns true if the Raft leader is the controller of a Kafka cluster. Chronik's electors do not
  * count as controllers. */
 bool has_controller(const struct run *run);

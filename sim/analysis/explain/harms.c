@@ -164,8 +164,8 @@ void long_wait_headline(const struct explain *explain, const struct service_wait
     wait_cause_text(explain, wait, ": ", text);
 }
 
-void long_wait_gist(const struct explain *explain, const struct service_wait *wait,
-                    struct text *text)
+void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
+                       struct text *text)
 {
     text_add(text, "Client %u completed no %s between %s and %s", wait->flow.number,
              wait->flow.kind == FLOW_READS ? "reads" : "commands", short_at(wait->from_ns).text,
@@ -315,7 +315,8 @@ static bool has_section(const struct explain *explain, enum harm_id id)
     if (id == HARM_client_outage)
         return run_long_wait(explain->run) || measures_of_topics(explain->run->measures);
     if (id == HARM_data_lost)
-        return stream_find_loss(explain->cluster->stream) || records_lost_gist(explain, NULL) > 0;
+        return stream_find_loss(explain->cluster->stream) ||
+               records_lost_summary(explain, NULL) > 0;
     if (id == HARM_wrong_model)
         return true; /* the note below the verdict explains it */
     if (id == HARM_followers_behind)
@@ -340,7 +341,7 @@ static void harm_details_text(const struct explain *explain, enum harm_id id, st
     (sentences[id] ? sentences[id] : faults_during_harm_text)(explain, id, text);
 }
 
-void gravest_harm_gist(const struct explain *explain, struct text *text)
+void worst_harm_summary(const struct explain *explain, struct text *text)
 {
     enum harm_id id = account_most_serious(&explain->run->account);
     if (id == HARM_COUNT || has_section(explain, id))
@@ -349,7 +350,7 @@ void gravest_harm_gist(const struct explain *explain, struct text *text)
     text_add(text, " ");
 }
 
-void lesser_harms_gist(const struct explain *explain, struct text *text)
+void lesser_harms_summary(const struct explain *explain, struct text *text)
 {
     const struct account *account = &explain->run->account;
     for (uint32_t left = account->harms & ~harms_implied(account->harms); left;) {

@@ -8,15 +8,15 @@
 
 /* Describes which nodes or clients the most serious harm affected, and which faults were in effect.
  * The headline has already named the harm. Any added text ends with a space. */
-void gravest_harm_gist(const struct explain *explain, struct text *text);
+void worst_harm_summary(const struct explain *explain, struct text *text);
 /* Names and describes each of the less serious harms. Any added text begins with a space. */
-void lesser_harms_gist(const struct explain *explain, struct text *text);
+void lesser_harms_summary(const struct explain *explain, struct text *text);
 /* Adds a headline for a client that waited long despite a working leader, with the cause if
  * known. */
 void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text);
 /* Describes such a wait in full sentences, and names the faults. The text ends with a space. */
-void long_wait_gist(const struct explain *explain, const struct service_wait *wait,
-                    struct text *text);
+void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
+                       struct text *text);
 
 #endif

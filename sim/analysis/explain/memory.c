@@ -84,7 +84,7 @@ static bool voted_twice(const struct explain *explain, struct forgotten *forgott
     return false;
 }
 
-bool memory_find(const struct explain *explain, struct forgotten *forgotten)
+bool find_lost_durable_state(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct watch *watch = explain->watch;
     const struct cluster_state *cluster = explain->cluster;

@@ -985,13 +985,13 @@ static struct outage_context outage_context_of(const struct explain *explain,
         .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
 }
 
-void partition_outages_told(const struct explain *explain,
-                            void (*tell)(void *context, const char *title, struct lines *lines),
-                            void *context)
+void describe_partition_outages(const struct explain *explain,
+                                void (*tell)(void *context, const char *title, struct lines *lines),
+                                void *context)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, outages);
-    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_TOLD; i++) {
+    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_SHOWN; i++) {
         const struct partition_outage *outage = &outages[i];
         struct outage_context ctx = outage_context_of(explain, outage);
         struct lines lines = {0};
@@ -1098,7 +1098,8 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
     missing_heartbeat_text(ctx, fencing->broker, fencing->at_ns, text);
 }
 
-uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text)
+uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
+                                  struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(explain->run, outages);

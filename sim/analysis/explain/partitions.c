@@ -177,7 +177,7 @@ static void end_text(const struct explain *explain, const struct group *group, s
 static bool is_told(const struct partition_outage *outages, uint32_t count,
                     const struct partition_episode *episode)
 {
-    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_TOLD; i++)
+    for (uint32_t i = 0; i < count && i < PARTITION_OUTAGES_SHOWN; i++)
         if (partition_outage_has(&outages[i], episode))
             return true;
     return episode->cause == PARTITION_LOST_START && episode->outcome == PARTITION_ELECTED;
@@ -244,7 +244,7 @@ static void other_stall_text(const struct explain *explain, struct text *text)
         }
 }
 
-void partition_gist(const struct explain *explain, uint32_t told, struct text *text)
+void partitions_summary(const struct explain *explain, uint32_t told, struct text *text)
 {
     const struct partition_episode *episodes;
     uint32_t count = measures_partitions(explain->run->measures, &episodes);

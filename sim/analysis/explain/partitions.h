@@ -9,14 +9,14 @@
 /* Adds one sentence on how often and how long partitions had no leader, if that happened. `told` is
  * the number of these leader losses that the text already describes, or UINT32_MAX if the text is
  * empty. */
-void partition_gist(const struct explain *explain, uint32_t told, struct text *text);
+void partitions_summary(const struct explain *explain, uint32_t told, struct text *text);
 void partition_lines(const struct explain *explain, struct lines *lines);
-enum { PARTITION_OUTAGES_TOLD = 3 };
+enum { PARTITION_OUTAGES_SHOWN = 3 };
 /* Calls `tell` with a title and description for each of the worst partition outages. The callback
  * may take over the lines (partition_outage.c). */
-void partition_outages_told(const struct explain *explain,
-                            void (*tell)(void *context, const char *title, struct lines *lines),
-                            void *context);
+void describe_partition_outages(const struct explain *explain,
+                                void (*tell)(void *context, const char *title, struct lines *lines),
+                                void *context);
 /* Lists the few events that determined the length of an outage. */
 void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
                         struct lines *lines);
@@ -25,7 +25,8 @@ void partition_timeline(const struct explain *explain, const struct partition_ou
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text);
 /* Describes the worst outage and its cause in a sentence or two. Returns how many partitions lost
  * their leader in it, or UINT32_MAX if no outage took longer than `least_ns`. */
-uint32_t partition_outage_gist(const struct explain *explain, uint64_t least_ns, struct text *text);
+uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
+                                  struct text *text);
 /* Adds a sentence if the partition stayed leaderless to the end because there was no controller to
  * elect a leader. Returns false otherwise. */
 bool no_controller_text(const struct explain *explain, const struct partition_episode *episode,
@@ -42,7 +43,7 @@ uint32_t slow_replica(const struct explain *explain);
 void slow_replica_lines(const struct explain *explain, struct lines *lines);
 /* Returns the number of acknowledged records that were lost. Also explains the loss unless `text`
  * is NULL. */
-uint64_t records_lost_gist(const struct explain *explain, struct text *text);
+uint64_t records_lost_summary(const struct explain *explain, struct text *text);
 /* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
 void records_lost_lines(const struct explain *explain, struct lines *lines);
 

@@ -105,7 +105,7 @@ void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                    record->kind);
 }
 
-void quorum_review(struct watch *watch, const struct cluster_state *cluster)
+void quorum_update(struct watch *watch, const struct cluster_state *cluster)
 {
     if (!watch->needs_review)
         return;

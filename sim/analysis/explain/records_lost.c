@@ -136,7 +136,7 @@ static void loss_reason_text(const struct explain *explain, const struct records
                  from, lost->from == lost->to ? "its followers" : to);
 }
 
-uint64_t records_lost_gist(const struct explain *explain, struct text *text)
+uint64_t records_lost_summary(const struct explain *explain, struct text *text)
 {
     const struct records_lost *losses, *worst = NULL;
     size_t count = measures_records_lost(explain->run->measures, &losses);

@@ -64,7 +64,7 @@ static const struct shipment *blocking_snapshot(const struct explain *explain, u
 
 /* If no challenger deposed the leader, episode->by is 0, so only the bandwidth of the leader's own
  * interface can explain the loss. */
-const struct shipment *starving_shipment(const struct explain *explain, uint32_t at)
+const struct shipment *snapshot_blocking_heartbeats(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->cause != CAUSE_UNPLANNED)
@@ -75,9 +75,9 @@ const struct shipment *starving_shipment(const struct explain *explain, uint32_t
                     : blocking_snapshot(explain, episode->lost, episode->by, episode->begin_ns);
 }
 
-void starved_text(const struct explain *explain, uint32_t at, struct text *text)
+void blocked_heartbeats_text(const struct explain *explain, uint32_t at, struct text *text)
 {
-    const struct shipment *shipment = starving_shipment(explain, at);
+    const struct shipment *shipment = snapshot_blocking_heartbeats(explain, at);
     if (!shipment)
         return;
     uint64_t bandwidth =
@@ -85,7 +85,7 @@ void starved_text(const struct explain *explain, uint32_t at, struct text *text)
     text_add(text,
              " The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
              "and needs the full bandwidth for %s.",
-             leader_signs(explain), name_of(explain, shipment->from),
+             leader_heartbeat_noun(explain), name_of(explain, shipment->from),
              size_text(shipment->bytes).text, name_of(explain, shipment->to),
              short_at(shipment->sent_ns).text, short_span(sending_ns(shipment, bandwidth)).text);
 }
@@ -116,7 +116,7 @@ const struct shipment *most_outdated(const struct catch_ups *all, const struct c
     return most;
 }
 
-void catch_up_gist(const struct explain *explain, struct text *text)
+void catch_up_summary(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
     const struct catch_up *one = troubled_catch_up(run);
@@ -181,9 +181,9 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
         text_add(text, " This was the worst of %s cases in which a follower needed a snapshot.",
                  short_count(all->count).text);
     for (uint32_t i = 1; i < explain->page.episode_count; i++)
-        starved += starving_shipment(explain, i) != NULL;
+        starved += snapshot_blocking_heartbeats(explain, i) != NULL;
     if (starved)
         text_add(lines_add(lines, "leaders"),
                  "The leader was lost %s while its %s waited behind a snapshot.",
-                 short_times(starved).text, leader_signs(explain));
+                 short_times(starved).text, leader_heartbeat_noun(explain));
 }

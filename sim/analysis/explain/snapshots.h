@@ -14,12 +14,13 @@ const struct catch_up *troubled_catch_up(const struct run *run);
 const struct shipment *most_outdated(const struct catch_ups *all, const struct catch_up *one);
 /* Returns the snapshot that the leader's heartbeats were queued behind when the episode began, or
  * NULL. */
-const struct shipment *starving_shipment(const struct explain *explain, uint32_t episode);
+const struct shipment *snapshot_blocking_heartbeats(const struct explain *explain,
+                                                    uint32_t episode);
 
 /* These add sentences to the summary, each after a space, if a snapshot delayed heartbeats or a
  * follower failed to catch up. */
-void starved_text(const struct explain *explain, uint32_t episode, struct text *text);
-void catch_up_gist(const struct explain *explain, struct text *text);
+void blocked_heartbeats_text(const struct explain *explain, uint32_t episode, struct text *text);
+void catch_up_summary(const struct explain *explain, struct text *text);
 void snapshot_lines(const struct explain *explain, struct lines *lines);
 
 #endif

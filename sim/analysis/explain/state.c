@@ -282,7 +282,7 @@ static void why_text(const struct explain *explain, struct text *text)
         text_add(text,
                  "There is no working leader. %s was removed from the cluster but still sends "
                  "%s, so no follower campaigns.",
-                 name_of(explain, removed_leader(cluster)), leader_signs(explain));
+                 name_of(explain, removed_leader(cluster)), leader_heartbeat_noun(explain));
     else if (due)
         text_add(
             text,

@@ -132,7 +132,8 @@ static void message_text(const struct explain *explain, const struct record *rec
         text_add(text, record->reject ? " (refused)" : " (granted)");
 }
 
-void seen_sentence(const struct explain *explain, const struct record *record, struct text *text)
+void record_sentence_text(const struct explain *explain, const struct record *record,
+                          struct text *text)
 {
     const char *node = name_of(explain, record->node);
     if (kinds_have(KINDS(RECORD_SENT, RECORD_DELIVERED, RECORD_LOST), record->kind)) {
@@ -203,7 +204,7 @@ static void tell(const struct explain *explain, const struct chain *chain,
         const struct record *record = &watch_seen(explain->watch, chain->items[i])->record;
         bool evidence = is_evidence(found, count, record);
         struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        seen_sentence(explain, record, text);
+        record_sentence_text(explain, record, text);
         if (!evidence)
             continue;
         write_text(explain, chain->items[i], text);
@@ -272,7 +273,7 @@ static void forgotten_lines(const struct explain *explain, const struct forgotte
         at = found;
         const struct record *record = &watch_seen(explain->watch, at)->record;
         struct text *text = lines_add(lines, short_instant(record->at_ns).text);
-        seen_sentence(explain, record, text);
+        record_sentence_text(explain, record, text);
         if (steps[i] == stores_entry)
             text_add(text, ", so entry %" PRIu64 " is stored", forgotten->entry);
         else if (steps[i] == starts_again && forgotten->entry)
@@ -297,7 +298,7 @@ void violation_lines(const struct explain *explain, struct lines *lines)
     uint64_t first = NOWHERE, last = 0;
     if (!judge->broken)
         return;
-    if (memory_find(explain, &forgotten)) {
+    if (find_lost_durable_state(explain, &forgotten)) {
         forgotten_lines(explain, &forgotten, lines);
         return;
     }

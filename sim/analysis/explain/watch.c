@@ -565,7 +565,7 @@ void watch_begin(struct watch *watch, struct run *run, const struct scenario *sc
     map_clear(&watch->by_term);
     map_clear(&watch->by_id);
     run_prepare(run, scenario, seed, &options);
-    quorum_review(watch, run->cluster);
+    quorum_update(watch, run->cluster);
 }
 
 /* A step may draw a new timeout before it says that the old one ran out. */
@@ -594,7 +594,7 @@ bool watch_step(struct watch *watch)
         return false;
     }
     note_timeouts(watch);
-    quorum_review(watch, watch->run->cluster);
+    quorum_update(watch, watch->run->cluster);
     return true;
 }
 

@@ -209,7 +209,7 @@ const struct seen *watch_seen(const struct watch *watch, uint64_t position);
 void quorum_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record);
 /* Updates the periods without a quorum. Call it after each step. */
-void quorum_review(struct watch *watch, const struct cluster_state *cluster);
+void quorum_update(struct watch *watch, const struct cluster_state *cluster);
 void memory_watch(struct watch *watch, const struct cluster_state *cluster,
                   const struct record *record);
 

@@ -11,7 +11,7 @@ const char *name_of(const struct explain *explain, uint32_t node)
     return node ? explain->page.scenario->nodes[node].name : "nobody";
 }
 
-const char *leader_signs(const struct explain *explain)
+const char *leader_heartbeat_noun(const struct explain *explain)
 {
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
 }

@@ -34,9 +34,9 @@ void explain_episodes(struct explain *explain);
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
 const char *name_of(const struct explain *explain, uint32_t node);
-/* leader_signs returns the name of the messages that show a leader is alive, such as "heartbeats".
- * timeout_name returns the name of the timeout that expires without them. */
-const char *leader_signs(const struct explain *explain);
+/* leader_heartbeat_noun returns the name of the messages that show a leader is alive, such as
+ * "heartbeats". timeout_name returns the name of the timeout that expires without them. */
+const char *leader_heartbeat_noun(const struct explain *explain);
 const char *timeout_name(const struct campaign_start *start);
 /* Adds the location of a scenario item, such as " (line 24)". `item` is 1 + its index; 0 adds
  * nothing. */

@@ -15,7 +15,7 @@ static size_t chart_priority(const struct live_study *study, size_t at)
     return kind == FIGURE_WHOLE ? 1 + study->real[at].count : kind == FIGURE_TIME;
 }
 
-size_t live_study_drawn(const struct live_study *study)
+size_t live_study_chart_figure(const struct live_study *study)
 {
     size_t best = FIGURES;
     for (size_t i = 0; i < FIGURES; i++)
@@ -38,7 +38,7 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
                            struct error *error)
 {
     const struct live_study *study = of;
-    size_t at = live_study_drawn(study);
+    size_t at = live_study_chart_figure(study);
     const struct figure *figure = figure_at(at);
     struct drawn_samples real = finite_samples(&study->real[at]),
                          simulated = finite_samples(&study->simulated[at]);

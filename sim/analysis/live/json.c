@@ -125,7 +125,7 @@ void live_study_json(const struct live_study *study, FILE *out)
     times_add_json(&study->times, object);
     cJSON *figures = cJSON_AddObjectToObject(object, "figures");
     for (size_t i = 0; i < FIGURES; i++)
-        if (live_study_has(study, i))
+        if (live_study_has_figure(study, i))
             cJSON_AddItemToObject(figures, figure_at(i)->name, figure_to_json(study, i));
     tree_print(object, out);
     cJSON_Delete(object);

@@ -190,7 +190,8 @@ static void add_table(const struct live_study *study, struct doc *doc)
     for (size_t i = 0; i < FIGURES; i++) {
         bool phase = figure_at(i)->kind == FIGURE_PHASE;
         whole_differs = phase ? whole_differs : study->distances[i].differs;
-        if (phase ? whole_differs && live_study_has(study, i) : live_study_judges_figure(study, i))
+        if (phase ? whole_differs && live_study_has_figure(study, i)
+                  : live_study_judges_figure(study, i))
             add_row(study, i, doc);
     }
     text_add(doc_paragraph(doc, "", 0),

@@ -12,7 +12,7 @@ void live_study_reason(const struct live_study *study, struct text *text);
 /* Prints the study as JSON with the schema raftsim-live/1. */
 void live_study_json(const struct live_study *study, FILE *out);
 /* Returns the index of the figure that the chart shows, or FIGURES if there is nothing to draw. */
-size_t live_study_drawn(const struct live_study *study);
+size_t live_study_chart_figure(const struct live_study *study);
 /* Draws the chart into `folder`. This is a callback for drawing_wanted.of_folder. */
 enum drawn live_study_draw(const void *study, const char *folder, const char *name,
                            struct error *error);

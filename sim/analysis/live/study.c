@@ -74,7 +74,7 @@ static bool is_comparable(const struct live_study *study, enum figure_use use)
            use == (study->unseen_stalls > 0 ? USE_FROM_FAULT : USE_FROM_LOSS);
 }
 
-bool live_study_has(const struct live_study *study, size_t at)
+bool live_study_has_figure(const struct live_study *study, size_t at)
 {
     const struct figure *figure = figure_at(at);
     const struct figure_samples *real = &study->real[at], *simulated = &study->simulated[at];
@@ -86,7 +86,7 @@ bool live_study_has(const struct live_study *study, size_t at)
 
 bool live_study_judges_figure(const struct live_study *study, size_t at)
 {
-    return figure_at(at)->criterion && live_study_has(study, at);
+    return figure_at(at)->criterion && live_study_has_figure(study, at);
 }
 
 const char *live_study_figure_verdict(const struct live_study *study, size_t at)
@@ -103,7 +103,7 @@ const char *live_study_figure_verdict(const struct live_study *study, size_t at)
 static double calm_noise_ms(const struct live_study *study)
 {
     size_t at = figure_named("calm_wait_ms");
-    if (!live_study_has(study, at))
+    if (!live_study_has_figure(study, at))
         return 0;
     return fmax(0, figure_quantile(&study->real[at], CALM_PERCENT).value -
                        figure_quantile(&study->simulated[at], CALM_PERCENT).value);
@@ -251,7 +251,7 @@ void live_study_judge(struct live_study *study)
     study->calm_noise_ms = calm_noise_ms(study);
     for (size_t i = 0; i < FIGURES; i++)
         study->distances[i] =
-            live_study_has(study, i)
+            live_study_has_figure(study, i)
                 ? figure_distance(&study->real[i], &study->simulated[i], tolerance_of(study, i))
                 : (struct distance){0};
     study->culprit = most_different_figure(study);

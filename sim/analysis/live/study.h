@@ -77,8 +77,8 @@ enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
 /* Returns true if the figure has comparable samples on both sides, and they are not all 0.
  * A count with its own `pack` function is included even then. */
-bool live_study_has(const struct live_study *study, size_t figure);
-/* Returns true if live_study_has does, and the figure also counts for the verdict. */
+bool live_study_has_figure(const struct live_study *study, size_t figure);
+/* Returns true if live_study_has_figure does, and the figure also counts for the verdict. */
 bool live_study_judges_figure(const struct live_study *study, size_t figure);
 /* Returns "agrees", "differs", "cannot tell" or "too few". */
 const char *live_study_figure_verdict(const struct live_study *study, size_t figure);

@@ -94,7 +94,7 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
         return change;
     struct change_verdict verdict = change_between(
         report->runs, &report->criteria, report->first_row + from, report->first_row + to,
-        report->judged ? report->variants[1].change.decider->tolerance.share : 0);
+        report->judged ? report->variants[1].change.deciding->tolerance.share : 0);
     change_weigh_objectives(&verdict, &matrix_variant(matrix, from)->objectives,
                             &matrix_variant(matrix, to)->objectives);
     change->worth = verdict.worth;

@@ -65,8 +65,8 @@ static uint64_t worst_seed(const struct baseline_check *check)
     }
     if (harms->verdict == WORTH_WORSE || harms->verdict == WORTH_UNSURE)
         return harms->rows[harms_leading_row(harms)].seed;
-    const struct comparison *decider = check->change.decider;
-    return decider->worse == WORSE_LOWER ? decider->fell.seed : decider->rose.seed;
+    const struct comparison *deciding = check->change.deciding;
+    return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
 }
 
 static void note_change(struct suite_case *one)
@@ -84,7 +84,7 @@ static void note_change(struct suite_case *one)
         harm_change_text(&change->harms, harms_leading_row(&change->harms), "in the baseline",
                          &one->change_words);
     else
-        compare_text(change->decider, &one->change_words);
+        compare_text(change->deciding, &one->change_words);
     if (change->harms.gone && check->verdict == VERDICT_PASS)
         text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
 }

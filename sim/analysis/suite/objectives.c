@@ -34,7 +34,7 @@ static void add_failure(const struct suite *suite, struct suite_case *one,
 void suite_objectives_finish(const struct suite *suite, struct suite_case *one, uint32_t workers)
 {
     if (one->seeds && one->objectives.count)
-        needless_answer(&one->objectives, &one->scenario, workers);
+        needless_evaluate_objective(&one->objectives, &one->scenario, workers);
     const struct objective_answer *answer = objectives_deciding(&one->objectives);
     if (answer)
         add_failure(suite, one, answer);

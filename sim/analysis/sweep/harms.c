@@ -59,7 +59,7 @@ static const char *only_caution(const struct sweep *sweep)
 
 const char *sweep_amber_words(const struct sweep *sweep)
 {
-    return amber_words(!all_are_expected(sweep) || only_caution(sweep));
+    return amber_separator(!all_are_expected(sweep) || only_caution(sweep));
 }
 
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
@@ -128,7 +128,7 @@ static enum harm_id add_next(const struct sweep *sweep, uint32_t *left, struct t
 void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                           enum paint paint, struct doc *doc)
 {
-    const char *further = further_harm_words(all_are_expected(sweep));
+    const char *further = further_harm_prefix(all_are_expected(sweep));
     if (!opening)
         opening = all_are_expected(sweep) ? "Expected harm: " : further;
     if (paint == PAINT_WARN && only_caution(sweep)) {

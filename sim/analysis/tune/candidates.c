@@ -138,7 +138,7 @@ static bool find_timers(const struct scenario *scenario, const struct raft_optio
 {
     for (uint64_t times = 1; times <= 1u << DOUBLINGS_MAX; times *= 2)
         if (set_timeout(scenario, options, timeout_ns, times, timers) &&
-            loss_bound_a_day(scenario, timers) <= demands->a_day)
+            loss_bound_per_day(scenario, timers) <= demands->a_day)
             return true;
     return set_timeout(scenario, options, timeout_ns, 1, timers);
 }

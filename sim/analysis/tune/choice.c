@@ -28,7 +28,7 @@ enum flaw missed_demand(const struct candidate *candidate, const struct demands 
         return needless == NEEDLESS_TOO_MANY ? FLAW_UNPLANNED : FLAW_UNKNOWN;
     if (candidate->below_floor)
         return FLAW_FLOOR;
-    return candidate->patience_ns < demands->stall_ns ? FLAW_STALL : FLAW_NONE;
+    return candidate->tolerated_pause_ns < demands->stall_ns ? FLAW_STALL : FLAW_NONE;
 }
 
 static enum flaw flaw_of(const struct candidate *candidate, const struct demands *demands)
@@ -69,8 +69,9 @@ static bool is_preferred(const struct candidate *a, const struct candidate *b)
     if ((a->flaw == FLAW_UNPLANNED || a->flaw == FLAW_UNKNOWN) &&
         a->needless.bounds.high != b->needless.bounds.high)
         return a->needless.bounds.high < b->needless.bounds.high;
-    if ((a->flaw == FLAW_FLOOR || a->flaw == FLAW_STALL) && a->patience_ns != b->patience_ns)
-        return a->patience_ns > b->patience_ns;
+    if ((a->flaw == FLAW_FLOOR || a->flaw == FLAW_STALL) &&
+        a->tolerated_pause_ns != b->tolerated_pause_ns)
+        return a->tolerated_pause_ns > b->tolerated_pause_ns;
     return a->p99.at.known && a->p99.at.number < b->p99.at.number;
 }
 

@@ -94,7 +94,7 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     add_bounds(split, rate_interval((double)candidate->split, (double)candidate->crashes));
     add_unplanned(object, &candidate->needless);
     tree_add_needless(object, &candidate->needless);
-    tree_add_ms(object, "stall_outlasted_ms", candidate->patience_ns);
+    tree_add_ms(object, "stall_outlasted_ms", candidate->tolerated_pause_ns);
     return object;
 }
 

@@ -119,7 +119,7 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
 /* Without the interval where that is too wide for the page. */
 static void add_needless(struct text *text, const struct needless *needless, int room)
 {
-    needless_figure(needless, text);
+    needless_rate_text(needless, text);
     if ((int)text->count <= room || !needless_is_measured(needless))
         return;
     text_clear(text);

@@ -308,7 +308,7 @@ static void measure_needless(struct tune *tune, struct candidate *candidate)
 static bool is_ruled_out(const struct tune *tune, const struct candidate *candidate)
 {
     return *candidate->veto || candidate->below_floor ||
-           candidate->patience_ns < tune->demands.stall_ns ||
+           candidate->tolerated_pause_ns < tune->demands.stall_ns ||
            needless_verdict(&candidate->needless, tune->demands.a_day) == NEEDLESS_TOO_MANY;
 }
 
@@ -325,7 +325,7 @@ static uint32_t screen(struct tune *tune, uint32_t from)
             continue;
         if (ask_veto(tune, one, shorter_is_forbidden) && tune->placeholders)
             continue;
-        one->patience_ns = patience_ns(tune->scenario, &one->timers);
+        one->tolerated_pause_ns = tolerated_pause_ns(tune->scenario, &one->timers);
         one->below_floor =
             timeout_is_below_floor(tune->scenario, least_timeout_ns(&one->timers), NULL);
         measure_needless(tune, one);

@@ -49,7 +49,7 @@ struct candidate {
     struct estimate p50, p99;
     /* Nobody crashed, and another leader was elected all the same. */
     struct needless needless;
-    uint64_t patience_ns; /* a leader that stands still for so long is not replaced */
+    uint64_t tolerated_pause_ns; /* a leader that stands still for so long is not replaced */
     /* The whole scenario, with its timeline: run only for those that would be recommended. */
     bool tried;
     bool undecides; /* it leaves runs undecided, which may hide any harm */

@@ -21,7 +21,7 @@ static struct short_text needless_rate_figure(const struct candidate *one)
 {
     struct short_text figure = per_month(one->needless.rate);
     struct text text = {0};
-    needless_figure(&one->needless, &text);
+    needless_rate_text(&one->needless, &text);
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
         snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
     text_close(&text);

@@ -412,7 +412,7 @@ static void note_overridden(const struct cluster_flags *given, struct cluster_sh
     for (int part = 0; part < SHAPE_PARTS; part++) {
         const struct shape_fact *fact = &shape->facts[part];
         if (overridden[part] && shape_is_known(fact))
-            shape_leave_out(shape, fact->key, short_count(fact->value).text, fact->line);
+            shape_add_unsimulated(shape, fact->key, short_count(fact->value).text, fact->line);
     }
 }
 

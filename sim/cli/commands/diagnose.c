@@ -186,10 +186,11 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     struct error error;
     logs_order(logs);
     incident_open(&incident, logs);
-    incident.said_gone = given->gone;
-    diagnose_lower(&incident);
+    incident.declared_gone = given->gone;
+    diagnose_downgrade_contradicted(&incident);
     diagnose_advise(&incident, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
-    int status = verdict_status(diagnosis_is_open(&incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
+    int status =
+        verdict_status(diagnosis_is_inconclusive(&incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
     bool refused = !has_lines(&incident) && !refuse_window(logs, &error);
     refused = refused || (given->scenario && !replay_text(&incident, &scenario, &told, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||

@@ -213,7 +213,7 @@ static int show_study(struct live_study *study, const struct live_flags *given,
         live_study_json(study, stdout);
     else
         live_study_page(study, &doc);
-    bool draws = live_study_drawn(study) < FIGURES && chart->folder->path;
+    bool draws = live_study_chart_figure(study) < FIGURES && chart->folder->path;
     bool ok = !draws || draw_study(chart, given, &doc);
     doc_write(&doc, stdout);
     return status_with_files(agreement_status(study->agreement), ok);

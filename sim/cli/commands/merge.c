@@ -105,7 +105,7 @@ static int print_result(const struct merge *merge, struct sweep *sweep, struct s
                                   .verbose = merge->given->verbose,
                                   .colour = colour_wanted(merge->given->colour),
                                   .out = stdout};
-    needless_answer(&sweep->objectives, sweep->scenario, 0);
+    needless_evaluate_objective(&sweep->objectives, sweep->scenario, 0);
     int status = sweep_print(sweep, report, merge->given->format);
     print_missing(merge, sweep->runs);
     return status;

@@ -314,7 +314,8 @@ static int write_report(struct request *request, struct error *error)
     }
     if (!check_runs(study, error) || !study_compare(study, error))
         return STATUS_USAGE;
-    needless_answer(&study->sweep.objectives, &study->own.scenario, (uint32_t)request->given->jobs);
+    needless_evaluate_objective(&study->sweep.objectives, &study->own.scenario,
+                                (uint32_t)request->given->jobs);
     study_choose_runs(study);
     enum drawn drawn =
         draw_staged(&(struct drawing_wanted){"report", &request->folder, "", study, report_write});
@@ -375,7 +376,7 @@ static int write_matrix(struct request *request, struct compare_report *report)
     sides_open_runs(report, seeds.first, seeds.last);
     matrix_add_criteria(report, given->metrics.items, given->metrics.settings.count);
     sides_execute(report, (uint32_t)given->jobs);
-    criteria_settle(&report->criteria, report->runs);
+    criteria_find_listed(&report->criteria, report->runs);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);

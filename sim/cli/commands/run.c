@@ -7,7 +7,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/judge/evidence.h"
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 #include "sim/show/output.h"
 
 struct run_flags {
@@ -68,7 +68,7 @@ struct watch {
     const struct scenario *scenario;
     struct strip *strip;
     struct evidence *evidence;
-    struct film film;
+    struct recording recording;
     struct file_out out, trace;
     FILE *lines; /* each record is written there when it happens; or NULL */
     bool films;
@@ -90,7 +90,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     strip_open(watch->strip, cluster);
     evidence_open(watch->evidence, cluster);
     if (watch->films)
-        film_open(&watch->film, cluster);
+        recording_open(&watch->recording, cluster);
     if (watch->trace.stream || watch->lines)
         cluster_subscribe(cluster, record_all_kinds,
                           (struct subscription){.observe = write_line, .state = watch});
@@ -121,7 +121,7 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
     run_complete(run);
     report->verified = given->verify;
     if (output->needs_film)
-        film_finish(&watch->film, NULL, 0);
+        recording_finish(&watch->recording, NULL, 0);
     if (output->write)
         output->write(report, out);
     if (given->out && !file_out_keep(&watch->out, &error))
@@ -138,12 +138,12 @@ static int run_scenario(const char *program, const struct scenario *scenario, co
     struct watch watch = {.scenario = scenario,
                           .strip = strip_new(),
                           .evidence = evidence_new(),
-                          .film = {.run = run}};
+                          .recording = {.run = run}};
     run->shows_progress = true;
     struct report report = {.run = run,
                             .strip = watch.strip,
                             .evidence = watch.evidence,
-                            .film = &watch.film,
+                            .recording = &watch.recording,
                             .program = program,
                             .settings = &given->settings.settings,
                             .flags = "",
@@ -153,7 +153,7 @@ static int run_scenario(const char *program, const struct scenario *scenario, co
     int status = execute(run, &watch, given, &report);
     file_out_drop(&watch.out);
     file_out_drop(&watch.trace);
-    film_close(&watch.film);
+    recording_close(&watch.recording);
     run_free(run);
     strip_free(watch.strip);
     evidence_free(watch.evidence);

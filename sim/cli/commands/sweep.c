@@ -141,7 +141,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     report.ended = interrupt_signal() ? "interrupted" : "the --budget ran out";
     totals_finish(plan->totals, &sweep);
     if (ran && !interrupt_signal())
-        needless_answer(&sweep.objectives, sweep.scenario, plan->jobs);
+        needless_evaluate_objective(&sweep.objectives, sweep.scenario, plan->jobs);
     int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
     if (ran && given->curves && !interrupt_signal())
         status = status_with_files(status, write_curves(&sweep, &curves, &curves_file, error));

@@ -36,7 +36,7 @@ static struct reason make_reason(const char *before, const char *name, const cha
     return reason;
 }
 
-void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, const char *why)
+void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
 {
     struct text *text = &lookup->unused;
     if (++lookup->unused_count > UNUSED_SHOWN) {
@@ -358,9 +358,9 @@ static void list_unsimulated_settings(struct lookup *lookup, const struct outlin
             is_source_of_fact(&lookup->shape, mention))
             continue;
         if (!is_housekeeping(mention->word))
-            shape_leave_out(&lookup->shape, mention->word, mention->value, mention->line);
+            shape_add_unsimulated(&lookup->shape, mention->word, mention->value, mention->line);
         if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
-            lookup_leave_out(lookup, mention->word, mention->line, "");
+            lookup_add_unused(lookup, mention->word, mention->line, "");
     }
     map_close(&listed);
     map_close(&of_shape);
@@ -383,7 +383,7 @@ static bool classify_mentions(struct judge *judge, bool is_whole_config)
             continue;
         struct reason reason = why_unused(judge, mention, &lookup->wanted[mention->setting]);
         if (reason.given)
-            lookup_leave_out(lookup, mention->word, mention->line, reason.text);
+            lookup_add_unused(lookup, mention->word, mention->line, reason.text);
         else if (!accept_setting(judge, mention))
             return false;
     }

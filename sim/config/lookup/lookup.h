@@ -47,7 +47,7 @@ struct lookup {
  * the file is refused. Call lookup_close in either case. */
 bool lookup_run(struct lookup *lookup, const char *text, struct error *error);
 /* Adds a setting to the `unused` list. `why` may be "". */
-void lookup_leave_out(struct lookup *lookup, const char *name, uint32_t line, const char *why);
+void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why);
 void lookup_close(struct lookup *lookup);
 
 #endif

@@ -77,7 +77,8 @@ static bool counts_copies(const char *key, const char *value)
             ends_in_name(key, size, "replication.factor", &prefix));
 }
 
-void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value, uint32_t line)
+void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
+                           uint32_t line)
 {
     enum { SAFE_COPIES = 3 };
     struct unsimulated_setting first = {.line = line, .counts_copies = true};

@@ -68,8 +68,8 @@ static inline bool shape_is_known(const struct shape_fact *fact)
  * replicas are left out, because they are listed as settings. */
 void shape_add_facts(const struct cluster_shape *shape, struct text *text);
 /* Records a setting that is not simulated. `value` may be NULL. */
-void shape_leave_out(struct cluster_shape *shape, const char *key, const char *value,
-                     uint32_t line);
+void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
+                           uint32_t line);
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,

@@ -91,7 +91,7 @@ static struct cluster_state *open_run(void *self, const struct scenario *scenari
                                            .seed = seed,
                                            .holds_syncs = must_hold_syncs(&live->plan, scenario),
                                            .state = allocate(1, server->system->state_size),
-                                           .tell = server_apply_record,
+                                           .emit = server_apply_record,
                                            .context = live};
     if (!live->lab)
         live_fail(live, 0);

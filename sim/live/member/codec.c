@@ -50,31 +50,32 @@ static bool is_body_complete(const struct raft_message *message, const uint64_t 
     return true;
 }
 
-bool codec_decode(const uint8_t *bytes, size_t size, struct letter *letter)
+bool codec_decode(const uint8_t *bytes, size_t size, struct decoded_message *decoded_message)
 {
     const uint8_t *at = bytes;
     if (size < FIELDS || size > FRAME_PAYLOAD_MAX || (size - FIELDS) % WORD != 0)
         return false;
-    uint32_t kind = take_u32(&at);
-    uint32_t flags = take_u32(&at);
+    uint32_t kind = read_be32(&at);
+    uint32_t flags = read_be32(&at);
     if (kind >= RAFT_MSG_KINDS || !(known_kinds >> kind & 1) ||
         flags > (FLAG_REJECT | FLAG_TRANSFER))
         return false;
-    struct raft_message *message = &letter->message;
+    struct raft_message *message = &decoded_message->message;
     *message = (struct raft_message){.kind = (uint8_t)kind,
                                      .reject = flags & FLAG_REJECT,
                                      .transfer = flags & FLAG_TRANSFER,
                                      .bytes = (uint32_t)size,
                                      .body_size = (uint32_t)(size - FIELDS)};
-    message->entry_count = take_u32(&at);
-    letter->id = read_be64(&at);
+    message->entry_count = read_be32(&at);
+    decoded_message->id = read_be64(&at);
     message->term = read_be64(&at);
     message->index = read_be64(&at);
     message->log_term = read_be64(&at);
     message->commit = read_be64(&at);
     size_t words = message->body_size / WORD;
-    letter->body = make_room(letter->body, &letter->body_room, words, WORD);
+    decoded_message->body =
+        make_room(decoded_message->body, &decoded_message->body_room, words, WORD);
     for (size_t i = 0; i < words; i++)
-        letter->body[i] = read_be64(&at);
-    return is_body_complete(message, letter->body, words);
+        decoded_message->body[i] = read_be64(&at);
+    return is_body_complete(message, decoded_message->body, words);
 }

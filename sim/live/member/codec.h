@@ -17,7 +17,7 @@ enum { CODEC_ENTRIES_MAX = 65536 };
 
 /* A decoded message. Zero it before the first codec_decode, which reuses `body`. The owner frees
  * `body`. */
-struct letter {
+struct decoded_message {
     uint64_t id;                 /* pairs the reports of sender and receiver */
     struct raft_message message; /* `from` and `to` travel in the frame, and are 0 here */
     uint64_t *body;
@@ -28,6 +28,6 @@ void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *mes
                   const void *body);
 /* Returns false if the bytes are not a message that live nodes send, or if the body does not match
  * the fields. */
-bool codec_decode(const uint8_t *bytes, size_t size, struct letter *letter);
+bool codec_decode(const uint8_t *bytes, size_t size, struct decoded_message *decoded_message);
 
 #endif

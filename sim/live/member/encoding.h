@@ -20,7 +20,7 @@ static inline void put_u64(struct bytes *out, uint64_t number)
     put_u32(out, (uint32_t)number);
 }
 
-static inline uint32_t take_u32(const uint8_t **at)
+static inline uint32_t read_be32(const uint8_t **at)
 {
     const uint8_t *bytes = *at;
     *at += 4;
@@ -29,8 +29,8 @@ static inline uint32_t take_u32(const uint8_t **at)
 
 static inline uint64_t read_be64(const uint8_t **at)
 {
-    uint64_t high = take_u32(at);
-    return high << 32 | take_u32(at);
+    uint64_t high = read_be32(at);
+    return high << 32 | read_be32(at);
 }
 
 /* Returns the CRC-32, which detects every change within four adjacent bytes. */
@@ -49,7 +49,7 @@ static inline void put_checksum(struct bytes *out, size_t from)
 static inline bool checksum_matches(const uint8_t *bytes, size_t size)
 {
     const uint8_t *at = bytes + size;
-    return take_u32(&at) == checksum(bytes, size);
+    return read_be32(&at) == checksum(bytes, size);
 }
 
 #endif

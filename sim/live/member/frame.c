@@ -27,17 +27,17 @@ enum frame_status frame_decode(const uint8_t *bytes, size_t size, uint32_t versi
     const uint8_t *at = bytes;
     if (size < PREAMBLE)
         return FRAME_INCOMPLETE;
-    if (take_u32(&at) != MAGIC)
+    if (read_be32(&at) != MAGIC)
         return FRAME_DAMAGED;
-    frame->version = take_u32(&at);
+    frame->version = read_be32(&at);
     if (frame->version != version)
         return FRAME_OTHER_VERSION;
     if (size < FRAME_HEADER)
         return FRAME_INCOMPLETE;
     frame->cluster = read_be64(&at);
-    frame->from = take_u32(&at);
-    frame->to = take_u32(&at);
-    frame->size = take_u32(&at);
+    frame->from = read_be32(&at);
+    frame->to = read_be32(&at);
+    frame->size = read_be32(&at);
     frame->payload = bytes + FRAME_HEADER;
     /* The header has its own checksum, or a damaged length would make the reader wait for bytes
      * that never come. */

@@ -63,10 +63,10 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
     if (!checksum_matches(record, FIELDS))
         return WAL_DAMAGED;
     write.term = read_be64(&at);
-    write.vote = take_u32(&at);
+    write.vote = read_be32(&at);
     write.commit = read_be64(&at);
     write.from = read_be64(&at);
-    write.entry_count = take_u32(&at);
+    write.entry_count = read_be32(&at);
     if (write.from > wal->durable.count + 1 || (write.from == 0 && write.entry_count > 0))
         return WAL_DAMAGED;
     uint64_t length = FIELDS + CHECKSUM + (uint64_t)write.entry_count * ENTRY + CHECKSUM + 1;
@@ -77,7 +77,7 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
         record[length - 1] != END_MARK)
         return WAL_DAMAGED;
     replay_write(wal, &write, entries);
-    wal->sound += (size_t)length;
+    wal->valid_size += (size_t)length;
     return WAL_WHOLE;
 }
 
@@ -93,9 +93,10 @@ enum wal_status wal_decode(const uint8_t *bytes, size_t size, struct wal *wal)
         return WAL_DAMAGED;
     if (written < HEADER)
         return WAL_TORN;
-    wal->sound = HEADER;
-    while (wal->sound < written) {
-        enum wal_status status = decode_record(bytes + wal->sound, written - wal->sound, wal);
+    wal->valid_size = HEADER;
+    while (wal->valid_size < written) {
+        enum wal_status status =
+            decode_record(bytes + wal->valid_size, written - wal->valid_size, wal);
         if (status != WAL_WHOLE)
             return status;
     }

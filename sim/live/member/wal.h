@@ -27,7 +27,7 @@ struct wal {
     struct raft_durable durable; /* its `entries` points to the array below */
     struct raft_entry *entries;
     size_t entry_room;
-    size_t sound; /* bytes up to the end of the last valid record; 0 without a valid header */
+    size_t valid_size; /* bytes up to the end of the last valid record; 0 without a valid header */
 };
 
 enum wal_status {

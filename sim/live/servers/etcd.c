@@ -66,7 +66,7 @@ static bool accepts_options(const struct server *server, const struct scenario *
         possible.host.snapshot.every = every;
     if (keep && is_since_3_6(server))
         possible.host.snapshot.keep = keep;
-    *key = option_that_differs(options, &possible);
+    *key = first_differing_option(options, &possible);
     if (*key)
         return refuse_unsupported_option(
             server, *key,

@@ -123,7 +123,7 @@ static void apply_change(struct kafka_partitions *partitions, const struct deplo
                 agreed->value & ~record.value ? METADATA_ISR_SHRINK : METADATA_ISR_EXPAND;
         *agreed = record;
     }
-    deployment->tell(deployment->context, record);
+    deployment->emit(deployment->context, record);
 }
 
 /* Applies the changes up to position `to`, and drops those of earlier epochs. Controllers log each
@@ -153,8 +153,8 @@ static void read_partition_change(struct kafka_controller *controller,
     struct kafka_change change = {.record.kind = RECORD_PARTITION_CHANGED};
     if (!read_partition(deployment, line->name, &change.record.index))
         return;
-    change.sets_leader = line->leader != KAFKA_UNSAID;
-    change.sets_isr = line->isr.count != KAFKA_UNSAID;
+    change.sets_leader = line->leader != KAFKA_NOT_LOGGED;
+    change.sets_isr = line->isr.count != KAFKA_NOT_LOGGED;
     change.record.peer = node_of_broker(deployment, line->leader);
     change.record.value = broker_bitmask(deployment, &line->isr);
     change.record.term = line->leader_epoch > 0 ? (uint64_t)line->leader_epoch : 0;
@@ -197,7 +197,7 @@ static void end_operation(struct kafka_partitions *partitions, const struct depl
         add_change(&partitions->uncommitted, change);
         if (!change->sets_leader || (!cause && !change->unclean))
             continue;
-        deployment->tell(deployment->context, (struct record){.kind = RECORD_PARTITION_DECIDED,
+        deployment->emit(deployment->context, (struct record){.kind = RECORD_PARTITION_DECIDED,
                                                               .node = id,
                                                               .peer = change->record.peer,
                                                               .index = change->record.index,
@@ -282,11 +282,11 @@ static void read_broker(struct kafka_partitions *partitions, const struct deploy
         record.term = (uint64_t)line.leader_epoch;
         record.kind = RECORD_PARTITION_LED;
         commit_election(partitions, deployment, &record);
-        deployment->tell(deployment->context, record);
+        deployment->emit(deployment->context, record);
     } else if (follows && led->leads) {
         record.kind = RECORD_PARTITION_LEFT;
         record.term = led->epoch;
-        deployment->tell(deployment->context, record);
+        deployment->emit(deployment->context, record);
     }
     /* A restarted broker opens its partitions again, which clears here what its last process
      * led. */

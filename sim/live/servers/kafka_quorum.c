@@ -55,7 +55,7 @@ static void emit(const struct deployment *deployment, struct record record, enum
 {
     record.kind = (uint8_t)kind;
     record.peer = peer;
-    deployment->tell(deployment->context, record);
+    deployment->emit(deployment->context, record);
 }
 
 static void read_transition(struct kafka_voter *voter, const struct deployment *deployment,

@@ -54,7 +54,7 @@ static bool supports_quorum_options(const struct server *server, const struct no
                                     const char **key, struct error *error)
 {
     struct node_options nearest = nearest_options(server, &options->raft);
-    *key = option_that_differs(&nearest, options);
+    *key = first_differing_option(&nearest, options);
     return !*key ||
            refuse_unsupported_option(server, *key,
                                      "election_timeout to [F, F] and candidate_timeout to [E, 2 "

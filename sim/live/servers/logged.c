@@ -91,7 +91,7 @@ void logged_emit(struct deployment *deployment, struct record record)
     if (!member->started)
         return;
     update_member(member, &record);
-    deployment->tell(deployment->context, record);
+    deployment->emit(deployment->context, record);
 }
 
 void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,

@@ -30,7 +30,7 @@ static bool accepts_options(const struct server *server, const struct scenario *
 {
     struct node_options possible = hashicorp_nearest_options(server, options);
     possible.raft.heartbeat *= hashicorp_multiplier(options);
-    *key = option_that_differs(options, &possible);
+    *key = first_differing_option(options, &possible);
     if (*key)
         return refuse_unsupported_option(
             server, *key,

@@ -93,7 +93,7 @@ struct node_options requested_options(const struct server *server, const struct 
     return options;
 }
 
-const char *option_that_differs(const struct node_options *a, const struct node_options *b)
+const char *first_differing_option(const struct node_options *a, const struct node_options *b)
 {
 #define DIFFERS(member) (a->member != b->member)
     bool ticks = a->raft.tick_ns > 0;

@@ -16,7 +16,7 @@ struct node_options requested_options(const struct server *server, const struct 
 
 /* Returns the key of the first option in which the two differ, or NULL. Ignores options that have
  * no effect in a live run: the tick phase, the kind of clock, and autopilot's limits. */
-const char *option_that_differs(const struct node_options *a, const struct node_options *b);
+const char *first_differing_option(const struct node_options *a, const struct node_options *b);
 
 /* Sets an error that the server does not support this value of the option `key`, and returns false.
  * `settable` lists, for the message, the options that it can change. */

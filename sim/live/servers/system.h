@@ -39,7 +39,7 @@ struct deployment {
      * With topics: BROKER_FENCED, BROKER_UNFENCED, PARTITION_DECIDED, PARTITION_CHANGED,
      * PARTITION_LED and PARTITION_LEFT. They have the same fields as in the simulator, except that
      * `value` of PARTITION_CHANGED is the ISR, with bit `id - 1` for each broker. */
-    void (*tell)(void *context, struct record record);
+    void (*emit)(void *context, struct record record);
     void *context;
 };
 

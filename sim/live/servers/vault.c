@@ -45,7 +45,7 @@ static bool accepts_options(const struct server *server, const struct scenario *
                             struct error *error)
 {
     struct node_options possible = hashicorp_nearest_options(server, options);
-    *key = option_that_differs(options, &possible);
+    *key = first_differing_option(options, &possible);
     if (*key)
         return refuse_unsupported_option(
             server, *key,

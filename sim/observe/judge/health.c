@@ -332,7 +332,7 @@ static bool is_on_trial(const struct cluster_state *cluster, const struct health
                         uint32_t leader)
 {
     return !stall_watches(&health->stall, cluster, leader) &&
-           cluster->now_ns <= health->effective_since_ns + health->stall.patience_ns &&
+           cluster->now_ns <= health->effective_since_ns + health->stall.tolerated_pause_ns &&
            find_rival(cluster, leader, health->effective_term);
 }
 
@@ -356,7 +356,7 @@ static void review(const struct cluster_state *cluster)
     else if (!works && health->serving)
         stop_serving(cluster, health);
     if (on_trial)
-        health->stuck_ns = health->effective_since_ns + health->stall.patience_ns;
+        health->stuck_ns = health->effective_since_ns + health->stall.tolerated_pause_ns;
     else if (!works) /* any event may bring the answer that a stuck leader lacks */
         health->stuck_ns = leader && health_is_stuck(cluster, leader) ? 0 : NS_MAX;
     cluster_wake_by(cluster, health->stuck_ns);

@@ -62,8 +62,8 @@ static uint64_t usual_wait_ns(const struct scenario *scenario)
 
 /* The patience is the shortest election timeout, as for a disk write, on top of the usual wait. It
  * never exceeds the longest election timeout. */
-static uint64_t patience_ns(const struct cluster_state *cluster, const struct scenario *scenario,
-                            uint64_t longest_ns)
+static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
+                                   const struct scenario *scenario, uint64_t longest_ns)
 {
     return min_u64(cluster->shortest_timeout_ns + usual_wait_ns(scenario), longest_ns);
 }
@@ -71,20 +71,20 @@ static uint64_t patience_ns(const struct cluster_state *cluster, const struct sc
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     uint64_t longest_ns = longest_timeout_ns(cluster->scenario);
-    *stall =
-        (struct stall_watch){.timeout_ns = longest_ns,
-                             .typical_timeout_ns = median_timeout_ns(cluster->scenario, longest_ns),
-                             .usual_ns = usual_wait_ns(cluster->scenario),
-                             .patience_ns = patience_ns(cluster, cluster->scenario, longest_ns)};
+    *stall = (struct stall_watch){
+        .timeout_ns = longest_ns,
+        .typical_timeout_ns = median_timeout_ns(cluster->scenario, longest_ns),
+        .usual_ns = usual_wait_ns(cluster->scenario),
+        .tolerated_pause_ns = tolerated_pause_ns(cluster, cluster->scenario, longest_ns)};
     if (cluster->yardstick)
-        stall->patience_ns =
-            min_u64(stall->patience_ns, patience_ns(cluster, cluster->yardstick,
-                                                    longest_timeout_ns(cluster->yardstick)));
+        stall->tolerated_pause_ns = min_u64(
+            stall->tolerated_pause_ns, tolerated_pause_ns(cluster, cluster->yardstick,
+                                                          longest_timeout_ns(cluster->yardstick)));
     /* A slow cluster is not a stalled one: FELT_NS yields to what the scenario's own delays can
      * cause, at their maximum or, if they are unbounded, at their 0.9999 quantile. */
     uint64_t slowest_ns = commit_wait_ns(cluster->scenario, distribution_high);
     stall->commit_patience_ns =
-        min_u64(stall->patience_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));
+        min_u64(stall->tolerated_pause_ns, max_u64(FELT_NS + stall->usual_ns, slowest_ns));
 }
 
 void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster, uint32_t leader)
@@ -93,7 +93,8 @@ void stall_follow(struct stall_watch *stall, const struct cluster_state *cluster
     stall->leader = cluster->stream->unanswered.leader = leader;
     stall->term = cluster->stream->unanswered.term = node->view->term;
     stall->heartbeat_ns = node->options.heartbeat * timer_unit_ns(&node->options);
-    uint64_t rounds_ns = min_u64(stall_rounds_ns(stall, ROUNDS_UNANSWERED), stall->patience_ns);
+    uint64_t rounds_ns =
+        min_u64(stall_rounds_ns(stall, ROUNDS_UNANSWERED), stall->tolerated_pause_ns);
     stall->answer_patience_ns = max_u64(stall->commit_patience_ns, rounds_ns);
     stall->appended_ns = cluster->now_ns;
     stall->noted_ns = NS_MAX;

@@ -16,10 +16,10 @@ struct stall_watch {
     uint64_t timeout_ns;          /* the longest election timeout of any node */
     uint64_t typical_timeout_ns;  /* the same of the median voter */
     uint64_t heartbeat_ns;        /* between two of its heartbeats */
-    uint64_t usual_ns;    /* a wait up to this length is normal for the network and the disks */
-    uint64_t patience_ns; /* the usual wait and the shortest election timeout */
+    uint64_t usual_ns; /* a wait up to this length is normal for the network and the disks */
+    uint64_t tolerated_pause_ns; /* the usual wait and the shortest election timeout */
     uint64_t commit_patience_ns, answer_patience_ns; /* a longer wait for a commit, or for answers,
-                                                        is an outage; at most patience_ns */
+                                                        is an outage; at most tolerated_pause_ns */
 };
 
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster);

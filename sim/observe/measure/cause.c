@@ -245,7 +245,7 @@ static struct loss cause_of_challenge(const struct cluster_state *cluster,
     if (loss.cause != CAUSE_UNPLANNED)
         return loss;
     if (before && before->lost == pair->leader && before->outcome == OUTCOME_RESUMED &&
-        before->end_ns + campaigns->patience_ns >= health_of(cluster)->serving_since_ns)
+        before->end_ns + campaigns->tolerated_pause_ns >= health_of(cluster)->serving_since_ns)
         return (struct loss){.cause = before->cause, .item = before->item, .node = before->by};
     return forced_by_plan(cluster, unplanned);
 }

@@ -231,11 +231,12 @@ static void finish_client(struct service *service, struct flow_id id)
     struct client_flow *client = flow_of(service, id);
     const struct client_plan *plan = &service->cluster->scenario->clients[id.number - 1];
     uint64_t from_ns = client->flow.since_ns, to_ns = service->cluster->now_ns;
-    uint64_t patience_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
+    uint64_t tolerated_pause_ns =
+        plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
     if (from_ns == NS_MAX)
         return;
     measure_wait(service, id.kind,
-                 (struct interval){from_ns, min_u64(client->asked_ns + patience_ns, to_ns)});
+                 (struct interval){from_ns, min_u64(client->asked_ns + tolerated_pause_ns, to_ns)});
     if (flow_has_stopped(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
     list_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});

@@ -180,14 +180,16 @@ void partition_liveness_due(struct partition_liveness *state, struct liveness *l
 {
     enum { LOOKS = 4 }; /* in one wait */
     const struct health *health = health_of(cluster);
-    uint64_t patience_ns = partition_patience_ns(cluster->scenario), until_ns;
+    uint64_t tolerated_pause_ns = partition_patience_ns(cluster->scenario), until_ns;
     uint64_t quiet_ns = max_u64(liveness->quiet_since_ns, health->serving_since_ns);
-    state->due_ns = max_u64(quiet_ns + patience_ns, cluster->now_ns + patience_ns / LOOKS);
-    if (cluster->now_ns < quiet_ns + patience_ns) {
-        state->due_ns = quiet_ns + patience_ns;
+    state->due_ns =
+        max_u64(quiet_ns + tolerated_pause_ns, cluster->now_ns + tolerated_pause_ns / LOOKS);
+    if (cluster->now_ns < quiet_ns + tolerated_pause_ns) {
+        state->due_ns = quiet_ns + tolerated_pause_ns;
         return;
     }
-    if (!health->serving || !any_is_stuck(state, cluster, measures, cluster->now_ns - patience_ns))
+    if (!health->serving ||
+        !any_is_stuck(state, cluster, measures, cluster->now_ns - tolerated_pause_ns))
         return;
     if (liveness_needs(liveness, cluster,
                        &until_ns)) { /* the controller may not get its writes done */

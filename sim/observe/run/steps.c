@@ -265,5 +265,5 @@ void run_finish(struct run *run)
     if (cluster->stream->judge.broken && stream_find_break(cluster->stream, LIBRARY_FAILED))
         library_take_last_output(&run->last_output);
     if (library_shares_process(&run->scenario->nodes[1].backend))
-        guard_review();
+        guard_check_after_run();
 }

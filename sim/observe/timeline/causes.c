@@ -3,7 +3,7 @@
 
 #include "sim/base/map.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 
 /* A node's last contact with its leader, and what it has done since. Records are given as 1 + their
  * index, or 0 for none. */
@@ -19,7 +19,7 @@ struct node_history {
 };
 
 struct pass {
-    struct film *film;
+    struct recording *recording;
     const struct cluster_state *cluster;
     struct node_history *nodes; /* [0 .. node_count] */
     struct map writes, refusals;
@@ -38,7 +38,7 @@ static bool begins_event(const struct record *record)
 
 static void track_deed(struct pass *pass, uint32_t at)
 {
-    const struct record *record = &pass->film->shots[at - 1].record;
+    const struct record *record = &pass->recording->recorded_events[at - 1].record;
     if (record->kind == RECORD_ACTION_BEGIN) {
         pass->deeds =
             make_room(pass->deeds, &pass->deed_room, pass->deed_count + 1, sizeof *pass->deeds);
@@ -46,7 +46,7 @@ static void track_deed(struct pass *pass, uint32_t at)
         return;
     }
     for (size_t i = 0; i < pass->deed_count; i++)
-        if (pass->film->shots[pass->deeds[i] - 1].record.value == record->value) {
+        if (pass->recording->recorded_events[pass->deeds[i] - 1].record.value == record->value) {
             pass->deeds[i] = pass->deeds[--pass->deed_count];
             return;
         }
@@ -56,7 +56,7 @@ static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t t
 {
     const struct fault_query link = {.from = from, .to = to};
     for (size_t i = pass->deed_count; i-- > 0;) {
-        uint64_t number = pass->film->shots[pass->deeds[i] - 1].record.value;
+        uint64_t number = pass->recording->recorded_events[pass->deeds[i] - 1].record.value;
         const struct deed *deed = &pass->cluster->deeds[number];
         if (deed_aimed_at(deed, from, to) && at_ns <= fault_end_for_ns(pass->cluster, deed, &link))
             return pass->deeds[i];
@@ -94,7 +94,7 @@ static void mark_leader_silent(struct pass *pass, uint32_t leader, uint32_t at)
 
 static void track_node(struct pass *pass, uint32_t at)
 {
-    const struct record *record = &pass->film->shots[at - 1].record;
+    const struct record *record = &pass->recording->recorded_events[at - 1].record;
     struct node_history *node = &pass->nodes[record->node];
     if (record->kind == RECORD_STARTED) {
         *node = (struct node_history){.heard = at};
@@ -123,12 +123,12 @@ struct event_range {
     uint32_t campaigns; /* the number of campaigns that began in it */
 };
 
-static struct event_range event_range_from(const struct film *film, uint32_t first)
+static struct event_range event_range_from(const struct recording *recording, uint32_t first)
 {
     struct event_range range = {.first = first, .end = first};
-    for (; range.end <= film->count; range.end++) {
-        const struct shot *recorded = &film->shots[range.end - 1];
-        if (recorded->event != film->shots[first - 1].event)
+    for (; range.end <= recording->count; range.end++) {
+        const struct recorded_event *recorded = &recording->recorded_events[range.end - 1];
+        if (recorded->event != recording->recorded_events[first - 1].event)
             break;
         if (!range.begun && begins_event(&recorded->record))
             range.begun = range.end;
@@ -139,11 +139,11 @@ static struct event_range event_range_from(const struct film *film, uint32_t fir
 
 static void link_to_start(struct pass *pass, uint32_t at)
 {
-    struct shot *recorded = &pass->film->shots[at - 1];
+    struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     const struct record *record = &recorded->record;
     bool writes = record->kind == RECORD_WRITE || record->kind == RECORD_DURABLE;
     bool begins = record->kind == RECORD_WRITE || record->kind == RECORD_SENT;
-    struct map *map = writes ? &pass->writes : &pass->film->sent;
+    struct map *map = writes ? &pass->writes : &pass->recording->sent;
     uint32_t kind = writes ? record->node : record->message;
     if (begins) {
         *map_put(map, record->value, kind, 0) = at;
@@ -156,7 +156,7 @@ static void link_to_start(struct pass *pass, uint32_t at)
 /* Links a granted vote to the candidate's previous vote in the same term. */
 static void link_vote(struct pass *pass, uint32_t at)
 {
-    struct shot *recorded = &pass->film->shots[at - 1];
+    struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     struct node_history *node = &pass->nodes[recorded->record.node];
     if (recorded->record.message != RAFT_MSG_VOTE_REPLY || recorded->record.reject)
         return;
@@ -169,7 +169,7 @@ static void link_vote(struct pass *pass, uint32_t at)
  * because the reply may wait for the disk. */
 static void link_refusal(struct pass *pass, uint32_t at)
 {
-    struct shot *recorded = &pass->film->shots[at - 1];
+    struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     const struct record *record = &recorded->record;
     if (record->kind == RECORD_REFUSED)
         *map_put(&pass->refusals, record->node, record->peer, 0) = at;
@@ -180,7 +180,7 @@ static void link_refusal(struct pass *pass, uint32_t at)
     recorded->besides = refusal ? (uint32_t)*refusal : 0;
 }
 
-static void set_campaign_cause(struct pass *pass, struct shot *recorded)
+static void set_campaign_cause(struct pass *pass, struct recorded_event *recorded)
 {
     const struct node_history *node = &pass->nodes[recorded->record.node];
     recorded->cause = node->campaign   ? node->campaign
@@ -191,14 +191,15 @@ static void set_campaign_cause(struct pass *pass, struct shot *recorded)
 
 /* Returns a record's cause within its event: the node's campaign if it began one, or else the
  * record that started the event. */
-static uint32_t cause_within(const struct film *film, const struct event_range *event, uint32_t at)
+static uint32_t cause_within(const struct recording *recording, const struct event_range *event,
+                             uint32_t at)
 {
-    const struct record *record = &film->shots[at - 1].record;
+    const struct record *record = &recording->recorded_events[at - 1].record;
     uint32_t campaigns = record->kind == RECORD_CAMPAIGN ? 0 : event->campaigns;
     for (uint32_t i = event->first; campaigns && i < event->end; i++) {
-        if (film->shots[i - 1].record.kind != RECORD_CAMPAIGN)
+        if (recording->recorded_events[i - 1].record.kind != RECORD_CAMPAIGN)
             continue;
-        if (film->shots[i - 1].record.node == record->node)
+        if (recording->recorded_events[i - 1].record.node == record->node)
             return i;
         campaigns--;
     }
@@ -207,7 +208,7 @@ static uint32_t cause_within(const struct film *film, const struct event_range *
 
 static void find_cause(struct pass *pass, const struct event_range *event, uint32_t at)
 {
-    struct shot *recorded = &pass->film->shots[at - 1];
+    struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
     enum record_kind kind = recorded->record.kind;
     recorded->cause = recorded->besides = 0;
     if (kind == RECORD_DELIVERED || kind == RECORD_LOST || kind == RECORD_DURABLE) {
@@ -223,7 +224,7 @@ static void find_cause(struct pass *pass, const struct event_range *event, uint3
     } else {
         if (kind == RECORD_SENT || kind == RECORD_WRITE)
             link_to_start(pass, at);
-        recorded->cause = cause_within(pass->film, event, at);
+        recorded->cause = cause_within(pass->recording, event, at);
         link_refusal(pass, at);
         if (!recorded->cause && kind == RECORD_CAMPAIGN)
             set_campaign_cause(pass, recorded);
@@ -236,13 +237,13 @@ static void find_cause(struct pass *pass, const struct event_range *event, uint3
         track_node(pass, at);
 }
 
-void recording_find_causes(struct film *film)
+void recording_find_causes(struct recording *recording)
 {
-    struct pass pass = {.film = film, .cluster = film->run->cluster};
+    struct pass pass = {.recording = recording, .cluster = recording->run->cluster};
     pass.nodes = allocate(pass.cluster->node_count + 1, sizeof *pass.nodes);
-    map_clear(&film->sent);
-    for (uint32_t first = 1; first <= film->count;) {
-        struct event_range event = event_range_from(film, first);
+    map_clear(&recording->sent);
+    for (uint32_t first = 1; first <= recording->count;) {
+        struct event_range event = event_range_from(recording, first);
         for (uint32_t at = first; at < event.end; at++)
             find_cause(&pass, &event, at);
         first = event.end;

@@ -10,7 +10,7 @@
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 #include "sim/show/ending.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/output.h"
@@ -29,7 +29,7 @@ struct line {
 struct trace {
     const struct report *report;
     const struct scenario *scenario;
-    const struct film *film;
+    const struct recording *recording;
     struct text text;
     struct line *lines;
     size_t count, room;
@@ -260,14 +260,17 @@ static const uint8_t ranks[RECORD_KINDS] = {
     [RECORD_BECAME_LEADER] = 13,
 };
 
-static bool is_message(const struct shot *shot)
+static bool is_message(const struct recorded_event *recorded_event)
 {
-    return shot->record.kind == RECORD_SENT || shot->record.kind == RECORD_DELIVERED;
+    return recorded_event->record.kind == RECORD_SENT ||
+           recorded_event->record.kind == RECORD_DELIVERED;
 }
 
-static uint8_t rank_of(const struct shot *shot)
+static uint8_t rank_of(const struct recorded_event *recorded_event)
 {
-    return is_message(shot) && !(shot->flags & SHOT_ARROW) ? 0 : ranks[shot->record.kind];
+    return is_message(recorded_event) && !(recorded_event->flags & RECORDED_ARROW)
+               ? 0
+               : ranks[recorded_event->record.kind];
 }
 
 static void add_sentence(const struct trace *trace, const struct record *record, struct text *text)
@@ -286,59 +289,64 @@ static void add_sentence(const struct trace *trace, const struct record *record,
 /* Adds one end of a message's arrow. Both ends use the number of the sending record as their id. */
 static void add_arrow(struct trace *trace, const struct thread *thread, size_t at)
 {
-    const struct shot *shot = &trace->film->shots[at];
-    bool begins = shot->record.kind == RECORD_SENT;
-    if (!is_message(shot) || !(shot->flags & SHOT_ARROW) || (!begins && !shot->cause))
+    const struct recorded_event *recorded_event = &trace->recording->recorded_events[at];
+    bool begins = recorded_event->record.kind == RECORD_SENT;
+    if (!is_message(recorded_event) || !(recorded_event->flags & RECORDED_ARROW) ||
+        (!begins && !recorded_event->cause))
         return;
     cJSON *event = event_new(begins ? "s" : "f", "message", thread);
     cJSON_AddStringToObject(event, "cat", "message");
-    tree_add_count(event, "id", begins ? at + 1 : shot->cause);
+    tree_add_count(event, "id", begins ? at + 1 : recorded_event->cause);
     if (!begins)
         cJSON_AddStringToObject(event, "bp", "e");
-    add_event(trace, shot->record.at_ns / NS_PER_US, event);
+    add_event(trace, recorded_event->record.at_ns / NS_PER_US, event);
 }
 
 /* Adds a slice for one step of a node, which begins with record `first`. `next_ns` is the time of
  * the node's next step. */
 static void add_step(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
 {
-    const struct shot *shots = trace->film->shots, *best = &shots[first];
+    const struct recorded_event *recorded_events = trace->recording->recorded_events,
+                                *best = &recorded_events[first];
     uint64_t at_ns = best->record.at_ns;
     struct slice slice = {at_ns, next_ns < at_ns + step_ns ? next_ns : at_ns + step_ns,
                           cJSON_CreateObject()};
     cJSON *records = cJSON_AddArrayToObject(slice.args, "records");
     size_t end = first;
     struct text text = {0};
-    for (; end < trace->film->count && shots[end].event == shots[first].event; end++) {
-        if (shots[end].record.node != shots[first].record.node || !rank_of(&shots[end]))
+    for (; end < trace->recording->count &&
+           recorded_events[end].event == recorded_events[first].event;
+         end++) {
+        if (recorded_events[end].record.node != recorded_events[first].record.node ||
+            !rank_of(&recorded_events[end]))
             continue;
         text_clear(&text);
-        add_sentence(trace, &shots[end].record, &text);
+        add_sentence(trace, &recorded_events[end].record, &text);
         cJSON_AddItemToArray(records, cJSON_CreateString(text_of(&text)));
-        if (rank_of(&shots[end]) > rank_of(best))
-            best = &shots[end];
+        if (rank_of(&recorded_events[end]) > rank_of(best))
+            best = &recorded_events[end];
     }
     const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
     text_clear(&text);
     add_sentence(trace, &best->record, &text);
     add_slice(trace, thread, text_of(&text), slice);
     for (size_t i = first; i < end; i++)
-        if (shots[i].record.node == shots[first].record.node)
+        if (recorded_events[i].record.node == recorded_events[first].record.node)
             add_arrow(trace, thread, i);
     text_close(&text);
 }
 
 static void add_steps(struct trace *trace, struct track *track, uint32_t node)
 {
-    const struct shot *shots = trace->film->shots;
+    const struct recorded_event *recorded_events = trace->recording->recorded_events;
     size_t last = SIZE_MAX;
-    for (size_t i = 0; i < trace->film->count; i++) {
-        if (shots[i].record.node != node || !rank_of(&shots[i]))
+    for (size_t i = 0; i < trace->recording->count; i++) {
+        if (recorded_events[i].record.node != node || !rank_of(&recorded_events[i]))
             continue;
-        if (last != SIZE_MAX && shots[last].event == shots[i].event)
+        if (last != SIZE_MAX && recorded_events[last].event == recorded_events[i].event)
             continue;
         if (last != SIZE_MAX)
-            add_step(trace, track, last, shots[i].record.at_ns);
+            add_step(trace, track, last, recorded_events[i].record.at_ns);
         last = i;
     }
     if (last != SIZE_MAX)
@@ -347,8 +355,8 @@ static void add_steps(struct trace *trace, struct track *track, uint32_t node)
 
 static void add_losses(struct trace *trace, struct track *track, uint32_t node)
 {
-    for (size_t i = 0; i < trace->film->count; i++) {
-        const struct record *record = &trace->film->shots[i].record;
+    for (size_t i = 0; i < trace->recording->count; i++) {
+        const struct record *record = &trace->recording->recorded_events[i].record;
         if (record->kind != RECORD_LOST || record->node != node)
             continue;
         struct text name = {0};
@@ -362,8 +370,8 @@ static void add_losses(struct trace *trace, struct track *track, uint32_t node)
 static void add_connections(struct trace *trace, struct track *track, uint32_t node)
 {
     const uint8_t *kinds = KINDS(RECORD_STALLED, RECORD_DISCONNECTED, RECORD_CONNECTED);
-    for (size_t i = 0; i < trace->film->count; i++) {
-        const struct record *record = &trace->film->shots[i].record;
+    for (size_t i = 0; i < trace->recording->count; i++) {
+        const struct record *record = &trace->recording->recorded_events[i].record;
         if (record->node != node || !kinds_have(kinds, record->kind))
             continue;
         struct text name = {0};
@@ -379,14 +387,16 @@ static void add_connections(struct trace *trace, struct track *track, uint32_t n
 
 static void add_writes(struct trace *trace, struct track *track, uint32_t node)
 {
-    for (size_t i = 0; i < trace->film->count; i++) {
-        const struct shot *shot = &trace->film->shots[i];
-        if (shot->record.kind != RECORD_DURABLE || shot->record.node != node || !shot->cause)
+    for (size_t i = 0; i < trace->recording->count; i++) {
+        const struct recorded_event *recorded_event = &trace->recording->recorded_events[i];
+        if (recorded_event->record.kind != RECORD_DURABLE || recorded_event->record.node != node ||
+            !recorded_event->cause)
             continue;
-        uint64_t from_ns = trace->film->shots[shot->cause - 1].record.at_ns;
-        if (from_ns < shot->record.at_ns)
+        uint64_t from_ns =
+            trace->recording->recorded_events[recorded_event->cause - 1].record.at_ns;
+        if (from_ns < recorded_event->record.at_ns)
             add_track_slice(trace, track, "write",
-                            (struct slice){from_ns, shot->record.at_ns, NULL});
+                            (struct slice){from_ns, recorded_event->record.at_ns, NULL});
     }
 }
 
@@ -492,7 +502,7 @@ static void write_header(const struct trace *trace, FILE *out)
 static void write_trace(const struct report *report, FILE *out)
 {
     struct trace trace = {
-        .report = report, .scenario = report->run->scenario, .film = report->film};
+        .report = report, .scenario = report->run->scenario, .recording = report->recording};
     /* keeps thread ids distinct from process ids */
     trace.threads = SCENARIO_PROCESS + trace.scenario->node_count + 1;
     add_scenario(&trace);

@@ -178,7 +178,7 @@ static void add_network(struct text *text, const struct scenario *scenario)
     if (scenario->class_count > 1)
         text_add(text, ", %u other link type%s", scenario->class_count - 1,
                  scenario->class_count == 2 ? "" : "s");
-    transport_words(scenario, text);
+    transport_text(scenario, text);
     text_add(text, "; fsync ");
     add_distribution(text, &scenario->fsync);
 }

@@ -212,7 +212,7 @@ const char *verdict_joint(const struct run *run)
     struct objective_answers answers = run_objectives(run);
     return run_light(run) != LIGHT_AMBER
                ? ""
-               : amber_words(account_unexpected(&run->account) || objectives_caution(&answers));
+               : amber_separator(account_unexpected(&run->account) || objectives_caution(&answers));
 }
 
 /* The first line has the most serious harm, or else the checks. Everything else gets a line of its
@@ -241,7 +241,7 @@ static void print_headline(const struct page *page)
         bool first = left == harms && !caution;
         enum harm_id id = harms_take(&left, account->outweighed);
         text_add(text, "%s",
-                 first ? "" : further_harm_words(amber && !account_unexpected(account)));
+                 first ? "" : further_harm_prefix(amber && !account_unexpected(account)));
         account_harm_text(run, id, text);
         text_add(text, ".");
         if (harms_have(account->expected, id))

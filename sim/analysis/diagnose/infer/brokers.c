@@ -60,7 +60,7 @@ static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const
     brokers->handovers = make_room(brokers->handovers, &brokers->handover_room,
                                    brokers->handover_count + 1, sizeof *brokers->handovers);
     brokers->handovers[brokers->handover_count++] = (struct handover){
-        .broker = broker, .at = fact, .cause = HANDOVER_UNKNOWN, .changed = KAFKA_UNSAID};
+        .broker = broker, .at = fact, .cause = HANDOVER_UNKNOWN, .changed = KAFKA_NOT_LOGGED};
     return brokers->handover_count;
 }
 
@@ -293,10 +293,10 @@ static void forget_state(struct logged_partition *partition)
 {
     *partition = (struct logged_partition){.name = partition->name,
                                            .topic = partition->topic,
-                                           .leader = KAFKA_UNSAID,
-                                           .leader_epoch = KAFKA_UNSAID,
-                                           .partition_epoch = KAFKA_UNSAID,
-                                           .isr.count = KAFKA_UNSAID};
+                                           .leader = KAFKA_NOT_LOGGED,
+                                           .leader_epoch = KAFKA_NOT_LOGGED,
+                                           .partition_epoch = KAFKA_NOT_LOGGED,
+                                           .isr.count = KAFKA_NOT_LOGGED};
 }
 
 /* Returns the line's partition, adding it if it is new. Returns NULL if the line is about an
@@ -400,10 +400,10 @@ static void apply_leader_change(struct reading *reading, struct logged_partition
                                 const struct fact *fact, const struct kafka_line *line)
 {
     int32_t from = line->old_leader;
-    if (partition->leader_epoch != KAFKA_UNSAID &&
-        (from == KAFKA_UNSAID || line->leader_epoch - 1 == partition->leader_epoch))
+    if (partition->leader_epoch != KAFKA_NOT_LOGGED &&
+        (from == KAFKA_NOT_LOGGED || line->leader_epoch - 1 == partition->leader_epoch))
         from = partition->leader;
-    if (from != KAFKA_UNSAID && from != line->leader) {
+    if (from != KAFKA_NOT_LOGGED && from != line->leader) {
         struct handover *handover = handover_for(reading, from, fact);
         add_move(handover, fact, line->leader, partition->name);
         partition->moved = (size_t)(handover - reading->brokers->handovers) + 1;
@@ -424,14 +424,14 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
     if (line->partition_epoch > partition->partition_epoch) {
         bool keeps_isr = line->event == KAFKA_PARTITION_CHANGED &&
                          line->partition_epoch - 1 == partition->partition_epoch;
-        partition->isr.count = keeps_isr ? partition->isr.count : KAFKA_UNSAID;
+        partition->isr.count = keeps_isr ? partition->isr.count : KAFKA_NOT_LOGGED;
         partition->partition_epoch = line->partition_epoch;
         partition->under_min_isr = false;
         partition->at = fact;
     }
-    if (line->leader != KAFKA_UNSAID && line->leader_epoch > partition->leader_epoch)
+    if (line->leader != KAFKA_NOT_LOGGED && line->leader_epoch > partition->leader_epoch)
         apply_leader_change(reading, partition, fact, line);
-    else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_UNSAID)
+    else if (line->event == KAFKA_ISR_UPDATED && partition->leader == KAFKA_NOT_LOGGED)
         partition->leader = line->leader;
     if (line->unclean && line->leader >= 0 && partition->moved) {
         handover_at(reading, partition->moved)->unclean++;
@@ -439,7 +439,7 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
     }
     partition->under_min_isr |= line->under_min_isr;
     partition->is_followed |= line->event != KAFKA_PARTITION_CREATED && !line->unclean;
-    if (line->isr.count != KAFKA_UNSAID)
+    if (line->isr.count != KAFKA_NOT_LOGGED)
         partition->isr = line->isr;
     if (line->replicas.count > 0) {
         partition->replicas = line->replicas;
@@ -484,7 +484,7 @@ static int32_t min_isr_of(const struct reading *reading, uint64_t topic)
 
 static struct kafka_brokers unfenced_of(struct reading *reading, const struct kafka_brokers *all)
 {
-    struct kafka_brokers unfenced = {.count = all->count < 0 ? KAFKA_UNSAID : 0};
+    struct kafka_brokers unfenced = {.count = all->count < 0 ? KAFKA_NOT_LOGGED : 0};
     for (int32_t i = 0; i < all->count; i++)
         if (!broker_of(reading, all->ids[i])->out)
             unfenced.ids[unfenced.count++] = all->ids[i];
@@ -520,9 +520,9 @@ static enum logged_health resolve_partition_health(struct reading *reading,
                     changed_later(reading, partition, &leader, false) ||
                     (no_leader && changed_later(reading, partition, &running, true)) ||
                     unfenced_of(reading, &leader).count < leader.count;
-    partition->isr = outdated ? (struct kafka_brokers){.count = KAFKA_UNSAID} : in_sync;
+    partition->isr = outdated ? (struct kafka_brokers){.count = KAFKA_NOT_LOGGED} : in_sync;
     if (outdated)
-        partition->leader = KAFKA_UNSAID;
+        partition->leader = KAFKA_NOT_LOGGED;
     if ((partition->has_replicas && running.count == 0) || (no_leader && !outdated)) {
         partition->leader = KAFKA_NOBODY;
         return HEALTH_LEADERLESS;
@@ -535,7 +535,7 @@ static enum logged_health resolve_partition_health(struct reading *reading,
                                                                    : partition->replicas.count;
     if (most < least || (partition->under_min_isr && !outdated))
         return HEALTH_UNDER_MIN_ISR;
-    if (partition->leader == KAFKA_UNSAID || partition->isr.count == KAFKA_UNSAID)
+    if (partition->leader == KAFKA_NOT_LOGGED || partition->isr.count == KAFKA_NOT_LOGGED)
         return HEALTH_UNKNOWN;
     return most < partition->replicas.count ? HEALTH_UNDER_REPLICATED : HEALTH_HEALTHY;
 }

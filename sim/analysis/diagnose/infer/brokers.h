@@ -46,7 +46,7 @@ struct handover {
     const struct fact *last; /* the latest line of a new leader, or NULL */
     enum handover_cause cause;
     bool fenced, timed_out, registered;
-    int32_t changed;     /* number of partitions whose leader or ISR changed, or KAFKA_UNSAID */
+    int32_t changed;     /* number of partitions whose leader or ISR changed, or KAFKA_NOT_LOGGED */
     size_t led, unclean; /* partitions logged as lost; how many of them in unclean elections */
     const char *example; /* the name of one of the lost partitions */
     struct successor *successors;

@@ -130,7 +130,7 @@ struct incident {
     uint32_t most_voters;               /* the largest number of voters that the logs allow */
     bool begins_cold;                   /* the first election followed the start of the members */
     bool is_unfamiliar;                 /* the program or version may have unknown lines */
-    bool said_gone;                     /* the user says that missing members never return */
+    bool declared_gone;                 /* the user says that missing members never return */
     uint64_t from_ns, to_ns;            /* the time range that is reported */
     struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
     /* A placeholder for the unknown leader before logs that begin with a restart of all members. */

@@ -3,7 +3,7 @@
 #ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_ADVICE_H
 #define SIM_ANALYSIS_EXPLAIN_ADVICE_ADVICE_H
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/words.h"
 
 enum { TRIALS_MAX = 101 };
@@ -25,13 +25,13 @@ struct advice {
     struct trial_variant before;
     /* names the user's code if it has a bug, and no fix is tried then; else NULL */
     const char *buggy;
-    bool at_floor; /* the impact was no worse than an ordinary failover */
+    bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
     /* The faults and conditions that were each necessary for the harm. */
     struct lines necessary;
     bool partly_known; /* the budget was too small to test each fault */
     /* used if no single fault is necessary; both are false if unknown */
     bool needs_faults, needs_no_fault;
-    struct cures cures; /* all fixes that were run, best first */
+    struct fixes fixes; /* all fixes that were run, best first */
     uint32_t untried;   /* the number of fixes skipped for lack of budget */
     struct text veto;   /* why shorter timeouts are not advised */
 };
@@ -50,9 +50,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
 
 /* Judges a fix by comparing the trials that were run both with and without it (judge.c). */
 struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
-                           const struct cure *cure);
+                           const struct fix *fix);
 /* Returns true if fix `a` should be advised before fix `b`. */
-bool ranks_before(const struct cure *a, const struct cure *b);
+bool ranks_before(const struct fix *a, const struct fix *b);
 /* Adds the necessary faults to advice->necessary. `run` is trial 0 (necessary.c). */
 void necessary_find(const struct explain *explain, struct advice *advice, const struct run *run,
                     uint64_t budget);

@@ -1,6 +1,6 @@
 /* Proposes fixes that remove faults and permanent conditions: better disks, CPUs, clocks and links.
  * Each fix removes all faults of its kind, because other seeds have other leaders. */
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_tools.h"
 
@@ -58,27 +58,27 @@ static bool hits_only_clients(const struct item *item)
     return !deed_takes(&(struct deed){.action = item->action, .params = item->params}, ~of_clients);
 }
 
-static const struct deed *first_deed(const struct cures *cures, const struct item *item)
+static const struct deed *first_deed(const struct fixes *fixes, const struct item *item)
 {
-    const struct fault_query query = {.item = (uint32_t)(item - cures->scenario->items) + 1};
-    return fault_next(cures->run->cluster, &query, NULL);
+    const struct fault_query query = {.item = (uint32_t)(item - fixes->scenario->items) + 1};
+    return fault_next(fixes->run->cluster, &query, NULL);
 }
 
 /* A fault may end by its own duration or by a heal. */
-static bool is_temporary(const struct cures *cures, const struct item *item)
+static bool is_temporary(const struct fixes *fixes, const struct item *item)
 {
-    const struct deed *deed = first_deed(cures, item);
+    const struct deed *deed = first_deed(fixes, item);
     return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
 }
 
 /* Returns the part of the infrastructure that the item's fault affects. A permanent delay counts as
  * distance between servers, not as a network fault. */
-static enum part part_of_item(const struct cures *cures, const struct item *item)
+static enum part part_of_item(const struct fixes *fixes, const struct item *item)
 {
     const struct action *action = item->action;
     if (hits_only_clients(item))
         return CLIENT_LINKS;
-    if (action_does(action, EFFECT(DELAYS)) && !is_temporary(cures, item))
+    if (action_does(action, EFFECT(DELAYS)) && !is_temporary(fixes, item))
         return DISTANCE;
     if (action_does(action, EFFECT(STALLS_APPLY)))
         return STATE_MACHINES;
@@ -99,37 +99,37 @@ static enum part part_of_item(const struct cures *cures, const struct item *item
 /* Adds a fix that removes all faults of one part, last item first so that indexes stay valid. A
  * clean, temporary network partition counts as an accident like a crash, which a cluster should
  * tolerate. */
-static struct cure *add_fault_removal(struct cures *cures, enum part part)
+static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 {
-    const struct scenario *scenario = cures->scenario;
-    struct cure *cure = fix_add(cures, &kinds[part]);
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &kinds[part]);
     bool accidents = true;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct item *item = &scenario->items[i];
-        if (part_of_item(cures, item) != part)
+        if (part_of_item(fixes, item) != part)
             continue;
-        const struct deed *deed = first_deed(cures, item);
-        accidents &= !deed || (splits_network(scenario, deed) && is_temporary(cures, item));
+        const struct deed *deed = first_deed(fixes, item);
+        accidents &= !deed || (splits_network(scenario, deed) && is_temporary(fixes, item));
         bool lasts = item->action->ends_by && part != ADDRESSES;
-        fix_set(cure, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
+        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", item_path(scenario, item).text);
     }
-    cure->only_mitigates = accidents && cure->variant.count;
-    return cure;
+    fix->only_mitigates = accidents && fix->variant.count;
+    return fix;
 }
 
 /* ---- permanent conditions ---- */
 
 /* Returns true if the delay at least occasionally reaches a quarter of the election timeout. */
-static bool is_slow(const struct cures *cures, const struct distribution *delay)
+static bool is_slow(const struct fixes *fixes, const struct distribution *delay)
 {
-    return distribution_high(delay) * 4 >= least_election_ns(cures->options);
+    return distribution_high(delay) * 4 >= least_election_ns(fixes->options);
 }
 
 /* Returns true if the delay is slow only occasionally, as on a shared disk or link. */
-static bool has_spikes(const struct cures *cures, const struct distribution *delay)
+static bool has_spikes(const struct fixes *fixes, const struct distribution *delay)
 {
-    return is_slow(cures, delay) &&
-           distribution_median(delay) * 10 <= least_election_ns(cures->options) &&
+    return is_slow(fixes, delay) &&
+           distribution_median(delay) * 10 <= least_election_ns(fixes->options) &&
            distribution_median(delay) * 10 < distribution_high(delay);
 }
 
@@ -138,85 +138,84 @@ static struct short_text rounded_duration(uint64_t ns)
     return duration_write(round_near(ns, 2));
 }
 
-static void set_slow_condition(struct cure *cure, const char *what,
-                               const struct distribution *delay)
+static void set_slow_condition(struct fix *fix, const char *what, const struct distribution *delay)
 {
-    fix_format(cure, condition, "%s that take up to %s", what,
+    fix_format(fix, condition, "%s that take up to %s", what,
                short_duration(round_near(distribution_high(delay), 2)).text);
 }
 
-static void add_disk_fix(struct cures *cures)
+static void add_disk_fix(struct fixes *fixes)
 {
-    const struct distribution *fsync = &cures->scenario->fsync;
-    struct cure *cure = add_fault_removal(cures, DISKS);
-    if (cures->aim->of_partitions)
-        fix_format(cure, does,
+    const struct distribution *fsync = &fixes->scenario->fsync;
+    struct fix *fix = add_fault_removal(fixes, DISKS);
+    if (fixes->goal->of_partitions)
+        fix_format(fix, does,
                    "Use faster, healthy disks: a slow or stalled disk holds up its node");
     /* A leader that applies entries between writes can delay its replies for many writes in a
      * row. */
-    bool adds_up = cures->scenario->nodes[1].host.applies_between_writes &&
+    bool adds_up = fixes->scenario->nodes[1].host.applies_between_writes &&
                    distribution_median(fsync) > FAST_COMMIT_NS / 2;
-    if (!is_slow(cures, fsync) && !adds_up)
+    if (!is_slow(fixes, fsync) && !adds_up)
         return;
-    uint64_t fast_ns = min_u64(least_election_ns(cures->options) / 10, FAST_WRITE_NS);
-    fix_set(cure, "disk.fsync=%s",
-            rounded_duration(has_spikes(cures, fsync) ? distribution_median(fsync) : fast_ns).text);
-    set_slow_condition(cure, "disk writes", fsync);
-    if (has_spikes(cures, fsync))
-        fix_format(cure, does,
+    uint64_t fast_ns = min_u64(least_election_ns(fixes->options) / 10, FAST_WRITE_NS);
+    fix_set(fix, "disk.fsync=%s",
+            rounded_duration(has_spikes(fixes, fsync) ? distribution_median(fsync) : fast_ns).text);
+    set_slow_condition(fix, "disk writes", fsync);
+    if (has_spikes(fixes, fsync))
+        fix_format(fix, does,
                    "Give the Raft log a dedicated, faster disk: write latency must not spike");
 }
 
-static void add_machine_fixes(struct cures *cures)
+static void add_machine_fixes(struct fixes *fixes)
 {
-    const struct scenario *scenario = cures->scenario;
-    struct cure *cure = add_fault_removal(cures, CPU);
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = add_fault_removal(fixes, CPU);
     /* A leader takes a step for each message, so short steps add up. */
-    if (distribution_high(&scenario->step_time) * 100 >= least_election_ns(cures->options)) {
-        fix_set(cure, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
-        set_slow_condition(cure, "processing steps", &scenario->step_time);
+    if (distribution_high(&scenario->step_time) * 100 >= least_election_ns(fixes->options)) {
+        fix_set(fix, "cluster.step=%s", duration_write(FAST_STEP_NS).text);
+        set_slow_condition(fix, "processing steps", &scenario->step_time);
     }
-    cure = add_fault_removal(cures, CLOCKS);
+    fix = add_fault_removal(fixes, CLOCKS);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].drift_ppm) {
-            fix_set(cure, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name).text);
-            fix_format(cure, condition, "clock drift");
+            fix_set(fix, "clocks%s.drift_ppm=0", path_key(scenario->nodes[id].name).text);
+            fix_format(fix, condition, "clock drift");
         }
 }
 
 /* Sets the key wherever the network, or an entry of its `links` or `interfaces`, has it. */
-static void set_in_network(const struct cures *cures, struct cure *cure, const char *key,
+static void set_in_network(const struct fixes *fixes, struct fix *fix, const char *key,
                            const char *value)
 {
     static const char *const lists[] = {"links", "interfaces"};
-    const cJSON *network = json_member(cures->tree, "network");
+    const cJSON *network = json_member(fixes->tree, "network");
     if (json_member(network, key))
-        fix_set(cure, "network.%s=%s", key, value);
+        fix_set(fix, "network.%s=%s", key, value);
     for (size_t i = 0; i < countof(lists); i++) {
         const cJSON *list = json_member(network, lists[i]);
         uint32_t position = 0;
         for (const cJSON *rule = list ? list->child : NULL; rule; rule = rule->next, position++)
             if (json_member(rule, key))
-                fix_set(cure, "network.%s[%u].%s=%s", lists[i], position, key, value);
+                fix_set(fix, "network.%s[%u].%s=%s", lists[i], position, key, value);
     }
 }
 
-static void set_latency(const struct cures *cures, struct cure *cure,
+static void set_latency(const struct fixes *fixes, struct fix *fix,
                         const struct distribution *latency, uint64_t wanted_ns)
 {
-    set_in_network(cures, cure, "latency", rounded_duration(wanted_ns).text);
-    set_in_network(cures, cure, "rtt", rounded_duration(2 * wanted_ns).text);
-    set_slow_condition(cure, "messages", latency);
+    set_in_network(fixes, fix, "latency", rounded_duration(wanted_ns).text);
+    set_in_network(fixes, fix, "rtt", rounded_duration(2 * wanted_ns).text);
+    set_slow_condition(fix, "messages", latency);
 }
 
-static void add_network_fixes(struct cures *cures)
+static void add_network_fixes(struct fixes *fixes)
 {
     static const struct fix_kind wider = {
         EFFORT_NETWORK, REMOVES_FAULTS,
         "Provide more bandwidth, or send less at once: heartbeats and snapshots must not queue "
         "behind other data",
         .condition = "limited bandwidth"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct distribution *slowest = &scenario->classes[0].latency;
     uint64_t loss = 0;
     for (uint32_t i = 0; i < scenario->class_count; i++) {
@@ -225,37 +224,37 @@ static void add_network_fixes(struct cures *cures)
         if (distribution_high(&class->latency) > distribution_high(slowest))
             slowest = &class->latency;
     }
-    struct cure *cure = add_fault_removal(cures, LINKS);
+    struct fix *fix = add_fault_removal(fixes, LINKS);
     if (loss >= UINT64_MAX / 101) { /* a loss of about 1 % or more counts as a fault */
-        set_in_network(cures, cure, "loss", "0");
-        fix_format(cure, condition, "%s %% packet loss",
+        set_in_network(fixes, fix, "loss", "0");
+        fix_format(fix, condition, "%s %% packet loss",
                    short_number(100 * probability_number(loss), 1).text);
     }
-    if (has_spikes(cures, slowest))
-        set_latency(cures, cure, slowest, distribution_median(slowest));
-    cure->only_mitigates &= !*cure->condition;
-    set_in_network(cures, fix_add(cures, &wider), "bandwidth", "10Gbit/s");
-    cure = add_fault_removal(cures, DISTANCE);
-    if (is_slow(cures, slowest) && !has_spikes(cures, slowest))
-        set_latency(cures, cure, slowest, least_election_ns(cures->options) / 100);
+    if (has_spikes(fixes, slowest))
+        set_latency(fixes, fix, slowest, distribution_median(slowest));
+    fix->only_mitigates &= !*fix->condition;
+    set_in_network(fixes, fix_add(fixes, &wider), "bandwidth", "10Gbit/s");
+    fix = add_fault_removal(fixes, DISTANCE);
+    if (is_slow(fixes, slowest) && !has_spikes(fixes, slowest))
+        set_latency(fixes, fix, slowest, least_election_ns(fixes->options) / 100);
 }
 
-void propose_fault_removals(struct cures *cures)
+void propose_fault_removals(struct fixes *fixes)
 {
-    add_disk_fix(cures);
-    add_fault_removal(cures, DISK_SPACE);
-    add_fault_removal(cures, DURABLE_DISKS);
-    add_machine_fixes(cures);
-    struct cure *cure = add_fault_removal(cures, STATE_MACHINES);
-    if (cures->scenario->elector)
-        fix_format(cure, does,
+    add_disk_fix(fixes);
+    add_fault_removal(fixes, DISK_SPACE);
+    add_fault_removal(fixes, DURABLE_DISKS);
+    add_machine_fixes(fixes);
+    struct fix *fix = add_fault_removal(fixes, STATE_MACHINES);
+    if (fixes->scenario->elector)
+        fix_format(fix, does,
                    "Keep the state machine from stalling: brokers and controllers must apply "
                    "metadata changes immediately");
-    else if (system_commands(system_of(cures->scenario)).defragments)
-        fix_format(cure, does,
+    else if (system_commands(system_of(fixes->scenario)).defragments)
+        fix_format(fix, does,
                    "Keep the state machine from stalling: defragment only followers that serve no "
                    "clients, and split large requests");
-    add_fault_removal(cures, ADDRESSES);
-    add_fault_removal(cures, CLIENT_LINKS);
-    add_network_fixes(cures);
+    add_fault_removal(fixes, ADDRESSES);
+    add_fault_removal(fixes, CLIENT_LINKS);
+    add_network_fixes(fixes);
 }

@@ -36,9 +36,9 @@ static void add_trial(struct sums *sums, const struct score *const scores[2], bo
 
 /* Returns true if the fix noticeably increases the time without a leader or the clients' wait. A
  * fix that moves the leader is allowed one failover. */
-static bool increases_downtime(const struct sums *sums, const struct cure *cure)
+static bool increases_downtime(const struct sums *sums, const struct fix *fix)
 {
-    uint64_t allowed_ns = cure->traits & MOVES_LEADER ? sums->failover_ns : sums->failover_ns / 20;
+    uint64_t allowed_ns = fix->traits & MOVES_LEADER ? sums->failover_ns : sums->failover_ns / 20;
     return sums->leaderless_ns[1] > sums->leaderless_ns[0] / 4 * 5 + allowed_ns ||
            sums->wait_ns[1] > sums->wait_ns[0] / 4 * 5 + max_u64(allowed_ns, sums->failover_ns / 4);
 }
@@ -66,15 +66,15 @@ static enum level remaining_count_level(const struct sums *sums, enum harm_id ha
 
 /* Rates how much harm the fix leaves. One ordinary failover is unavoidable, so a fix that leaves no
  * more than that counts as complete. */
-static enum level remaining_harm_level(const struct sums *sums, const struct aim *aim,
+static enum level remaining_harm_level(const struct sums *sums, const struct goal *goal,
                                        const struct judgement *judgement)
 {
     enum { CHANGES_LEAST = 3 };
     uint32_t extraordinary = sums->runs - sums->ordinary[0];
     if (!sums->amount[0])
         return LEVEL_SAME;
-    if (aim->gauge == GAUGE_COUNT)
-        return remaining_count_level(sums, aim->harm);
+    if (goal->gauge == GAUGE_COUNT)
+        return remaining_count_level(sums, goal->harm);
     if (is_at_most_percent(sums->amount, 85) && sums->better > 2 * sums->worse)
         return is_at_most_percent(sums->amount, 33) ||
                        (extraordinary * 2 > sums->runs &&
@@ -83,7 +83,7 @@ static enum level remaining_harm_level(const struct sums *sums, const struct aim
                    : LEVEL_LOWER;
     bool steadier = judgement->changes_before >= (uint64_t)CHANGES_LEAST * sums->runs / 2 &&
                     judgement->changes * 2 <= judgement->changes_before;
-    return steadier && aim->harm == HARM_COUNT && is_at_most_percent(sums->amount, 100)
+    return steadier && goal->harm == HARM_COUNT && is_at_most_percent(sums->amount, 100)
                ? LEVEL_LOWER
                : LEVEL_SAME;
 }
@@ -95,18 +95,18 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
 }
 
 struct judgement fix_judge(const struct trials *trials, const struct trial_variant *before,
-                           const struct cure *cure)
+                           const struct fix *fix)
 {
-    const struct aim *aim = &trials->aim;
-    const struct trial_variant *after = &cure->variant;
+    const struct goal *goal = &trials->goal;
+    const struct trial_variant *after = &fix->variant;
     struct judgement judgement = {.left = HARM_COUNT, .added = HARM_COUNT};
     struct sums sums = {0};
     uint32_t count = before->tried < after->tried ? before->tried : after->tried;
     for (uint32_t i = 0; i < count; i++) {
         const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
         bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
-                           is_broken(scores[1]) || after->without ||
-                           cure->traits & REMOVES_FAULTS || !scores[1]->losses;
+                           is_broken(scores[1]) || after->without || fix->traits & REMOVES_FAULTS ||
+                           !scores[1]->losses;
         if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
             judgement.other_faults |= i == 0;
             continue;
@@ -121,8 +121,8 @@ struct judgement fix_judge(const struct trials *trials, const struct trial_varia
         if (i == 0 || !counts || (!scores[0]->amount && !scores[1]->amount))
             continue;
         judgement.better += scores[1]->amount < scores[0]->amount;
-        sums.amounts[0][judgement.seeds] = shown_amount(aim, scores[0]);
-        sums.amounts[1][judgement.seeds++] = shown_amount(aim, scores[1]);
+        sums.amounts[0][judgement.seeds] = shown_amount(goal, scores[0]);
+        sums.amounts[1][judgement.seeds++] = shown_amount(goal, scores[1]);
     }
     judgement.median_before = median(sums.amounts[0], judgement.seeds);
     judgement.median = median(sums.amounts[1], judgement.seeds);
@@ -132,15 +132,15 @@ struct judgement fix_judge(const struct trials *trials, const struct trial_varia
         judgement.added = harm_is_added(&change, id, sums.runs) ? id : judgement.added;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
-    judgement.level = remaining_harm_level(&sums, aim, &judgement);
-    if (sums.runs * 2 < count || (aim->harm > HARM_data_lost && increases_downtime(&sums, cure)))
+    judgement.level = remaining_harm_level(&sums, goal, &judgement);
+    if (sums.runs * 2 < count || (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
-    if (cure->only_mitigates && judgement.level == LEVEL_GONE)
+    if (fix->only_mitigates && judgement.level == LEVEL_GONE)
         judgement.level = LEVEL_LOWER;
     return judgement;
 }
 
-bool ranks_before(const struct cure *a, const struct cure *b)
+bool ranks_before(const struct fix *a, const struct fix *b)
 {
     const struct judgement *of_a = &a->judgement, *of_b = &b->judgement;
     if (a->helps != b->helps)

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/gist.h"
 
 /* The members of a cluster. New nodes get the next free ids. */
@@ -32,35 +32,35 @@ static void add_name(const struct scenario *scenario, uint32_t id, struct text *
     text_close(&name);
 }
 
-static void set_node_list(const struct cures *cures, struct cure *cure, const char *key,
+static void set_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
                           const struct raft_set *nodes)
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        add_name(cures->scenario, id, &list);
-    fix_set(cure, "cluster.%s=[%s]", key, text_of(&list));
+        add_name(fixes->scenario, id, &list);
+    fix_set(fix, "cluster.%s=[%s]", key, text_of(&list));
     text_close(&list);
 }
 
 /* Adds the changes that give the cluster this shape, using the same keys as the scenario. */
-static void set_shape(const struct cures *cures, struct cure *cure, const struct shape *shape)
+static void set_shape(const struct fixes *fixes, struct fix *fix, const struct shape *shape)
 {
-    const cJSON *cluster = json_member(cures->tree, "cluster");
+    const cJSON *cluster = json_member(fixes->tree, "cluster");
     bool by_roles = json_member(cluster, "controllers") ||
                     (json_member(cluster, "brokers") && !json_member(cluster, "voters"));
     struct raft_set all = {0};
     for (uint32_t id = 1; id <= shape->count; id++)
         raft_set_add(&all, id);
-    if (shape->count > cures->scenario->node_count && json_number(json_member(cluster, "nodes")))
-        fix_set(cure, "cluster.nodes=%u", shape->count);
-    else if (shape->count > cures->scenario->node_count)
-        set_node_list(cures, cure, "nodes", &all);
+    if (shape->count > fixes->scenario->node_count && json_number(json_member(cluster, "nodes")))
+        fix_set(fix, "cluster.nodes=%u", shape->count);
+    else if (shape->count > fixes->scenario->node_count)
+        set_node_list(fixes, fix, "nodes", &all);
     if (by_roles || json_member(cluster, "voters") || raft_set_count(&shape->voters) < shape->count)
-        set_node_list(cures, cure, by_roles ? "controllers" : "voters", &shape->voters);
+        set_node_list(fixes, fix, by_roles ? "controllers" : "voters", &shape->voters);
     if (by_roles || json_member(cluster, "brokers"))
-        set_node_list(cures, cure, "brokers", &shape->brokers);
+        set_node_list(fixes, fix, "brokers", &shape->brokers);
     if (json_member(cluster, "learners"))
-        set_node_list(cures, cure, "learners", &shape->learners);
+        set_node_list(fixes, fix, "learners", &shape->learners);
 }
 
 /* ---- zones ---- */
@@ -98,10 +98,10 @@ static bool is_round_robin(const struct raft_set *zones, uint32_t zone_count, ui
 }
 
 /* Assigns zones to the new nodes and to the `moved` nodes. */
-static void set_zones(const struct cures *cures, struct cure *cure, const struct shape *shape,
+static void set_zones(const struct fixes *fixes, struct fix *fix, const struct shape *shape,
                       const struct raft_set *moved)
 {
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     struct raft_set *zones = allocate(scenario->zone_count, sizeof *zones);
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
         zones[zone] = scenario->zones[zone].nodes;
@@ -111,16 +111,16 @@ static void set_zones(const struct cures *cures, struct cure *cure, const struct
     for (uint32_t id = 1; id <= shape->count; id++)
         if (raft_set_has(moved, id) || id > scenario->node_count)
             assign_zone(scenario, zones, id, shape);
-    bool listed = cJSON_IsArray(json_member(json_member(cures->tree, "cluster"), "zones"));
+    bool listed = cJSON_IsArray(json_member(json_member(fixes->tree, "cluster"), "zones"));
     bool replaces = listed && !is_round_robin(zones, scenario->zone_count, shape->count);
     if (replaces)
-        fix_set(cure, "cluster.zones={}");
+        fix_set(fix, "cluster.zones={}");
     for (uint32_t zone = 0; zone < scenario->zone_count; zone++) {
         struct text key = {0};
         text_add(&key, "zones%s", path_key(scenario->zones[zone].name).text);
         if (listed ? replaces
                    : memcmp(&zones[zone], &scenario->zones[zone].nodes, sizeof *zones) != 0)
-            set_node_list(cures, cure, text_of(&key), &zones[zone]);
+            set_node_list(fixes, fix, text_of(&key), &zones[zone]);
         text_close(&key);
     }
     free(zones);
@@ -128,38 +128,38 @@ static void set_zones(const struct cures *cures, struct cure *cure, const struct
 
 /* Removes the moved voters from faults that hit all nodes of their old zone at once. Such a fault
  * stands for a zone failure, even if it lists the nodes by name. */
-static void exempt_moved_voters(const struct cures *cures, struct cure *cure,
+static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
                                 const struct raft_set *zone, const struct raft_set *moved)
 {
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
         const struct deed *deed =
-            fault_find(cures->run->cluster, (struct fault_query){.item = i + 1});
-        const cJSON *target = json_member(item_tree(cures, &scenario->items[i]), "node");
+            fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
+        const cJSON *target = json_member(item_tree(fixes, &scenario->items[i]), "node");
         if (!deed || !target || !count_common(&deed->hit, moved) ||
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
-        struct raft_set hit = nodes_hit_together(cures, deed), rest = deed->hit;
+        struct raft_set hit = nodes_hit_together(fixes, deed), rest = deed->hit;
         struct text path = {0};
         for (uint32_t id = 0; (id = raft_set_next(moved, id));)
             raft_set_remove(&rest, id);
         text_add(&path, "%s.node", item_path(scenario, &scenario->items[i]).text);
         if (memcmp(&hit, zone, sizeof hit) == 0 && raft_set_count(&rest))
-            fix_set_nodes(cure, text_of(&path), scenario, &rest);
+            fix_set_nodes(fix, text_of(&path), scenario, &rest);
         else if (memcmp(&hit, zone, sizeof hit) == 0)
-            fix_set(cure, "%s=null", item_path(scenario, &scenario->items[i]).text);
+            fix_set(fix, "%s=null", item_path(scenario, &scenario->items[i]).text);
         text_close(&path);
     }
 }
 
 /* Proposes to move voters out of each zone whose failure would leave no quorum. */
-static void add_zone_spread(struct cures *cures)
+static void add_zone_spread(struct fixes *fixes)
 {
     static const struct fix_kind spread = {
         EFFORT_SHAPE, KEEPS_DATA,
         "Move a voter to another zone: no single zone then has a majority",
         "a majority of the voters in one zone", "commits may wait for the other zone"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct shape shape = shape_of(scenario);
     uint32_t most = (raft_set_count(&shape.voters) - 1) / 2;
     for (uint32_t zone = 0; zone < scenario->zone_count && most > 0; zone++) {
@@ -168,31 +168,31 @@ static void add_zone_spread(struct cures *cures)
         for (uint32_t id = 0, stay = 0; (id = raft_set_next(nodes, id));)
             if (raft_set_has(&shape.voters, id) && ++stay > most)
                 raft_set_add(&moved, id);
-        struct cure *cure = fix_add(cures, &spread);
-        set_zones(cures, cure, &shape, &moved);
-        exempt_moved_voters(cures, cure, nodes, &moved);
+        struct fix *fix = fix_add(fixes, &spread);
+        set_zones(fixes, fix, &shape, &moved);
+        exempt_moved_voters(fixes, fix, nodes, &moved);
         if (raft_set_count(&moved) > 1)
-            fix_format(cure, does,
+            fix_format(fix, does,
                        "Spread the voters over three zones or sites: no single location then has a "
                        "majority");
         else if (scenario->zone_count < 3)
-            fix_format(cure, does,
+            fix_format(fix, does,
                        "Move a voter to a third site: no single site then has a majority");
     }
 }
 
 /* Returns the largest group of brokers that crashed or were isolated at one instant. */
-static struct raft_set brokers_lost_together(const struct cures *cures)
+static struct raft_set brokers_lost_together(const struct fixes *fixes)
 {
     const struct fault_query query = {.causes = CAUSE_BIT(CRASH) | CAUSE_BIT(ISOLATE)};
     struct raft_set most = {0};
-    for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &query, deed));) {
-        const struct item *item = &cures->scenario->items[deed->item];
+    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &query, deed));) {
+        const struct item *item = &fixes->scenario->items[deed->item];
         if (item->planned || !targets_are_named(item->subject))
             continue;
-        struct raft_set hit = nodes_hit_together(cures, deed);
+        struct raft_set hit = nodes_hit_together(fixes, deed);
         for (uint32_t id = 0; (id = raft_set_next(&hit, id));)
-            if (!raft_set_has(&cures->scenario->brokers, id))
+            if (!raft_set_has(&fixes->scenario->brokers, id))
                 raft_set_remove(&hit, id);
         if (raft_set_count(&hit) > raft_set_count(&most))
             most = hit;
@@ -202,7 +202,7 @@ static struct raft_set brokers_lost_together(const struct cures *cures)
 
 /* Proposes rack awareness, on the guess that brokers that failed together share a rack. The other
  * brokers are divided between two more racks. */
-static void add_rack_awareness(struct cures *cures)
+static void add_rack_awareness(struct fixes *fixes)
 {
     static const struct fix_kind aware = {
         EFFORT_SHAPE, KEEPS_DATA,
@@ -210,20 +210,20 @@ static void add_rack_awareness(struct cures *cures)
         "the partition then survives the loss of a rack",
         .price = "replication traffic between racks"};
     static const char *const keys[] = {"zones.rack1", "zones.rack2", "zones.rack3"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     if (!scenario->elector || !scenario->elector->racks || scenario->zone_count)
         return;
-    struct raft_set racks[countof(keys)] = {brokers_lost_together(cures)};
+    struct raft_set racks[countof(keys)] = {brokers_lost_together(fixes)};
     uint32_t others = 0;
     for (uint32_t id = 0; (id = raft_set_next(&scenario->brokers, id));)
         if (!raft_set_has(&racks[0], id))
             raft_set_add(&racks[1 + others++ % 2], id);
     if (raft_set_count(&racks[0]) < 2 || others < 2)
         return;
-    struct cure *cure = fix_add(cures, &aware);
+    struct fix *fix = fix_add(fixes, &aware);
     for (size_t i = 0; i < countof(keys); i++)
-        set_node_list(cures, cure, keys[i], &racks[i]);
-    fix_format(cure, own, "broker.rack, then kafka-reassign-partitions.sh");
+        set_node_list(fixes, fix, keys[i], &racks[i]);
+    fix_format(fix, own, "broker.rack, then kafka-reassign-partitions.sh");
 }
 
 /* ---- more voters and brokers ---- */
@@ -231,13 +231,13 @@ static void add_rack_awareness(struct cures *cures)
 /* Returns true if a new peer would be spared only because the faults do not name it. That is
  * assumed for three or more peers if one kind of fault hits them all, or if links are cut between
  * named nodes. */
-static bool escapes_by_name(const struct cures *cures, const struct raft_set *peers)
+static bool escapes_by_name(const struct fixes *fixes, const struct raft_set *peers)
 {
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct fault_query any = {0};
     struct raft_set hit[CAUSE_COUNT] = {0};
-    for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &any, deed));) {
-        uint32_t isolated = isolated_node(cures, deed);
+    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &any, deed));) {
+        uint32_t isolated = isolated_node(fixes, deed);
         struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : deed->action->cause];
         if (isolated)
             raft_set_add(all, isolated);
@@ -253,43 +253,43 @@ static bool escapes_by_name(const struct cures *cures, const struct raft_set *pe
 }
 
 /* A fault may isolate a node by listing all its peers. The list must then cover new nodes too. */
-static void isolate_from_new_nodes(const struct cures *cures, struct cure *cure)
+static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
 {
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct deed *deed =
-            fault_find(cures->run->cluster, (struct fault_query){.item = i + 1});
-        uint32_t id = deed ? isolated_node(cures, deed) : 0;
+            fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
+        uint32_t id = deed ? isolated_node(fixes, deed) : 0;
         if (!id || (deed->side_count && scenario->zone_count))
             continue;
         const struct short_text path = item_path(scenario, &scenario->items[i]);
         const char *peers = raft_set_count(&deed->from) == 1 ? "to" : "from";
         if (deed->side_count)
-            fix_set(cure, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
-        else if (json_member(item_tree(cures, &scenario->items[i]), peers))
-            fix_set(cure, "%s.%s=null", path.text, peers);
+            fix_set(fix, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
+        else if (json_member(item_tree(fixes, &scenario->items[i]), peers))
+            fix_set(fix, "%s.%s=null", path.text, peers);
     }
 }
 
-bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count)
+bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 {
-    struct shape shape = shape_of(cures->scenario);
+    struct shape shape = shape_of(fixes->scenario);
     for (; count > 0 && shape.count < RAFT_NODES_MAX; count--) {
         raft_set_add(&shape.brokers, ++shape.count);
         raft_set_add(&shape.learners, shape.count);
     }
-    set_shape(cures, cure, &shape);
-    set_zones(cures, cure, &shape, &(struct raft_set){0});
-    isolate_from_new_nodes(cures, cure);
-    return !escapes_by_name(cures, &cures->scenario->brokers);
+    set_shape(fixes, fix, &shape);
+    set_zones(fixes, fix, &shape, &(struct raft_set){0});
+    isolate_from_new_nodes(fixes, fix);
+    return !escapes_by_name(fixes, &fixes->scenario->brokers);
 }
 
 /* Returns true if some outage lacked a quorum or never ended. Otherwise, more voters would only
  * lower the chance that a fault hits the leader. */
-static bool lacked_quorum(const struct cures *cures)
+static bool lacked_quorum(const struct fixes *fixes)
 {
     const struct episode *episodes;
-    for (uint32_t i = measures_episodes(cures->run->measures, &episodes); i-- > 1;)
+    for (uint32_t i = measures_episodes(fixes->run->measures, &episodes); i-- > 1;)
         if (episodes[i].quorum_ns > episodes[i].begin_ns || episodes[i].outcome == OUTCOME_OPEN)
             return true;
     return false;
@@ -297,64 +297,63 @@ static bool lacked_quorum(const struct cures *cures)
 
 /* Proposes the next larger odd number of voters, because an even number survives no more failures
  * than one fewer. */
-static void add_voters(struct cures *cures)
+static void add_voters(struct fixes *fixes)
 {
     static const struct fix_kind more = {EFFORT_SERVERS, KEEPS_DATA, "",
                                          .price =
                                              "more servers, and a larger quorum for each commit"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     struct shape shape = shape_of(scenario);
     uint32_t count = raft_set_count(&shape.voters), wanted = count + 1 + count % 2;
     bool combined = count_common(&shape.voters, &shape.brokers) == count;
-    if (escapes_by_name(cures, &shape.voters) || shape.count + 2 > RAFT_NODES_MAX)
+    if (escapes_by_name(fixes, &shape.voters) || shape.count + 2 > RAFT_NODES_MAX)
         return;
     while (raft_set_count(&shape.voters) < wanted) {
         raft_set_add(&shape.voters, ++shape.count);
         if (combined)
             raft_set_add(&shape.brokers, shape.count);
     }
-    struct cure *cure = fix_add(cures, &more);
-    set_shape(cures, cure, &shape);
-    set_zones(cures, cure, &shape, &(struct raft_set){0});
-    isolate_from_new_nodes(cures, cure);
-    const char *voters = has_controller(cures->run) ? "controller" : "voter";
-    fix_format(cure, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted,
-               voters, count,
-               scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
+    struct fix *fix = fix_add(fixes, &more);
+    set_shape(fixes, fix, &shape);
+    set_zones(fixes, fix, &shape, &(struct raft_set){0});
+    isolate_from_new_nodes(fixes, fix);
+    const char *voters = has_controller(fixes->run) ? "controller" : "voter";
+    fix_format(fix, does, "Run %u %ss instead of %u%s: the quorum then survives %s", wanted, voters,
+               count, scenario->zone_count == 2 ? ", with the new ones at a third site" : "",
                short_counted(wanted / 2, "failure").text);
-    cure->adds_extra_copies = count > 2 && count % 2;
-    if (cure->adds_extra_copies)
+    fix->adds_extra_copies = count > 2 && count % 2;
+    if (fix->adds_extra_copies)
         return;
-    cure->effort = count > 2 ? EFFORT_SHAPE : EFFORT_STEP;
-    fix_format(cure, condition, "a cluster of %s, which %s", short_counted(count, voters).text,
+    fix->effort = count > 2 ? EFFORT_SHAPE : EFFORT_STEP;
+    fix_format(fix, condition, "a cluster of %s, which %s", short_counted(count, voters).text,
                count > 2 ? "survives no more failures than the next smaller size"
                          : "cannot survive any failure");
 }
 
 /* Proposes to promote servers that run without a vote, whether from the start or added as learners.
  * Dedicated brokers are not meant to vote, so they are left alone. */
-static void add_promotion(struct cures *cures)
+static void add_promotion(struct fixes *fixes)
 {
     static const struct fix_kind promoted = {
         EFFORT_STEP, KEEPS_DATA,
         "Promote the non-voting servers to voters: the cluster then survives more failures",
         "servers that are up but cannot vote", "a larger quorum for each commit"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct fault_query adds = {.effects = EFFECT(ADDS_MEMBER)};
     struct shape shape = shape_of(scenario);
     struct raft_set added = {0};
-    struct cure *cure = fix_add(cures, &promoted);
+    struct fix *fix = fix_add(fixes, &promoted);
     bool any = false;
     if (scenario->elector && !count_common(&shape.voters, &shape.brokers))
         return;
-    for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &adds, deed));) {
+    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &adds, deed));) {
         const struct item *item = &scenario->items[deed->item];
-        const cJSON *as = json_member(item_tree(cures, item), "as");
+        const cJSON *as = json_member(item_tree(fixes, item), "as");
         for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
             raft_set_add(&added, id);
         if (!item->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
-            count_common(&deed->hit, &cures->run->cluster->members.learners))
-            fix_set(cure, "%s.as=voter", item_path(scenario, item).text);
+            count_common(&deed->hit, &fixes->run->cluster->members.learners))
+            fix_set(fix, "%s.as=voter", item_path(scenario, item).text);
     }
     for (uint32_t id = 1; id <= shape.count && raft_set_count(&shape.voters) < 7; id++) {
         if (raft_set_has(&shape.voters, id) || raft_set_has(&added, id) ||
@@ -365,15 +364,15 @@ static void add_promotion(struct cures *cures)
         any = true;
     }
     if (any)
-        set_shape(cures, cure, &shape);
+        set_shape(fixes, fix, &shape);
 }
 
-void propose_membership_fixes(struct cures *cures)
+void propose_membership_fixes(struct fixes *fixes)
 {
-    add_promotion(cures);
-    add_rack_awareness(cures);
-    if (!lacked_quorum(cures))
+    add_promotion(fixes);
+    add_rack_awareness(fixes);
+    if (!lacked_quorum(fixes))
         return;
-    add_zone_spread(cures);
-    add_voters(cures);
+    add_zone_spread(fixes);
+    add_voters(fixes);
 }

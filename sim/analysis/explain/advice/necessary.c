@@ -11,15 +11,15 @@ enum { NODES_MAX = 8 };
  * variant. */
 static bool was_necessary(struct advice *advice, struct trial_variant variant, uint64_t budget)
 {
-    struct cure cure = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
-    struct trial_variant *const variants[] = {&cure.variant};
+    struct fix fix = {.variant = variant, .traits = REMOVES_FAULTS | MOVES_LEADER};
+    struct trial_variant *const variants[] = {&fix.variant};
     trials_screen(&advice->trials, variants, 1, &advice->before, budget);
-    advice->partly_known |= !cure.variant.tried || !cure.variant.scores->decided;
-    struct judgement judgement = fix_judge(&advice->trials, &advice->before, &cure);
+    advice->partly_known |= !fix.variant.tried || !fix.variant.scores->decided;
+    struct judgement judgement = fix_judge(&advice->trials, &advice->before, &fix);
     /* A more serious harm hides a lesser one, but does not end it. */
-    bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.aim.harm &&
-                cure.variant.scores[0].amount < advice->before.scores[0].amount;
-    variant_close(&cure.variant);
+    bool gone = judgement.level == LEVEL_GONE && judgement.left >= advice->trials.goal.harm &&
+                fix.variant.scores[0].amount < advice->before.scores[0].amount;
+    variant_close(&fix.variant);
     return gone;
 }
 
@@ -36,7 +36,7 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     for (uint32_t id = 0;
          !item->chaos && count > 1 && count <= NODES_MAX && (id = raft_set_next(&deed->hit, id));) {
         struct raft_set others = deed->hit;
-        struct cure fewer = {0};
+        struct fix fewer = {0};
         raft_set_remove(&others, id);
         fix_set_nodes(&fewer, text_of(&path), scenario, &others);
         if (was_necessary(advice, fewer.variant, budget))
@@ -61,7 +61,7 @@ static void add_fault(const struct explain *explain, struct advice *advice, cons
         deed_words(explain, deed, text);
     }
     /* A run stops at the first broken rule, so it cannot show that the other nodes are harmless. */
-    if (advice->trials.aim.harm == HARM_safety || advice->partly_known || count == 0 ||
+    if (advice->trials.goal.harm == HARM_safety || advice->partly_known || count == 0 ||
         count == raft_set_count(&deed->hit))
         return;
     drop_last(text, ')');
@@ -93,8 +93,8 @@ void necessary_find(const struct explain *explain, struct advice *advice, const 
     free(seen);
     if (advice->necessary.count)
         return;
-    struct cure fault_free = {.variant.without = WITHOUT_ANY_FAULT,
-                              .traits = REMOVES_FAULTS | MOVES_LEADER};
+    struct fix fault_free = {.variant.without = WITHOUT_ANY_FAULT,
+                             .traits = REMOVES_FAULTS | MOVES_LEADER};
 
     if (any_fault)
         trials_run(&advice->trials, &fault_free.variant, advice->before.tried);

@@ -32,11 +32,11 @@ struct search {
 /* Runs the shown scenario with the changes in `staging`. Makes it the subject of the advice, and
  * returns true, if `is_better` is NULL or accepts the run. */
 static bool try_subject(struct search *search, struct trial_variant staging,
-                        bool (*is_better)(const struct run *run, const struct aim *shown))
+                        bool (*is_better)(const struct run *run, const struct goal *shown))
 {
     struct advice *advice = search->advice;
     const struct run *shown = search->explain->run;
-    const struct aim aim = goal_of_run(shown);
+    const struct goal goal = goal_of_run(shown);
     if (!shown->scenario->duration_given && !staging.count)
         variant_set(&staging, "duration=%s",
                     duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
@@ -44,7 +44,7 @@ static bool try_subject(struct search *search, struct trial_variant staging,
     if (ok)
         run_execute(search->run, &advice->scenario, shown->seed,
                     &(struct run_options){.event_limit = search->budget / 4 + 2 * shown->events});
-    if (ok && (!is_better || is_better(search->run, &aim))) {
+    if (ok && (!is_better || is_better(search->run, &goal))) {
         advice->staging = staging;
         return true;
     }
@@ -55,16 +55,17 @@ static bool try_subject(struct search *search, struct trial_variant staging,
 
 /* Returns true if the run shows a more serious problem than the shown one. Lost Raft entries do not
  * count, because they are expected once no quorum is left. */
-static bool shows_worse_problem(const struct run *run, const struct aim *shown)
+static bool shows_worse_problem(const struct run *run, const struct goal *shown)
 {
-    struct aim aim = goal_of_run(run);
-    if (aim.harm == HARM_data_lost && !aim.of_partitions)
+    struct goal goal = goal_of_run(run);
+    if (goal.harm == HARM_data_lost && !goal.of_partitions)
         return false;
-    return aim.harm < shown->harm || (aim.gauge != GAUGE_NOTHING && shown->gauge == GAUGE_NOTHING &&
-                                      !score_of(run, &aim).ordinary);
+    return goal.harm < shown->harm ||
+           (goal.gauge != GAUGE_NOTHING && shown->gauge == GAUGE_NOTHING &&
+            !score_of(run, &goal).ordinary);
 }
 
-static bool loses_leaders(const struct run *run, const struct aim *shown)
+static bool loses_leaders(const struct run *run, const struct goal *shown)
 {
     return score_of(run, shown).changes >= 2;
 }
@@ -77,13 +78,13 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
                                        "expect",   "windows", OBJECTIVES_KEY};
     enum { SHARE = 40 };
     const struct run *shown = search->explain->run;
-    const struct aim any = {.harm = HARM_COUNT};
-    struct cures cures;
+    const struct goal any = {.harm = HARM_COUNT};
+    struct fixes fixes;
     bool fixable = false;
-    fixes_list(&cures, shown, &any);
-    for (size_t i = 0; i < cures.count; i++)
-        fixable |= cures.items[i].traits & REMOVES_FAULTS && *cures.items[i].condition;
-    fixes_close(&cures);
+    fixes_list(&fixes, shown, &any);
+    for (size_t i = 0; i < fixes.count; i++)
+        fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
+    fixes_close(&fixes);
     uint64_t length_ns = min_u64(
         shown->simulated_ns / (shown->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
     if (!fixable || length_ns < 2 * shown->simulated_ns)
@@ -95,10 +96,10 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     return true;
 }
 
-static bool shows_same_problem(const struct run *run, const struct aim *shown)
+static bool shows_same_problem(const struct run *run, const struct goal *shown)
 {
-    struct aim aim = goal_of_run(run);
-    return aim.harm == shown->harm && aim.gauge == shown->gauge && !score_of(run, &aim).ordinary;
+    struct goal goal = goal_of_run(run);
+    return goal.harm == shown->harm && goal.gauge == shown->gauge && !score_of(run, &goal).ordinary;
 }
 
 /* Builds a variant of a long run that ends some time after its timeline and its first few leader
@@ -131,18 +132,18 @@ static bool is_beyond_objective(const struct run *run)
 static bool choose_subject(struct search *search)
 {
     const struct run *shown = search->explain->run;
-    const struct aim aim = goal_of_run(shown);
+    const struct goal goal = goal_of_run(shown);
     struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
-    if (aim.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
+    if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
         try_subject(search, shorter, shows_same_problem))
         *subject = SUBJECT_BEGINNING;
-    else if (aim.harm > HARM_data_lost && shown->scenario->duration_given &&
+    else if (goal.harm > HARM_data_lost && shown->scenario->duration_given &&
              shown->events < search->budget / RUNS_LEAST &&
              add_waiting_client(shown->scenario, &probe) &&
              try_subject(search, probe, shows_worse_problem))
         *subject = SUBJECT_PROBED;
-    else if (score_of(shown, &aim).ordinary && !is_beyond_objective(shown) &&
+    else if (score_of(shown, &goal).ordinary && !is_beyond_objective(shown) &&
              make_fault_free_variant(search, &fault_free) &&
              try_subject(search, fault_free, loses_leaders))
         *subject = SUBJECT_FAULT_FREE;
@@ -163,8 +164,8 @@ static void plan_trials(struct search *search)
         (struct trials){&advice->scenario, goal_of_run(run), run->seed,
                         .jobs = (uint32_t)search->explain->options->jobs,
                         .event_limit = max_u64(run->events * EVENTS_TIMES, search->budget / 10)};
-    bool broken = trials->aim.harm == HARM_safety;
-    uint64_t events = score_of(run, &trials->aim).events + 1;
+    bool broken = trials->goal.harm == HARM_safety;
+    uint64_t events = score_of(run, &trials->goal).events + 1;
     search->budget = max_u64(search->budget, RUNS_LEAST * events);
     uint64_t wanted = 1 + min_u64(search->explain->options->seeds, TRIALS_MAX) * (broken ? 2 : 1);
     uint64_t affordable = search->budget / (events * 3 * (ADVISED_MAX + 1));
@@ -175,7 +176,7 @@ static void plan_trials(struct search *search)
     for (uint32_t i = 0; i < advice->scenario.item_count; i++)
         staged |= action_does(advice->scenario.items[i].action,
                               EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT));
-    if (!broken && !staged && !trials->aim.with_start && advice->scenario.item_count)
+    if (!broken && !staged && !trials->goal.with_start && advice->scenario.item_count)
         trials->first_leader = episodes[0].leader;
     affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
     trials_run(trials, &advice->before,
@@ -184,26 +185,26 @@ static void plan_trials(struct search *search)
 
 /* ---- screening ---- */
 
-static void sort_by_rank(struct cures *cures)
+static void sort_by_rank(struct fixes *fixes)
 {
-    for (size_t i = 1; i < cures->count; i++)
-        for (size_t k = i; k > 0 && ranks_before(&cures->items[k], &cures->items[k - 1]); k--) {
-            struct cure before = cures->items[k - 1];
-            cures->items[k - 1] = cures->items[k];
-            cures->items[k] = before;
+    for (size_t i = 1; i < fixes->count; i++)
+        for (size_t k = i; k > 0 && ranks_before(&fixes->items[k], &fixes->items[k - 1]); k--) {
+            struct fix before = fixes->items[k - 1];
+            fixes->items[k - 1] = fixes->items[k];
+            fixes->items[k] = before;
         }
 }
 
 /* Returns true if the fix shortens a timeout too much. Shorter timeouts depose healthy leaders more
  * often, which the trials cannot show because a scenario has few of the real cluster's faults.
  * `cheaply` skips the veto's long run. */
-static bool is_vetoed(struct advice *advice, const struct cure *cure, bool cheaply)
+static bool is_vetoed(struct advice *advice, const struct fix *fix, bool cheaply)
 {
     struct scenario changed = {0};
     struct text why = {0};
-    if (cure->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
+    if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
         placeholders_text(&advice->scenario, &why);
-    else if (cure->shortens && variant_scenario(&cure->variant, &advice->scenario, &changed))
+    else if (fix->shortens && variant_scenario(&fix->variant, &advice->scenario, &changed))
         (cheaply ? shorter_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed, &why);
     bool vetoed = why.count > 0;
     if (!advice->veto.count)
@@ -215,37 +216,37 @@ static bool is_vetoed(struct advice *advice, const struct cure *cure, bool cheap
 
 /* Returns true if the fix should not even be tried. If a running leader was deposed, the timeouts
  * are not too long, so shorter ones are withheld. */
-static bool is_withheld(struct advice *advice, const struct cure *cure)
+static bool is_withheld(struct advice *advice, const struct fix *fix)
 {
-    return (advice->at_floor && cure->effort > EFFORT_MACHINES) || is_vetoed(advice, cure, true) ||
-           (cure->shortens && advice->before.scores[0].deposed);
+    return (advice->is_ordinary_failover && fix->effort > EFFORT_MACHINES) ||
+           is_vetoed(advice, fix, true) || (fix->shortens && advice->before.scores[0].deposed);
 }
 
 /* Gives each fix a few trials, and moves those that change the run into the advice. Closes
  * the list. */
-static void screen_fixes(struct search *search, struct cures *cures, uint64_t share)
+static void screen_fixes(struct search *search, struct fixes *fixes, uint64_t share)
 {
     struct advice *advice = search->advice;
-    struct trial_variant **variants = allocate(cures->count, sizeof(struct trial_variant *));
+    struct trial_variant **variants = allocate(fixes->count, sizeof(struct trial_variant *));
     size_t count = 0;
-    for (size_t i = 0; i < cures->count; i++)
-        if (!is_withheld(advice, &cures->items[i]))
-            variants[count++] = &cures->items[i].variant;
+    for (size_t i = 0; i < fixes->count; i++)
+        if (!is_withheld(advice, &fixes->items[i]))
+            variants[count++] = &fixes->items[i].variant;
     trials_screen(&advice->trials, variants, count, &advice->before, search->budget / 100 * share);
     for (size_t i = 0; i < count; i++)
         advice->untried += !variants[i]->tried || !variants[i]->scores->decided;
-    for (size_t i = 0; i < cures->count; i++) {
-        struct cure *cure = &cures->items[i];
-        const struct score *after = cure->variant.scores, *before = advice->before.scores;
+    for (size_t i = 0; i < fixes->count; i++) {
+        struct fix *fix = &fixes->items[i];
+        const struct score *after = fix->variant.scores, *before = advice->before.scores;
         if (!after || (after->hash == before->hash && after->amount == before->amount))
             continue;
-        cure->judgement = fix_judge(&advice->trials, &advice->before, cure);
-        *fix_add(&advice->cures, cure->kind) = *cure;
-        cure->variant = (struct trial_variant){0};
+        fix->judgement = fix_judge(&advice->trials, &advice->before, fix);
+        *fix_add(&advice->fixes, fix->kind) = *fix;
+        fix->variant = (struct trial_variant){0};
     }
     free((void *)variants);
-    fixes_close(cures);
-    sort_by_rank(&advice->cures);
+    fixes_close(fixes);
+    sort_by_rank(&advice->fixes);
 }
 
 static bool is_safe_improvement(const struct judgement *judgement)
@@ -255,34 +256,34 @@ static bool is_safe_improvement(const struct judgement *judgement)
 }
 
 /* Returns true if the fix ends every harm and is easy enough for an operator to apply. */
-static bool is_complete(const struct cure *cure)
+static bool is_complete(const struct fix *fix)
 {
-    return is_safe_improvement(&cure->judgement) && cure->judgement.level == LEVEL_GONE &&
-           cure->judgement.left == HARM_COUNT && cure->effort <= EFFORT_SHAPE;
+    return is_safe_improvement(&fix->judgement) && fix->judgement.level == LEVEL_GONE &&
+           fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
 }
 
 /* Returns true if the fix may be combined with `first`. Removing a fault is paired only with
  * another removal that reduces the harm by itself, because faults may be independent. */
-static bool may_be_paired(const struct cure *cure, const struct cure *first)
+static bool may_be_paired(const struct fix *fix, const struct fix *first)
 {
-    if (cure->traits & REMOVES_FAULTS)
+    if (fix->traits & REMOVES_FAULTS)
         return first->traits & REMOVES_FAULTS && is_safe_improvement(&first->judgement) &&
-               !cure->only_mitigates;
-    return cure->effort <= EFFORT_SHAPE && !cure->shortens;
+               !fix->only_mitigates;
+    return fix->effort <= EFFORT_SHAPE && !fix->shortens;
 }
 
 /* Applies `first`, lists the fixes for the resulting scenario, and pairs `first` with each suitable
  * one. */
-static void list_pairs(struct search *search, const struct cure *first, struct cures *pairs)
+static void list_pairs(struct search *search, const struct fix *first, struct fixes *pairs)
 {
     struct advice *advice = search->advice;
     struct scenario changed = {0};
-    struct cures seconds = {0};
+    struct fixes seconds = {0};
     if (variant_scenario(&first->variant, &advice->scenario, &changed)) {
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->events;
-        const struct aim left = goal_of_run(search->run);
+        const struct goal left = goal_of_run(search->run);
         fixes_list(&seconds, search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
@@ -295,15 +296,15 @@ static void list_pairs(struct search *search, const struct cure *first, struct c
 static void screen_pairs(struct search *search)
 {
     struct advice *advice = search->advice;
-    struct cures pairs = {0};
+    struct fixes pairs = {0};
     uint32_t firsts = 0, untried = advice->untried;
-    for (size_t i = 0; i < advice->cures.count; i++)
-        if (is_complete(&advice->cures.items[i]) || advice->at_floor)
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        if (is_complete(&advice->fixes.items[i]) || advice->is_ordinary_failover)
             return;
-    for (size_t i = 0; i < advice->cures.count && firsts < FIRSTS_MAX &&
+    for (size_t i = 0; i < advice->fixes.count && firsts < FIRSTS_MAX &&
                        advice->trials.spent < search->budget / 100 * PAIRS_SHARE;
          i++) {
-        const struct cure *first = &advice->cures.items[i];
+        const struct fix *first = &advice->fixes.items[i];
         if (!may_be_paired(first, first) ||
             (first->traits & TIMERS && !is_safe_improvement(&first->judgement)))
             continue;
@@ -318,18 +319,18 @@ static void screen_pairs(struct search *search)
 
 /* Returns true if another form of the fix is already advised, or if it is a pair that does no
  * better than one of its parts. */
-static bool is_redundant(const struct cures *cures, const struct cure *cure)
+static bool is_redundant(const struct fixes *fixes, const struct fix *fix)
 {
-    for (size_t i = 0; i < cures->count; i++) {
-        const struct cure *other = &cures->items[i];
+    for (size_t i = 0; i < fixes->count; i++) {
+        const struct fix *other = &fixes->items[i];
         bool shares =
-            other->kind == cure->kind || other->kind == cure->second ||
-            (other->second && (other->second == cure->kind || other->second == cure->second));
+            other->kind == fix->kind || other->kind == fix->second ||
+            (other->second && (other->second == fix->kind || other->second == fix->second));
         bool does_as_much = !other->second && is_safe_improvement(&other->judgement) &&
-                            other->judgement.level <= cure->judgement.level &&
-                            other->judgement.left >= cure->judgement.left;
-        if (other != cure && ((shares && (other->helps || (cure->second && does_as_much))) ||
-                              (other->helps && other->lengthens && cure->lengthens)))
+                            other->judgement.level <= fix->judgement.level &&
+                            other->judgement.left >= fix->judgement.left;
+        if (other != fix && ((shares && (other->helps || (fix->second && does_as_much))) ||
+                             (other->helps && other->lengthens && fix->lengthens)))
             return true;
     }
     return false;
@@ -345,67 +346,67 @@ static bool is_more_serious(const struct score *after, const struct score *befor
 
 /* Returns true if the trials show that the fix helps. If no other seed has the harm, the fix must
  * end it on this seed, and not by changing timers, which may be luck. */
-static bool helps(struct advice *advice, const struct cure *cure)
+static bool helps(struct advice *advice, const struct fix *fix)
 {
-    const struct judgement *judgement = &cure->judgement;
-    const struct score *after = cure->variant.scores, *before = advice->before.scores;
+    const struct judgement *judgement = &fix->judgement;
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
     bool gone = judgement->level == LEVEL_GONE;
     if (!is_safe_improvement(judgement) || is_more_serious(after, before) ||
-        after->amount > before->amount || (advice->at_floor && !gone))
+        after->amount > before->amount || (advice->is_ordinary_failover && !gone))
         return false;
-    if (advice->trials.aim.harm == HARM_safety)
+    if (advice->trials.goal.harm == HARM_safety)
         return judgement->better >= min_u64(BROKEN_LEAST, advice->trials.count / 2);
-    if (!judgement->seeds && (!gone || cure->traits & TIMERS))
+    if (!judgement->seeds && (!gone || fix->traits & TIMERS))
         return false;
     struct deposals deposals = {0};
-    for (uint32_t i = 0; cure->shortens && i < cure->variant.tried; i++)
+    for (uint32_t i = 0; fix->shortens && i < fix->variant.tried; i++)
         deposals_add(&deposals, before[i].deposed, after[i].deposed);
-    return deposals.more == 0 && !is_vetoed(advice, cure, false);
+    return deposals.more == 0 && !is_vetoed(advice, fix, false);
 }
 
 /* Returns true if the fix makes the scenario worse across seeds, and stores the reason in the fix.
  * This check is needed because trials choose the first leader and add a client. */
-static bool is_worse(const struct advice *advice, struct cure *cure)
+static bool is_worse(const struct advice *advice, struct fix *fix)
 {
     const struct trials *trials = &advice->trials;
     struct scenario changed;
     struct text loss = {0};
-    bool valid = variant_scenario(&cure->variant, &advice->scenario, &changed);
+    bool valid = variant_scenario(&fix->variant, &advice->scenario, &changed);
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
     struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.worth == WORTH_WORSE)
         change_loss_text(&trial->verdict, "without it", &loss);
-    fix_format(cure, loss, "%s", text_of(&loss));
+    fix_format(fix, loss, "%s", text_of(&loss));
     text_close(&loss);
     change_trial_free(trial);
     scenario_close(&changed);
-    return *cure->loss;
+    return *fix->loss;
 }
 
 /* Returns true if the scenario misses an objective with the fix, and stores which one. Tests the
  * user's own scenario, unless the fix changes a client that raftsim added. */
-static bool misses_objective(const struct search *search, struct cure *cure)
+static bool misses_objective(const struct search *search, struct fix *fix)
 {
     const struct scenario *own = search->explain->run->scenario;
     struct scenario changed;
     struct text words = {0};
     if (!own->objectives.count)
         return false;
-    if (!variant_scenario(&cure->variant, own, &changed)) {
+    if (!variant_scenario(&fix->variant, own, &changed)) {
         scenario_close(&changed);
-        bool valid = variant_scenario(&cure->variant, &search->advice->scenario, &changed);
+        bool valid = variant_scenario(&fix->variant, &search->advice->scenario, &changed);
         must(valid);
     }
     const struct objective_answers answers = objectives_test(&changed, search->advice->trials.jobs);
     const struct objective_answer *missed = objectives_find(&answers, OBJECTIVE_MISSED);
     if (missed) {
         objective_name_text(missed, &words);
-        fix_format(cure, misses, "%s (%s)", text_of(&words), missed->value_text);
+        fix_format(fix, misses, "%s (%s)", text_of(&words), missed->value_text);
     }
     text_close(&words);
     scenario_close(&changed);
-    return *cure->misses;
+    return *fix->misses;
 }
 
 /* Runs the best fixes on all seeds. This includes a fix that added a harm in a few trials, because
@@ -417,41 +418,40 @@ static void confirm_best_fixes(struct search *search)
     struct trials *trials = &advice->trials;
     uint32_t confirmed = 0, advised = 0, extra = 0;
     bool has_setting = false;
-    for (size_t i = 0; i < advice->cures.count; i++) {
-        struct cure *cure = &advice->cures.items[i];
-        const struct judgement *judgement = &cure->judgement;
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        struct fix *fix = &advice->fixes.items[i];
+        const struct judgement *judgement = &fix->judgement;
         if (judgement->level == LEVEL_SAME || judgement->single_voter || judgement->other_faults ||
-            is_redundant(&advice->cures, cure))
+            is_redundant(&advice->fixes, fix))
             continue;
         bool enough = advised >= ADVISED_MAX || (confirmed >= CONFIRMED_MAX && advised > 0) ||
                       (confirmed > 0 && trials->spent > search->budget);
-        if (enough && (has_setting || !cure->is_setting || !is_safe_improvement(judgement) ||
+        if (enough && (has_setting || !fix->is_setting || !is_safe_improvement(judgement) ||
                        extra++ >= EXTRA_SETTINGS_MAX))
             continue;
         trials_run(trials, &advice->before, trials->count);
-        trials_run(trials, &cure->variant, trials->count);
-        cure->judgement = fix_judge(trials, &advice->before, cure);
-        cure->helps =
-            helps(advice, cure) && !is_worse(advice, cure) && !misses_objective(search, cure);
+        trials_run(trials, &fix->variant, trials->count);
+        fix->judgement = fix_judge(trials, &advice->before, fix);
+        fix->helps = helps(advice, fix) && !is_worse(advice, fix) && !misses_objective(search, fix);
         confirmed++;
-        advised += cure->helps;
-        has_setting |= cure->helps && cure->is_setting;
+        advised += fix->helps;
+        has_setting |= fix->helps && fix->is_setting;
     }
-    sort_by_rank(&advice->cures);
+    sort_by_rank(&advice->fixes);
 }
 
 /* Adds a permanent condition to the causes if a fix that removes only that condition ends the
  * harm. */
 static void add_conditions(struct advice *advice)
 {
-    for (size_t i = 0; i < advice->cures.count; i++) {
-        const struct cure *cure = &advice->cures.items[i];
-        if (!(cure->helps || *cure->misses) || cure->judgement.level != LEVEL_GONE ||
-            !*cure->condition || cure->second || (i > 0 && !(cure->traits & REMOVES_FAULTS)))
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (!(fix->helps || *fix->misses) || fix->judgement.level != LEVEL_GONE ||
+            !*fix->condition || fix->second || (i > 0 && !(fix->traits & REMOVES_FAULTS)))
             continue;
         if (advice->needs_faults && !advice->necessary.count)
             text_add(lines_add(&advice->necessary, "fault"), "the combination of faults");
-        text_add(lines_add(&advice->necessary, "condition"), "%s", cure->condition);
+        text_add(lines_add(&advice->necessary, "condition"), "%s", fix->condition);
     }
 }
 
@@ -460,7 +460,7 @@ void advice_find(const struct explain *explain, struct advice *advice)
     struct search search = {
         explain, advice, run_new(),
         max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED)};
-    struct cures singles;
+    struct fixes singles;
     const struct run *run = explain->run;
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
                  run->cluster->stream->blamed.node;
@@ -475,12 +475,12 @@ void advice_find(const struct explain *explain, struct advice *advice)
     else if (choose_subject(&search) && goal_of_run(search.run).gauge != GAUGE_NOTHING) {
         plan_trials(&search);
         const struct score *before = advice->before.scores;
-        advice->at_floor =
+        advice->is_ordinary_failover =
             before->ordinary && before->decided && !before->missed && !is_beyond_objective(run);
         necessary_find(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {
-        fixes_list(&singles, search.run, &advice->trials.aim);
+        fixes_list(&singles, search.run, &advice->trials.goal);
         screen_fixes(&search, &singles, SINGLES_SHARE);
         screen_pairs(&search);
         confirm_best_fixes(&search);
@@ -495,6 +495,6 @@ void advice_close(struct advice *advice)
     variant_close(&advice->before);
     scenario_close(&advice->scenario);
     lines_close(&advice->necessary);
-    fixes_close(&advice->cures);
+    fixes_close(&advice->fixes);
     text_close(&advice->veto);
 }

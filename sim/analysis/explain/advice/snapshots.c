@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 
 /* Returns how many entries the log should keep: twice as many as were written during the slowest
@@ -21,24 +21,24 @@ static bool delays_syncs(const cJSON *options)
     return json_member(json_member(options, "snapshot"), "delays_syncs") != NULL;
 }
 
-static void add_dedicated_log_disk(struct cures *cures)
+static void add_dedicated_log_disk(struct fixes *fixes)
 {
     static const struct fix_kind apart = {
         EFFORT_DISKS, REMOVES_FAULTS,
         "Give the Raft log its own disk: snapshots then no longer delay log syncs",
         "snapshots that delay log syncs", "a second disk in every server"};
-    const cJSON *cluster = json_member(cures->tree, "cluster");
+    const cJSON *cluster = json_member(fixes->tree, "cluster");
     const cJSON *overrides = json_member(cluster, "overrides");
-    struct cure *cure = fix_add(cures, &apart);
+    struct fix *fix = fix_add(fixes, &apart);
     if (delays_syncs(json_member(cluster, "raft")))
-        fix_set(cure, "cluster.raft.snapshot.delays_syncs=0s");
+        fix_set(fix, "cluster.raft.snapshot.delays_syncs=0s");
     for (const cJSON *own = overrides ? overrides->child : NULL; own; own = own->next)
         if (delays_syncs(own))
-            fix_set(cure, "cluster.overrides%s.snapshot.delays_syncs=0s",
+            fix_set(fix, "cluster.overrides%s.snapshot.delays_syncs=0s",
                     path_key(own->string).text);
 }
 
-void propose_snapshot_fixes(struct cures *cures)
+void propose_snapshot_fixes(struct fixes *fixes)
 {
     static const struct fix_kind keep = {
         EFFORT_SETTING, 0,
@@ -53,24 +53,24 @@ void propose_snapshot_fixes(struct cures *cures)
     static const struct fix_kind smaller = {
         EFFORT_NETWORK, REMOVES_FAULTS, "Store less data: smaller snapshots take less time",
         "slow snapshots", "data must be deleted or moved to another cluster"};
-    const struct snapshot_options *snapshot = &usual_node(cures->scenario)->host.snapshot;
-    uint64_t entries = entries_to_keep(cures->run);
-    add_dedicated_log_disk(cures);
+    const struct snapshot_options *snapshot = &usual_node(fixes->scenario)->host.snapshot;
+    uint64_t entries = entries_to_keep(fixes->run);
+    add_dedicated_log_disk(fixes);
     for (uint64_t more = entries; more && more <= 5 * entries; more *= 5)
         if (more > snapshot->keep)
-            fix_set(fix_add(cures, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);
+            fix_set(fix_add(fixes, &keep), "cluster.raft.snapshot.keep=%" PRIu64, more);
     if (5 * entries > snapshot->every)
-        fix_set(fix_add(cures, &seldom), "cluster.raft.snapshot.every=%" PRIu64, 5 * entries);
+        fix_set(fix_add(fixes, &seldom), "cluster.raft.snapshot.every=%" PRIu64, 5 * entries);
     for (uint64_t share = 10; share <= 100; share *= 10) {
-        struct cure *cure = fix_add(cures, &smaller);
+        struct fix *fix = fix_add(fixes, &smaller);
         if (snapshot->bytes >= 1000 * share)
-            fix_set(cure, "cluster.raft.snapshot.size=%" PRIu64 "kB",
+            fix_set(fix, "cluster.raft.snapshot.size=%" PRIu64 "kB",
                     snapshot->bytes / share / 1000);
         if (snapshot->restore_ns)
-            fix_set(cure, "cluster.raft.snapshot.restore=%s",
+            fix_set(fix, "cluster.raft.snapshot.restore=%s",
                     duration_write(snapshot->restore_ns / share).text);
         if (snapshot->make_ns)
-            fix_set(cure, "cluster.raft.snapshot.make=%s",
+            fix_set(fix, "cluster.raft.snapshot.make=%s",
                     duration_write(snapshot->make_ns / share).text);
     }
 }

@@ -3,7 +3,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/system_settings.h"
 
@@ -61,54 +61,54 @@ static const struct switch_row {
               .price = "an isolated leader accepts writes that it cannot commit"}},
 };
 
-static bool any_action_had_effect(const struct cures *cures, uint64_t effects)
+static bool any_action_had_effect(const struct fixes *fixes, uint64_t effects)
 {
-    return fault_find(cures->run->cluster, (struct fault_query){.effects = effects}) != NULL;
+    return fault_find(fixes->run->cluster, (struct fault_query){.effects = effects}) != NULL;
 }
 
 /* Sets a Raft option for the cluster, and in each node override that would otherwise undo the
  * change. */
-static void set_everywhere(const struct cures *cures, struct cure *cure, const char *key,
+static void set_everywhere(const struct fixes *fixes, struct fix *fix, const char *key,
                            const char *value)
 {
-    const cJSON *overrides = json_member(json_member(cures->tree, "cluster"), "overrides");
-    fix_set(cure, "cluster.raft.%s=%s", key, value);
+    const cJSON *overrides = json_member(json_member(fixes->tree, "cluster"), "overrides");
+    fix_set(fix, "cluster.raft.%s=%s", key, value);
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next)
         if (json_member(one, key))
-            fix_set(cure, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
+            fix_set(fix, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
 }
 
 /* Proposes the row's change if it is relevant. For pre-vote on an old version it proposes an
  * upgrade, because the option may exist there but not work well. */
-static void add_switch(struct cures *cures, const struct switch_row *row)
+static void add_switch(struct fixes *fixes, const struct switch_row *row)
 {
     static const struct fix_kind upgrade = {
         EFFORT_VERSION, 0,
         "Upgrade to a version with pre-vote: a node then campaigns only if a majority would vote "
         "for it",
         .condition = "a version without pre-vote"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct preset *preset = system_of(scenario) ? preset_find(scenario->preset) : NULL;
     bool differs = false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         differs |= *((const bool *)&scenario->nodes[id] + row->offset) != row->wanted;
-    if (!differs || (row->effects && !any_action_had_effect(cures, row->effects)))
+    if (!differs || (row->effects && !any_action_had_effect(fixes, row->effects)))
         return;
     if (row->offset != RAFT(pre_vote) || !preset || !preset->pre_vote_since) {
-        set_everywhere(cures, fix_add(cures, &row->kind), row->key, row->wanted ? "true" : "false");
+        set_everywhere(fixes, fix_add(fixes, &row->kind), row->key, row->wanted ? "true" : "false");
         return;
     }
-    struct cure *cure = fix_add(cures, &upgrade);
-    fix_set(cure, "cluster.raft.preset=%s", preset->pre_vote_preset);
-    if (json_member(json_member(json_member(cures->tree, "cluster"), "raft"), row->key))
-        set_everywhere(cures, cure, row->key, "true");
-    fix_format(cure, own, "%s or later", preset->pre_vote_since);
-    cure->names_version = true;
+    struct fix *fix = fix_add(fixes, &upgrade);
+    fix_set(fix, "cluster.raft.preset=%s", preset->pre_vote_preset);
+    if (json_member(json_member(json_member(fixes->tree, "cluster"), "raft"), row->key))
+        set_everywhere(fixes, fix, row->key, "true");
+    fix_format(fix, own, "%s or later", preset->pre_vote_since);
+    fix->names_version = true;
 }
 
 /* ---- the application that hosts Raft ---- */
 
-static void add_host_fixes(struct cures *cures)
+static void add_host_fixes(struct fixes *fixes)
 {
     static const struct fix_kind repaired = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA, "Fix the loop that drives the Raft library",
@@ -122,41 +122,40 @@ static void add_host_fixes(struct cures *cures)
                                                "no longer reject a candidate for its low priority",
                                                "unequal priorities",
                                                "any server can become leader"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     uint32_t faults = 0;
-    struct cure *cure = fix_add(cures, &any_leader);
+    struct fix *fix = fix_add(fixes, &any_leader);
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         faults |= scenario->nodes[id].host.faults;
         if (scenario->nodes[id].options.priority)
-            fix_set(cure, "cluster.overrides%s.priority=0",
-                    path_key(scenario->nodes[id].name).text);
+            fix_set(fix, "cluster.overrides%s.priority=0", path_key(scenario->nodes[id].name).text);
     }
-    cure = fix_add(cures, &repaired);
+    fix = fix_add(fixes, &repaired);
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
         if (faults >> fault & 1)
-            set_everywhere(cures, cure, host_fault_key(fault), "false");
-    if (any_action_had_effect(cures, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
-        fix_set(fix_add(cures, &stopped), "cluster.raft.exit_on_removal=0s");
+            set_everywhere(fixes, fix, host_fault_key(fault), "false");
+    if (any_action_had_effect(fixes, EFFECT(REMOVES_MEMBER)) && !usual_node(scenario)->host.exits)
+        fix_set(fix_add(fixes, &stopped), "cluster.raft.exit_on_removal=0s");
 }
 
 /* Proposes to keep disk writes from blocking the whole node. Only the application's author can do
  * that, so real systems' presets are skipped. */
-static void add_nonblocking_writes(struct cures *cures)
+static void add_nonblocking_writes(struct fixes *fixes)
 {
     static const struct fix_kind apart = {
         EFFORT_LONGER, 0,
         .does = "Keep disk writes out of the Raft loop: a slow write then delays only the work "
                 "that depends on it"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     if (!system_is_free(scenario->preset))
         return;
-    struct cure *cure = fix_add(cures, &apart);
+    struct fix *fix = fix_add(fixes, &apart);
     if (sync_blocks_of(scenario, &usual_node(scenario)->host) != SYNC_BLOCKS_WRITES)
-        fix_set(cure, "disk.blocks=writes");
+        fix_set(fix, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *item = &scenario->items[i];
         if (action_does(item->action, EFFECT(HANGS_WRITES)))
-            fix_set(cure, "%s.blocks=writes", item_path(scenario, item).text);
+            fix_set(fix, "%s.blocks=writes", item_path(scenario, item).text);
     }
 }
 
@@ -178,7 +177,7 @@ static uint64_t dead_after_ns(const char *preset)
     return 0;
 }
 
-static void add_autopilot(struct cures *cures)
+static void add_autopilot(struct fixes *fixes)
 {
     static const struct fix_kind keeps = {
         EFFORT_SETTING, KEEPS_DATA,
@@ -190,13 +189,13 @@ static void add_autopilot(struct cures *cures)
         "Let the leader remove dead servers: those servers then no longer count towards the quorum",
         "dead servers that are still voters",
         "a server is also removed during a long temporary outage"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     const struct host_options *host = &usual_node(scenario)->host;
     uint32_t voters = raft_set_count(&scenario->members.voters);
     if (host->dead_after_ns && host->min_voters < voters)
-        fix_set(fix_add(cures, &keeps), "cluster.raft.min_voters=%u", voters);
+        fix_set(fix_add(fixes, &keeps), "cluster.raft.min_voters=%u", voters);
     if (!host->dead_after_ns && dead_after_ns(scenario->preset))
-        fix_set(fix_add(cures, &removes), "cluster.raft.remove_dead_after=%s",
+        fix_set(fix_add(fixes, &removes), "cluster.raft.remove_dead_after=%s",
                 duration_write(dead_after_ns(scenario->preset)).text);
 }
 
@@ -204,7 +203,7 @@ static void add_autopilot(struct cures *cures)
 
 /* Proposes quorum reads or a shorter lease. The lease must expire before any voter may elect
  * another leader, with a 10 % margin for clock drift. */
-static void add_read_fixes(struct cures *cures)
+static void add_read_fixes(struct fixes *fixes)
 {
     static const struct fix_kind by_index = {
         EFFORT_SETTING, KEEPS_SAFE,
@@ -213,27 +212,27 @@ static void add_read_fixes(struct cures *cures)
     static const struct fix_kind by_lease = {
         EFFORT_SETTING, KEEPS_SAFE, "Make the leader's lease shorter than the election timeout",
         .price = "clock drift must stay within 10 %"};
-    const struct raft_options *options = cures->options;
+    const struct raft_options *options = fixes->options;
     uint64_t lease_ns = options->election_base * timer_unit_ns(options) / 10 * 9;
-    if (!cures->scenario->any_reads || options->read == RAFT_READ_INDEX)
+    if (!fixes->scenario->any_reads || options->read == RAFT_READ_INDEX)
         return;
-    fix_set(fix_add(cures, &by_index), "cluster.raft.read=index");
+    fix_set(fix_add(fixes, &by_index), "cluster.raft.read=index");
     if (options->read_lease_ns && options->read_lease_ns <= lease_ns)
         return;
-    struct cure *cure = fix_add(cures, &by_lease);
+    struct fix *fix = fix_add(fixes, &by_lease);
     if (options->read != RAFT_READ_LEASE)
-        fix_set(cure, "cluster.raft.read=lease");
+        fix_set(fix, "cluster.raft.read=lease");
     if (!options->check_quorum)
-        fix_set(cure, "cluster.raft.check_quorum=true");
-    fix_set(cure, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
+        fix_set(fix, "cluster.raft.check_quorum=true");
+    fix_set(fix, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
 }
 
-void propose_switch_fixes(struct cures *cures)
+void propose_switch_fixes(struct fixes *fixes)
 {
-    add_host_fixes(cures);
-    add_read_fixes(cures);
-    add_autopilot(cures);
+    add_host_fixes(fixes);
+    add_read_fixes(fixes);
+    add_autopilot(fixes);
     for (size_t i = 0; i < countof(switches); i++)
-        add_switch(cures, &switches[i]);
-    add_nonblocking_writes(cures);
+        add_switch(fixes, &switches[i]);
+    add_nonblocking_writes(fixes);
 }

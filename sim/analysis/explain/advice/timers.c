@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/system_settings.h"
@@ -42,7 +42,7 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
     set_timers(variant, present, &wanted);
 }
 
-static void add_default_timeouts(struct cures *cures)
+static void add_default_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
                                            "Go back to the system's default timeouts",
@@ -50,13 +50,13 @@ static void add_default_timeouts(struct cures *cures)
     static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS,
                                             "Go back to the system's default timeouts",
                                             "timeouts far above the system's default", TOO_SHORT};
-    if (system_is_free(cures->scenario->preset))
+    if (system_is_free(fixes->scenario->preset))
         return;
-    const struct raft_options preset = preset_options(preset_find(cures->scenario->preset)).raft;
-    uint64_t default_ns = least_election_ns(&preset), own_ns = least_election_ns(cures->options);
+    const struct raft_options preset = preset_options(preset_find(fixes->scenario->preset)).raft;
+    uint64_t default_ns = least_election_ns(&preset), own_ns = least_election_ns(fixes->options);
     if (default_ns > own_ns || 3 * default_ns <= own_ns)
-        set_timers(&fix_add(cures, default_ns > own_ns ? &longer : &shorter)->variant,
-                   cures->options, &preset);
+        set_timers(&fix_add(fixes, default_ns > own_ns ? &longer : &shorter)->variant,
+                   fixes->options, &preset);
 }
 
 /* ---- longer ---- */
@@ -82,43 +82,43 @@ static uint64_t longest_delay_under(const struct scenario *scenario, const struc
 
 /* Returns the longest time that a node was temporarily silent because of a write, a pause or its
  * links. */
-static uint64_t longest_silence_ns(const struct cures *cures)
+static uint64_t longest_silence_ns(const struct fixes *fixes)
 {
     const uint64_t silent = EFFECT(PAUSES) | EFFECT(HOLDS_MESSAGES) | EFFECT(HANGS_WRITES);
     const struct fault_query lasting = {.lasting = true};
-    uint64_t longest_ns = distribution_high(&cures->scenario->fsync);
+    uint64_t longest_ns = distribution_high(&fixes->scenario->fsync);
     for (const struct deed *deed = NULL;
-         (deed = fault_next(cures->run->cluster, &lasting, deed));) {
+         (deed = fault_next(fixes->run->cluster, &lasting, deed));) {
         if (action_does(deed->action, silent) && fault_end_ns(deed) < NS_MAX)
             longest_ns = max_u64(longest_ns, fault_end_ns(deed) - deed->began_ns);
-        uint64_t length_ns = min_u64(fault_end_ns(deed), cures->run->simulated_ns) - deed->began_ns;
+        uint64_t length_ns = min_u64(fault_end_ns(deed), fixes->run->simulated_ns) - deed->began_ns;
         if (deed->turns > 2) /* links that flap are down for less than one cycle */
             longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
-        longest_ns = max_u64(longest_ns, longest_delay_under(cures->scenario, deed));
+        longest_ns = max_u64(longest_ns, longest_delay_under(fixes->scenario, deed));
     }
     return longest_ns;
 }
 
 /* Returns the broadcast time: a round trip on the slowest link, including permanent added delays,
  * plus the disk syncs for a vote. */
-static uint64_t broadcast_ns(const struct cures *cures)
+static uint64_t broadcast_ns(const struct fixes *fixes)
 {
     const struct fault_query delays = {.effects = EFFECT(DELAYS), .running = true};
     uint64_t link_ns = 0, added_ns = 0;
-    for (uint32_t i = 0; i < cures->scenario->class_count; i++)
-        link_ns = max_u64(link_ns, distribution_high(&cures->scenario->classes[i].latency));
-    for (const struct deed *deed = NULL; (deed = fault_next(cures->run->cluster, &delays, deed));)
-        added_ns = max_u64(added_ns, longest_delay_under(cures->scenario, deed));
-    uint64_t syncs = syncs_of_votes(&usual_node(cures->scenario)->host);
+    for (uint32_t i = 0; i < fixes->scenario->class_count; i++)
+        link_ns = max_u64(link_ns, distribution_high(&fixes->scenario->classes[i].latency));
+    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &delays, deed));)
+        added_ns = max_u64(added_ns, longest_delay_under(fixes->scenario, deed));
+    uint64_t syncs = syncs_of_votes(&usual_node(fixes->scenario)->host);
     return 2 * (link_ns + added_ns) +
-           syncs * min_u64(distribution_high(&cures->scenario->fsync), NS_MAX / syncs);
+           syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
 }
 
 /* Proposes longer election timeouts, shortest first: twice and five times the current one; twice
  * the broadcast time, which must be far below the timeout (Raft paper, section 5.6); and more than
  * the longest silence. The last two limits also apply to the timeout after which a leader without a
  * quorum steps down. */
-static void add_longer_timeouts(struct cures *cures)
+static void add_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {
         EFFORT_SETTING, TIMERS,
@@ -130,21 +130,21 @@ static void add_longer_timeouts(struct cures *cures)
         "Lengthen the election timeout: late heartbeats then do not trigger an election",
         .price = TOO_LONG};
     enum { FACTOR_MAX = 10000 };
-    uint64_t least_ns = least_election_ns(cures->options);
-    uint64_t quorum_ns = cures->options->quorum_timeout * timer_unit_ns(cures->options);
+    uint64_t least_ns = least_election_ns(fixes->options);
+    uint64_t quorum_ns = fixes->options->quorum_timeout * timer_unit_ns(fixes->options);
     uint64_t unit_ns = quorum_ns && quorum_ns < least_ns ? quorum_ns : least_ns;
-    uint64_t factors[] = {2, 5, (2 * broadcast_ns(cures) + unit_ns - 1) / unit_ns,
-                          (longest_silence_ns(cures) + least_ns + unit_ns - 1) / unit_ns};
+    uint64_t factors[] = {2, 5, (2 * broadcast_ns(fixes) + unit_ns - 1) / unit_ns,
+                          (longest_silence_ns(fixes) + least_ns + unit_ns - 1) / unit_ns};
     const struct fix_kind *kind = factors[2] > 1 ? &long_enough : &longer;
     stable_sort(factors, countof(factors), sizeof *factors, compare_numbers);
     for (size_t i = 0; i < countof(factors); i++)
         if (factors[i] > 1 && factors[i] < FACTOR_MAX)
-            scale_timeouts(&fix_add(cures, kind)->variant, cures->scenario, factors[i], 1);
+            scale_timeouts(&fix_add(fixes, kind)->variant, fixes->scenario, factors[i], 1);
 }
 
 /* Proposes a wider range of election timeouts, because followers that time out within one broadcast
  * time of each other split the vote. */
-static void add_wider_timeout_range(struct cures *cures)
+static void add_wider_timeout_range(struct fixes *fixes)
 {
     static const struct fix_kind random_enough = {
         EFFORT_SETTING, TIMERS,
@@ -155,23 +155,23 @@ static void add_wider_timeout_range(struct cures *cures)
         EFFORT_LONGER, TIMERS,
         "Randomize election timeouts over a wider range: split votes then become less likely",
         .price = "some elections begin later"};
-    struct raft_options wanted = *cures->options;
+    struct raft_options wanted = *fixes->options;
     uint64_t width = wanted.election_max - wanted.election_min;
     bool alike =
-        width < wanted.election_min / 4 && width * timer_unit_ns(&wanted) < broadcast_ns(cures);
+        width < wanted.election_min / 4 && width * timer_unit_ns(&wanted) < broadcast_ns(fixes);
     wanted.election_max = wanted.election_min + 3 * max_u64(width, wanted.election_min / 4);
-    set_timers(&fix_add(cures, alike ? &random_enough : &wider)->variant, cures->options, &wanted);
+    set_timers(&fix_add(fixes, alike ? &random_enough : &wider)->variant, fixes->options, &wanted);
 }
 
 /* Proposes twice as many heartbeats. If the interval is one tick, it halves the tick and doubles
  * the tick counts of the timeouts. */
-static void add_faster_heartbeats(struct cures *cures)
+static void add_faster_heartbeats(struct fixes *fixes)
 {
     static const struct fix_kind more = {
         EFFORT_LONGER, TIMERS,
         "Send heartbeats twice as often: a lost heartbeat then does not trigger an election",
         .price = "twice as many messages"};
-    struct raft_options wanted = *cures->options;
+    struct raft_options wanted = *fixes->options;
     if (wanted.heartbeat * timer_unit_ns(&wanted) < 2 * NS_PER_MS)
         return;
     if (wanted.tick_ns && wanted.heartbeat == 1) {
@@ -184,57 +184,56 @@ static void add_faster_heartbeats(struct cures *cures)
     } else {
         wanted.heartbeat /= 2;
     }
-    set_timers(&fix_add(cures, &more)->variant, cures->options, &wanted);
+    set_timers(&fix_add(fixes, &more)->variant, fixes->options, &wanted);
 }
 
 /* ---- equal ---- */
 
-static void drop_timers(struct cure *cure, const cJSON *options, const char *path)
+static void drop_timers(struct fix *fix, const cJSON *options, const char *path)
 {
     for (const cJSON *option = options ? options->child : NULL; option; option = option->next)
         if (strcmp(option->string, "preset") == 0 || option_is_timer(option->string))
-            fix_set(cure, "%s.%s=null", path, option->string);
+            fix_set(fix, "%s.%s=null", path, option->string);
 }
 
 /* Proposes to give all nodes the timers of `wanted`, also after restarts. */
-static void add_equal_timers(struct cures *cures, const struct raft_options *wanted, bool shortens)
+static void add_equal_timers(struct fixes *fixes, const struct raft_options *wanted, bool shortens)
 {
     static const struct fix_kind equal = {EFFORT_SETTING, TIMERS,
                                           "Give every server the same timers",
                                           .condition = "timers that differ between servers"};
-    const struct scenario *scenario = cures->scenario;
-    const cJSON *overrides = json_member(json_member(cures->tree, "cluster"), "overrides");
-    struct cure *cure = fix_add(cures, &equal);
+    const struct scenario *scenario = fixes->scenario;
+    const cJSON *overrides = json_member(json_member(fixes->tree, "cluster"), "overrides");
+    struct fix *fix = fix_add(fixes, &equal);
     struct scenario alike = {0};
     struct text text = {0};
     for (const cJSON *one = overrides ? overrides->child : NULL; one; one = one->next) {
         text_add(&text, "cluster.overrides%s", path_key(one->string).text);
-        drop_timers(cure, one, text_of(&text));
+        drop_timers(fix, one, text_of(&text));
         text_clear(&text);
     }
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         text_add(&text, "%s.set", item_path(scenario, &scenario->items[i]).text);
-        drop_timers(cure, json_member(item_tree(cures, &scenario->items[i]), "set"),
-                    text_of(&text));
+        drop_timers(fix, json_member(item_tree(fixes, &scenario->items[i]), "set"), text_of(&text));
         text_clear(&text);
     }
-    if (cure->variant.count && variant_scenario(&cure->variant, scenario, &alike))
-        set_timers(&cure->variant, &usual_node(&alike)->options, wanted);
+    if (fix->variant.count && variant_scenario(&fix->variant, scenario, &alike))
+        set_timers(&fix->variant, &usual_node(&alike)->options, wanted);
     scenario_close(&alike);
-    cure->shortens = shortens;
+    fix->shortens = shortens;
     system_add_settings(scenario->preset, NULL, wanted, &text);
-    fix_format(cure, own, "%s", text_of(&text));
+    fix_format(fix, own, "%s", text_of(&text));
     text_close(&text);
 }
 
 /* Returns the options with the longest election timeout that any node had at the start or end of
  * the run. */
-static const struct raft_options *slowest_options(const struct cures *cures)
+static const struct raft_options *slowest_options(const struct fixes *fixes)
 {
-    const struct raft_options *slowest = cures->options;
-    for (uint32_t id = 1; id <= cures->scenario->node_count; id++) {
-        const struct raft_options *both[] = {&cures->scenario->nodes[id].options,
-                                             &cures->run->cluster->nodes[id]->options};
+    const struct raft_options *slowest = fixes->options;
+    for (uint32_t id = 1; id <= fixes->scenario->node_count; id++) {
+        const struct raft_options *both[] = {&fixes->scenario->nodes[id].options,
+                                             &fixes->run->cluster->nodes[id]->options};
         for (size_t i = 0; i < countof(both); i++)
             if (least_election_ns(both[i]) > least_election_ns(slowest))
                 slowest = both[i];
@@ -242,21 +241,21 @@ static const struct raft_options *slowest_options(const struct cures *cures)
     return slowest;
 }
 
-void propose_timer_fixes(struct cures *cures)
+void propose_timer_fixes(struct fixes *fixes)
 {
     static const struct fix_kind shorter = {
         EFFORT_SHORTER, TIMERS,
         "Halve the election timeout: followers then detect a failed leader sooner",
         .price = TOO_SHORT};
-    const struct raft_options *slowest = slowest_options(cures);
-    add_equal_timers(cures, slowest, false);
-    if (slowest != cures->options)
-        add_equal_timers(cures, cures->options, true);
-    add_default_timeouts(cures);
-    if (!scenario_is_kraft(cures->scenario))
-        add_wider_timeout_range(cures);
-    add_longer_timeouts(cures);
-    if (!scenario_is_kraft(cures->scenario))
-        add_faster_heartbeats(cures);
-    scale_timeouts(&fix_add(cures, &shorter)->variant, cures->scenario, 1, 2);
+    const struct raft_options *slowest = slowest_options(fixes);
+    add_equal_timers(fixes, slowest, false);
+    if (slowest != fixes->options)
+        add_equal_timers(fixes, fixes->options, true);
+    add_default_timeouts(fixes);
+    if (!scenario_is_kraft(fixes->scenario))
+        add_wider_timeout_range(fixes);
+    add_longer_timeouts(fixes);
+    if (!scenario_is_kraft(fixes->scenario))
+        add_faster_heartbeats(fixes);
+    scale_timeouts(&fix_add(fixes, &shorter)->variant, fixes->scenario, 1, 2);
 }

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 #include "sim/base/quantity.h"
 #include "sim/cluster/brokers/producer.h"
 
@@ -64,22 +64,22 @@ static const struct time_row {
       .price = "acknowledgements wait longer for a follower that hangs"}},
 };
 
-static void add_elector_timer_fixes(struct cures *cures)
+static void add_elector_timer_fixes(struct fixes *fixes)
 {
     for (const struct time_row *row = times; row < times + countof(times); row++) {
         uint64_t ns;
-        memcpy(&ns, (const char *)&cures->scenario->elector_options + row->offset, sizeof ns);
+        memcpy(&ns, (const char *)&fixes->scenario->elector_options + row->offset, sizeof ns);
         ns = round_near(ns * row->by / row->of, 2);
         if (ns < NS_PER_MS)
             continue;
-        struct cure *cure = fix_add(cures, &row->kind);
-        fix_set(cure, "elector.%s=%s", row->key, duration_write(ns).text);
-        if (is_kafka(cures->scenario))
-            fix_format(cure, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
+        struct fix *fix = fix_add(fixes, &row->kind);
+        fix_set(fix, "elector.%s=%s", row->key, duration_write(ns).text);
+        if (is_kafka(fixes->scenario))
+            fix_format(fix, own, "%s = %" PRIu64, row->name, ns / NS_PER_MS);
     }
 }
 
-static void add_election_rule_fixes(struct cures *cures)
+static void add_election_rule_fixes(struct fixes *fixes)
 {
     static const struct fix_kind fixed = {
         EFFORT_REPAIR, KEEPS_SAFE | KEEPS_DATA,
@@ -96,21 +96,21 @@ static void add_election_rule_fixes(struct cures *cures)
     static const struct fix_kind stay = {
         EFFORT_NUMBER, 0, "Turn automatic preferred leader elections off",
         .price = "some brokers lead more partitions until an operator requests an election"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     if (!scenario->elector->controller)
-        fix_set(fix_add(cures, &fixed), "elector.rules=fixed");
+        fix_set(fix_add(fixes, &fixed), "elector.rules=fixed");
     if (!is_kafka(scenario)) {
-        fix_set(fix_add(cures, &kraft), "elector.rules=kraft");
+        fix_set(fix_add(fixes, &kraft), "elector.rules=kraft");
         return;
     }
-    struct cure *cure = fix_add(cures, &eligible);
+    struct fix *fix = fix_add(fixes, &eligible);
     if (!scenario->elector_options.elr)
-        fix_set(cure, "elector.elr=true");
-    fix_format(cure, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
-    cure = fix_add(cures, &stay);
+        fix_set(fix, "elector.elr=true");
+    fix_format(fix, own, "eligible.leader.replicas.version = 1, in Kafka 4.0 or later");
+    fix = fix_add(fixes, &stay);
     if (scenario->elector_options.rebalance_ns)
-        fix_set(cure, "elector.rebalance=0s");
-    fix_format(cure, own, "auto.leader.rebalance.enable = false");
+        fix_set(fix, "elector.rebalance=0s");
+    fix_format(fix, own, "auto.leader.rebalance.enable = false");
 }
 
 /* ---- topics ---- */
@@ -175,7 +175,7 @@ static bool applies_to_offsets(const struct topic_row *row, int value)
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
 }
 
-static void add_offsets_replicas(struct cures *cures)
+static void add_offsets_replicas(struct fixes *fixes)
 {
     static const struct fix_kind kind = {
         EFFORT_SETTING, 0,
@@ -183,24 +183,24 @@ static void add_offsets_replicas(struct cures *cures)
         "too few replicas of the offsets topic",
         "the setting applies only when the topic is created; reassign an existing one with "
         "kafka-reassign-partitions.sh"};
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     uint32_t replicas = (uint32_t)min_u64(3, raft_set_count(&scenario->brokers));
     if (!scenario->offsets || scenario->offsets->replication_factor >= replicas)
         return;
-    struct cure *cure = fix_add(cures, &kind);
-    fix_set(cure, "topics[%u].replication_factor=%u",
+    struct fix *fix = fix_add(fixes, &kind);
+    fix_set(fix, "topics[%u].replication_factor=%u",
             (uint32_t)(scenario->offsets - scenario->topics), replicas);
-    fix_format(cure, own, "offsets.topic.replication.factor = %u", replicas);
+    fix_format(fix, own, "offsets.topic.replication.factor = %u", replicas);
 }
 
-static void add_topic_row(struct cures *cures, const struct topic_row *row, int step)
+static void add_topic_row(struct fixes *fixes, const struct topic_row *row, int step)
 {
     static const char *const keys[] = {"replication_factor", "min_insync_replicas",
                                        "unclean_leader_election", "flush_each_record"};
     static const char *const names[] = {"replication factor", "min.insync.replicas =",
                                         "unclean.leader.election.enable =", "flush.messages ="};
-    const struct scenario *scenario = cures->scenario;
-    struct cure *cure = fix_add(cures, &row->kind);
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &row->kind);
     struct text own = {0};
     int most = 0, brokers = (int)raft_set_count(&scenario->brokers);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
@@ -210,52 +210,52 @@ static void add_topic_row(struct cures *cures, const struct topic_row *row, int 
             continue;
         const struct short_text number = short_count((uint64_t)value);
         const char *word = value ? "true" : "false";
-        fix_set(cure, "topics[%u].%s=%s", i, keys[row->key],
+        fix_set(fix, "topics[%u].%s=%s", i, keys[row->key],
                 row->key <= IN_SYNC ? number.text : word);
         text_add(&own, "%s%s %s", own.count ? ", " : "", names[row->key],
                  row->key == UNCLEAN ? word : number.text);
         if (scenario->layout.topic_count > 1)
             text_add(&own, " for %s", scenario->topic_names[i]);
         if (row->key == REPLICAS && topic->replication_factor < 3)
-            fix_format(cure, condition, "a replication factor of %u", topic->replication_factor);
+            fix_format(fix, condition, "a replication factor of %u", topic->replication_factor);
         /* With all replicas required, no broker may fail; two of three is the usual setting. */
         if (row->key == IN_SYNC && step < 0 && value >= 2) {
-            cure->effort = EFFORT_SETTING;
-            fix_format(cure, condition, "a minimum ISR size of %u", topic->min_insync);
+            fix->effort = EFFORT_SETTING;
+            fix_format(fix, condition, "a minimum ISR size of %u", topic->min_insync);
         }
         most = value > most ? value : most;
     }
-    cure->prevents_loss = row->key == UNCLEAN && step < 0 && cures->aim->harm == HARM_data_lost;
+    fix->prevents_loss = row->key == UNCLEAN && step < 0 && fixes->goal->harm == HARM_data_lost;
     if (row->key == REPLICAS && most > brokers) {
-        if (!add_brokers(cures, cure, (uint32_t)(most - brokers)))
-            variant_close(&cure->variant);
+        if (!add_brokers(fixes, fix, (uint32_t)(most - brokers)))
+            variant_close(&fix->variant);
         text_add(&own, ", on %d brokers", most);
     }
     if (row->key == REPLICAS && most > 3) {
-        cure->effort = EFFORT_SERVERS;
-        cure->adds_extra_copies = cure->only_mitigates = true;
+        fix->effort = EFFORT_SERVERS;
+        fix->adds_extra_copies = fix->only_mitigates = true;
         fix_format(
-            cure, does,
+            fix, does,
             "Give each partition more replicas: this helps only if no more brokers fail than "
             "in this run");
     }
     if (is_kafka(scenario))
-        fix_format(cure, own, "%s", text_of(&own));
+        fix_format(fix, own, "%s", text_of(&own));
     text_close(&own);
 }
 
-void propose_topic_fixes(struct cures *cures)
+void propose_topic_fixes(struct fixes *fixes)
 {
-    if (!cures->scenario->elector)
+    if (!fixes->scenario->elector)
         return;
-    add_election_rule_fixes(cures);
-    add_offsets_replicas(cures);
+    add_election_rule_fixes(fixes);
+    add_offsets_replicas(fixes);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
         if (row->key == REPLICAS) /* from one replica, three is preferred to two */
-            add_topic_row(cures, row, 2);
-        add_topic_row(cures, row, row->step);
+            add_topic_row(fixes, row, 2);
+        add_topic_row(fixes, row, row->step);
     }
-    add_elector_timer_fixes(cures);
+    add_elector_timer_fixes(fixes);
 }
 
 /* ---- clients ---- */
@@ -263,7 +263,7 @@ void propose_topic_fixes(struct cures *cures)
 /* Proposes a request timeout of 5 s, which is enough for a commit in a healthy cluster. Clients of
  * a leader that cannot commit try another node only after this timeout. It never deposes a leader,
  * so it is safe on any network. */
-static void add_client_timeouts(struct cures *cures, bool longer)
+static void add_client_timeouts(struct fixes *fixes, bool longer)
 {
     static const struct fix_kind kinds[] = {
         {EFFORT_NUMBER, 0,
@@ -274,8 +274,8 @@ static void add_client_timeouts(struct cures *cures, bool longer)
          "arrives",
          "the clients' short request timeout", "clients wait longer for a dead server"}};
     const uint64_t usual_ns = 5 * NS_PER_S;
-    const struct scenario *scenario = cures->scenario;
-    struct cure *cure = fix_add(cures, &kinds[longer]);
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &kinds[longer]);
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
         bool produces = client->kind == CLIENT_PRODUCES;
@@ -283,47 +283,47 @@ static void add_client_timeouts(struct cures *cures, bool longer)
         if ((!*part && !client->timeout_given) ||
             (longer ? client->timeout_ns >= usual_ns : client->timeout_ns <= usual_ns))
             continue;
-        fix_set(cure, "clients[%u].%stimeout=5s", i, part);
+        fix_set(fix, "clients[%u].%stimeout=5s", i, part);
         if (*part && is_kafka(scenario))
-            fix_format(cure, own, "request.timeout.ms = 5000");
+            fix_format(fix, own, "request.timeout.ms = 5000");
     }
 }
 
-static void add_larger_buffers(struct cures *cures)
+static void add_larger_buffers(struct fixes *fixes)
 {
     static const struct fix_kind kind = {
         EFFORT_NUMBER, 0,
         "Enlarge the producer's buffer: new records had to wait because it was full",
         "a full producer buffer", "the producer uses more memory"};
     enum { DEFAULT_MIB = 32, MOST_MIB = 1024, GROWTH = 8 };
-    const struct brokers *brokers = cures->run->cluster->brokers;
-    struct cure *cure = fix_add(cures, &kind);
+    const struct brokers *brokers = fixes->run->cluster->brokers;
+    struct fix *fix = fix_add(fixes, &kind);
     for (uint32_t i = 0; brokers && i < brokers->producer_count; i++) {
         if (!brokers->producers[i].blocked.ever)
             continue;
-        uint64_t mib = cures->scenario->clients[i].buffer_bytes * GROWTH >> 20;
+        uint64_t mib = fixes->scenario->clients[i].buffer_bytes * GROWTH >> 20;
         mib = min_u64(max_u64(mib, DEFAULT_MIB), MOST_MIB);
-        fix_set(cure, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
-        if (is_kafka(cures->scenario))
-            fix_format(cure, own, "buffer.memory = %" PRIu64, mib << 20);
+        fix_set(fix, "clients[%u].produce.buffer=%" PRIu64 "MiB", i, mib);
+        if (is_kafka(fixes->scenario))
+            fix_format(fix, own, "buffer.memory = %" PRIu64, mib << 20);
     }
 }
 
-void propose_client_fixes(struct cures *cures)
+void propose_client_fixes(struct fixes *fixes)
 {
     static const struct fix_kind all = {EFFORT_SETTING, KEEPS_DATA,
                                         "Make producers wait for all in-sync replicas: a record "
                                         "is then acknowledged only after it is replicated",
                                         "producers that wait only for the leader",
                                         "each record waits for the followers"};
-    const struct scenario *scenario = cures->scenario;
-    struct cure *cure = fix_add(cures, &all);
+    const struct scenario *scenario = fixes->scenario;
+    struct fix *fix = fix_add(fixes, &all);
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_PRODUCES && scenario->clients[i].acks != ACKS_ALL)
-            fix_set(cure, "clients[%u].produce.acks=all", i);
+            fix_set(fix, "clients[%u].produce.acks=all", i);
     if (is_kafka(scenario))
-        fix_format(cure, own, "acks = all for the producer");
-    add_client_timeouts(cures, false);
-    add_client_timeouts(cures, true);
-    add_larger_buffers(cures);
+        fix_format(fix, own, "acks = all for the producer");
+    add_client_timeouts(fixes, false);
+    add_client_timeouts(fixes, true);
+    add_larger_buffers(fixes);
 }

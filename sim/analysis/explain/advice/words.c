@@ -22,7 +22,7 @@ void necessary_text(const struct advice *advice, struct text *text)
     const struct lines *parts = &advice->necessary;
     if (!advice->before.tried || !advice->before.scores[0].decided ||
         (!parts->count && advice->subject <= SUBJECT_BEGINNING &&
-         (advice->at_floor || !advice->scenario.item_count)))
+         (advice->is_ordinary_failover || !advice->scenario.item_count)))
         return;
     if (advice->subject == SUBJECT_PROBED)
         text_add(text, "raftsim added a client that waits for its writes, and found a problem that "
@@ -63,92 +63,92 @@ void necessary_text(const struct advice *advice, struct text *text)
 
 /* ---- the advice ---- */
 
-static struct short_text amount_text(const struct aim *aim, uint64_t amount)
+static struct short_text amount_text(const struct goal *goal, uint64_t amount)
 {
-    return amount_is_time(aim) ? short_span(amount) : short_count(amount);
+    return amount_is_time(goal) ? short_span(amount) : short_count(amount);
 }
 
-static const char *amount_name(const struct aim *aim)
+static const char *amount_name(const struct goal *goal)
 {
-    if (aim->harm == HARM_data_lost)
+    if (goal->harm == HARM_data_lost)
         return "the number of lost acknowledged writes";
-    if (aim->gauge == GAUGE_TERMS)
+    if (goal->gauge == GAUGE_TERMS)
         return "the number of unnecessary terms";
-    if (aim->gauge == GAUGE_CATCH_UP)
+    if (goal->gauge == GAUGE_CATCH_UP)
         return "the time spent catching up from snapshots";
-    if (aim->harm == HARM_followers_behind)
+    if (goal->harm == HARM_followers_behind)
         return "the number of lagging followers";
-    if (aim->harm == HARM_step_unfinished)
+    if (goal->harm == HARM_step_unfinished)
         return "the number of unfinished operations";
-    if (aim->harm == HARM_apply_stalled)
+    if (goal->harm == HARM_apply_stalled)
         return "the number of stalls that block clients";
-    if (aim->gauge == GAUGE_LATENCY)
+    if (goal->gauge == GAUGE_LATENCY)
         return "the measured latency";
-    if (aim->gauge == GAUGE_LEADERLESS || aim->harm == HARM_no_leader)
+    if (goal->gauge == GAUGE_LEADERLESS || goal->harm == HARM_no_leader)
         return "the time without a leader";
-    return aim->of_partitions && !aim->with_consumers ? "the longest write stall"
-                                                      : "the longest client outage";
+    return goal->of_partitions && !goal->with_consumers ? "the longest write stall"
+                                                        : "the longest client outage";
 }
 
-static const char *changes_phrase(const struct cure *cure)
+static const char *changes_phrase(const struct fix *fix)
 {
-    return cure->second ? "both changes" : "this change";
+    return fix->second ? "both changes" : "this change";
 }
 
-static void score_text(const struct aim *aim, const struct score *score, struct text *text)
+static void score_text(const struct goal *goal, const struct score *score, struct text *text)
 {
-    bool open = aim->harm != HARM_COUNT && harm_at(aim->harm)->kind == HARM_STATE &&
-                harms_have(score->harms, aim->harm);
-    text_add(text, "%s%s", open && amount_is_time(aim) ? "at least " : "",
-             amount_text(aim, shown_amount(aim, score)).text);
+    bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
+                harms_have(score->harms, goal->harm);
+    text_add(text, "%s%s", open && amount_is_time(goal) ? "at least " : "",
+             amount_text(goal, shown_amount(goal, score)).text);
 }
 
 /* Returns true if the fix ends the problem at the end of the run, but the time shown does not
  * improve because an earlier outage remains the longest. */
-static bool time_hides_gain(const struct advice *advice, const struct cure *cure)
+static bool time_hides_gain(const struct advice *advice, const struct fix *fix)
 {
-    const struct score *after = cure->variant.scores, *before = advice->before.scores;
-    const struct aim *aim = &advice->trials.aim;
-    return aim->gauge == GAUGE_COUNT && amount_is_time(aim) &&
-           !harms_have(after->harms, aim->harm) &&
-           shown_amount(aim, after) >= shown_amount(aim, before);
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct goal *goal = &advice->trials.goal;
+    return goal->gauge == GAUGE_COUNT && amount_is_time(goal) &&
+           !harms_have(after->harms, goal->harm) &&
+           shown_amount(goal, after) >= shown_amount(goal, before);
 }
 
-static void effect_text(const struct advice *advice, const struct cure *cure, struct text *text)
+static void effect_text(const struct advice *advice, const struct fix *fix, struct text *text)
 {
-    const struct score *after = cure->variant.scores, *before = advice->before.scores;
-    const struct aim *aim = &advice->trials.aim;
-    if (is_broken(after) || is_broken(before) || aim->harm == HARM_safety) {
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct goal *goal = &advice->trials.goal;
+    if (is_broken(after) || is_broken(before) || goal->harm == HARM_safety) {
         const struct score *broken = is_broken(after) ? after : before;
-        text_add(text, " With %s, the run %s%s.", changes_phrase(cure),
+        text_add(text, " With %s, the run %s%s.", changes_phrase(fix),
                  is_broken(after) ? "" : "no longer ",
                  broken->library_failed ? "ends with a failure in your code"
                                         : "violates a safety rule");
         return;
     }
-    if (time_hides_gain(advice, cure)) {
-        text_add(text, " With %s, the run no longer ends in an outage.", changes_phrase(cure));
+    if (time_hides_gain(advice, fix)) {
+        text_add(text, " With %s, the run no longer ends in an outage.", changes_phrase(fix));
         return;
     }
     text_add(text, " In this run, %s goes from ",
-             in_terms_of(&advice->scenario, amount_name(aim)).text);
-    score_text(aim, before, text);
+             in_terms_of(&advice->scenario, amount_name(goal)).text);
+    score_text(goal, before, text);
     text_add(text, " to ");
-    score_text(aim, after, text);
-    if (after->terms != before->terms && aim->gauge != GAUGE_TERMS)
+    score_text(goal, after, text);
+    if (after->terms != before->terms && goal->gauge != GAUGE_TERMS)
         text_add(text, ", with %s instead of %u",
                  short_counted(after->terms, in_terms_of(&advice->scenario, "term").text).text,
                  before->terms);
     text_add(text, ".");
 }
 
-static void seeds_text(const struct advice *advice, const struct cure *cure, struct text *text)
+static void seeds_text(const struct advice *advice, const struct fix *fix, struct text *text)
 {
-    const struct judgement *judgement = &cure->judgement;
+    const struct judgement *judgement = &fix->judgement;
     const struct trials *trials = &advice->trials;
-    const struct short_text before = amount_text(&trials->aim, judgement->median_before),
-                            after = amount_text(&trials->aim, judgement->median);
-    if (trials->aim.harm == HARM_safety)
+    const struct short_text before = amount_text(&trials->goal, judgement->median_before),
+                            after = amount_text(&trials->goal, judgement->median);
+    if (trials->goal.harm == HARM_safety)
         text_add(text,
                  " raftsim tried %u more runs with the faults shifted by up to %s. The problem "
                  "occurred in %s of them before the fix, and in none after it.",
@@ -159,7 +159,7 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
     else if (!judgement->seeds)
         text_add(text, " The problem did not occur with %s, so the improvement may be luck.",
                  short_counted(trials->count - 1, "other seed").text);
-    else if (time_hides_gain(advice, cure))
+    else if (time_hides_gain(advice, fix))
         text_add(text, " The fix also helps on %u of %s.", judgement->better,
                  short_counted(judgement->seeds, "other seed").text);
     else if (judgement->seeds == 1)
@@ -173,12 +173,12 @@ static void seeds_text(const struct advice *advice, const struct cure *cure, str
                  judgement->better, judgement->seeds, before.text, after.text);
 }
 
-static void drawbacks_text(const struct cure *cure, struct text *text)
+static void drawbacks_text(const struct fix *fix, struct text *text)
 {
-    const char *first = cure->kind->price, *second = cure->second ? cure->second->price : NULL;
-    if (cure->judgement.left != HARM_COUNT)
-        text_add(text, " Even with %s, most runs %s.", changes_phrase(cure),
-                 harm_at(cure->judgement.left)->predicate);
+    const char *first = fix->kind->price, *second = fix->second ? fix->second->price : NULL;
+    if (fix->judgement.left != HARM_COUNT)
+        text_add(text, " Even with %s, most runs %s.", changes_phrase(fix),
+                 harm_at(fix->judgement.left)->predicate);
     if (first || second)
         text_add(text, " Cost: %s%s%s.", first ? first : "", first && second ? "; " : "",
                  second ? second : "");
@@ -186,47 +186,47 @@ static void drawbacks_text(const struct cure *cure, struct text *text)
 
 /* Adds the fix's settings in parentheses: in the real system's terms if known, or else as
  * PATH=VALUE if that is short. */
-static void setting_text(const struct advice *advice, const struct cure *cure, struct text *text)
+static void setting_text(const struct advice *advice, const struct fix *fix, struct text *text)
 {
     enum { SHORT = 60 };
-    if (cure->names_version)
-        text_add(text, " (%s)", cure->own);
-    else if (*cure->own)
+    if (fix->names_version)
+        text_add(text, " (%s)", fix->own);
+    else if (*fix->own)
         text_add(text, " (%s%s%s)", advice->scenario.preset ? advice->scenario.preset : "",
-                 advice->scenario.preset ? ": " : "", cure->own);
-    else if (cure->variant.count == 1 && strlen(cure->variant.sets[0]) < SHORT &&
-             !(cure->traits & REMOVES_FAULTS) && !strstr(cure->variant.sets[0], "timeline["))
-        text_add(text, " (%s)", cure->variant.sets[0]);
+                 advice->scenario.preset ? ": " : "", fix->own);
+    else if (fix->variant.count == 1 && strlen(fix->variant.sets[0]) < SHORT &&
+             !(fix->traits & REMOVES_FAULTS) && !strstr(fix->variant.sets[0], "timeline["))
+        text_add(text, " (%s)", fix->variant.sets[0]);
 }
 
 /* Adds the instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the
  * rest of `does`. */
-static const char *instruction_text(const struct advice *advice, const struct cure *cure,
+static const char *instruction_text(const struct advice *advice, const struct fix *fix,
                                     struct text *text)
 {
-    const char *why = cure->does + (cure->second ? strlen(cure->does) : strcspn(cure->does, ":"));
-    text_bytes(text, cure->does, (size_t)(why - cure->does));
-    setting_text(advice, cure, text);
+    const char *why = fix->does + (fix->second ? strlen(fix->does) : strcspn(fix->does, ":"));
+    text_bytes(text, fix->does, (size_t)(why - fix->does));
+    setting_text(advice, fix, text);
     return why;
 }
 
-static void fix_text(const struct advice *advice, const struct cure *cure, struct text *text)
+static void fix_text(const struct advice *advice, const struct fix *fix, struct text *text)
 {
-    fix_reason_text(instruction_text(advice, cure, text), text);
+    fix_reason_text(instruction_text(advice, fix, text), text);
     text_add(text, ".");
-    effect_text(advice, cure, text);
+    effect_text(advice, fix, text);
 }
 
 static void fix_lines(const struct explain *explain, const struct advice *advice,
-                      const struct cure *cure, struct lines *lines)
+                      const struct fix *fix, struct lines *lines)
 {
     char label[16];
-    snprintf(label, sizeof label, "%u", (uint32_t)(cure - advice->cures.items) + 1);
+    snprintf(label, sizeof label, "%u", (uint32_t)(fix - advice->fixes.items) + 1);
     struct text *text = lines_add(lines, label);
-    fix_text(advice, cure, text);
-    seeds_text(advice, cure, text);
-    drawbacks_text(cure, text);
-    variant_line(explain, &advice->staging, &cure->variant, lines);
+    fix_text(advice, fix, text);
+    seeds_text(advice, fix, text);
+    drawbacks_text(fix, text);
+    variant_line(explain, &advice->staging, &fix->variant, lines);
 }
 
 /* Adds the best configuration change to the short explanation, because the best fix overall may be
@@ -234,19 +234,19 @@ static void fix_lines(const struct explain *explain, const struct advice *advice
 static void setting_lines(const struct explain *explain, const struct advice *advice,
                           struct lines *lines)
 {
-    const struct cure *best = advice->cures.items, *cure = best, *end = best + advice->cures.count;
-    while (cure < end && !(cure->helps && cure->is_setting))
-        cure++;
-    if (cure == best || cure == end)
+    const struct fix *best = advice->fixes.items, *fix = best, *end = best + advice->fixes.count;
+    while (fix < end && !(fix->helps && fix->is_setting))
+        fix++;
+    if (fix == best || fix == end)
         return;
     struct text *text = lines_add(lines, "setting");
-    instruction_text(advice, cure, text);
+    instruction_text(advice, fix, text);
     text_add(text, ".");
-    effect_text(advice, cure, text);
-    if (!cure->judgement.seeds)
-        seeds_text(advice, cure, text);
-    drawbacks_text(cure, text);
-    variant_line(explain, &advice->staging, &cure->variant, lines);
+    effect_text(advice, fix, text);
+    if (!fix->judgement.seeds)
+        seeds_text(advice, fix, text);
+    drawbacks_text(fix, text);
+    variant_line(explain, &advice->staging, &fix->variant, lines);
 }
 
 /* Describes a change that operators might try, and why it is not advised. For example, longer
@@ -254,28 +254,28 @@ static void setting_lines(const struct explain *explain, const struct advice *ad
 static const struct fix_kind *trade_off_line(const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
-    const struct cure *best = advice->cures.items;
-    for (size_t i = 0; i < advice->cures.count; i++) {
-        const struct cure *cure = &advice->cures.items[i];
-        const struct judgement *judgement = &cure->judgement;
-        bool saves_data = advice->trials.aim.harm == HARM_data_lost &&
-                          cure->effort == EFFORT_SETTING && !cure->second;
+    const struct fix *best = advice->fixes.items;
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        const struct judgement *judgement = &fix->judgement;
+        bool saves_data = advice->trials.goal.harm == HARM_data_lost &&
+                          fix->effort == EFFORT_SETTING && !fix->second;
         bool gains = judgement->level == LEVEL_GONE &&
                      (!best->helps || best->judgement.level != LEVEL_GONE ||
-                      ((judgement->single_voter || saves_data) && cure->effort < best->effort));
-        bool trades = judgement->added != HARM_COUNT && judgement->added > advice->trials.aim.harm;
-        bool steadies = cure->lengthens && before->changes >= 2 && !cure->variant.scores->changes;
-        if (cure->helps && cure->lengthens)
+                      ((judgement->single_voter || saves_data) && fix->effort < best->effort));
+        bool trades = judgement->added != HARM_COUNT && judgement->added > advice->trials.goal.harm;
+        bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
+        if (fix->helps && fix->lengthens)
             return NULL;
-        if (cure->helps || !(*cure->loss || (gains && (trades || judgement->single_voter)) ||
-                             (steadies && judgement->level == LEVEL_SAME)))
+        if (fix->helps || !(*fix->loss || (gains && (trades || judgement->single_voter)) ||
+                            (steadies && judgement->level == LEVEL_SAME)))
             continue;
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, saves_data ? "Consider this only if data matters more than availability. "
                                   : "raftsim does not advise the following change. ");
-        fix_text(advice, cure, text);
-        if (*cure->loss)
-            text_add(text, " But across all seeds the result is worse: %s.", cure->loss);
+        fix_text(advice, fix, text);
+        if (*fix->loss)
+            text_add(text, " But across all seeds the result is worse: %s.", fix->loss);
         else if (judgement->single_voter)
             text_add(text,
                      " But the cluster then has a single voter and cannot survive any failure.");
@@ -287,7 +287,7 @@ static const struct fix_kind *trade_off_line(const struct advice *advice, struct
                 text,
                 " The change prevents the elections, but clients wait for the old leader instead.");
         if (!saves_data) /* go on, to name every setting that would have kept the data */
-            return cure->kind;
+            return fix->kind;
     }
     return NULL;
 }
@@ -297,19 +297,19 @@ static const struct fix_kind *trade_off_line(const struct advice *advice, struct
 static bool objective_conflict_line(const struct explain *explain, const struct advice *advice,
                                     struct lines *lines)
 {
-    for (size_t i = 0; i < advice->cures.count; i++) {
-        const struct cure *cure = &advice->cures.items[i];
-        if (!*cure->misses)
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        if (!*fix->misses)
             continue;
         const struct objective_answers answers = run_objectives(explain->run);
         const struct objective_answer *beyond = objectives_beyond(&answers);
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, "The following change helps");
-        if (beyond && !strstr(cure->misses, beyond->objective->text))
+        if (beyond && !strstr(fix->misses, beyond->objective->text))
             text_add(text, " this run, which is outside %s %s", beyond->objective->text,
                      beyond->limit->text);
-        text_add(text, ", but is not advised because it misses the objective %s. ", cure->misses);
-        fix_text(advice, cure, text);
+        text_add(text, ", but is not advised because it misses the objective %s. ", fix->misses);
+        fix_text(advice, fix, text);
         return true;
     }
     return false;
@@ -319,16 +319,16 @@ static bool objective_conflict_line(const struct explain *explain, const struct 
  * Returns its kind, or NULL. */
 static const struct fix_kind *lower_risk_line(const struct advice *advice, struct lines *lines)
 {
-    for (size_t i = 0; advice->trials.aim.harm == HARM_safety && i < advice->cures.count; i++) {
-        const struct cure *cure = &advice->cures.items[i];
-        const struct judgement *judgement = &cure->judgement;
-        if (cure->effort != EFFORT_RESCUE || judgement->better * 2 <= judgement->seeds)
+    for (size_t i = 0; advice->trials.goal.harm == HARM_safety && i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        const struct judgement *judgement = &fix->judgement;
+        if (fix->effort != EFFORT_RESCUE || judgement->better * 2 <= judgement->seeds)
             continue;
         text_add(lines_add(lines, "less risk"),
                  "%s. That prevented the violation in %u of %s, but is no guarantee: back up the "
                  "data first.",
-                 cure->does, judgement->better, short_counted(judgement->seeds, "other run").text);
-        return cure->kind;
+                 fix->does, judgement->better, short_counted(judgement->seeds, "other run").text);
+        return fix->kind;
     }
     return NULL;
 }
@@ -336,12 +336,12 @@ static const struct fix_kind *lower_risk_line(const struct advice *advice, struc
 /* Returns true if the fix must not be listed as useless. Fixes are judged by one figure, such as
  * the longest wait, which can hide a gain: a rescue may come after that wait but prevent all later
  * ones. */
-static bool may_help(const struct advice *advice, const struct cure *cure)
+static bool may_help(const struct advice *advice, const struct fix *fix)
 {
-    return cure->judgement.level != LEVEL_SAME || cure->judgement.other_faults ||
-           cure->effort == EFFORT_RESCUE ||
-           (advice->before.scores[0].missed && cure->variant.tried &&
-            !cure->variant.scores[0].missed);
+    return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
+           fix->effort == EFFORT_RESCUE ||
+           (advice->before.scores[0].missed && fix->variant.tried &&
+            !fix->variant.scores[0].missed);
 }
 
 static void unhelpful_fixes_line(const struct advice *advice, const struct fix_kind *traded,
@@ -349,16 +349,16 @@ static void unhelpful_fixes_line(const struct advice *advice, const struct fix_k
 {
     struct text tried = {0};
     bool several = false;
-    for (size_t i = 0; i < advice->cures.count; i++) {
-        const struct cure *cure = &advice->cures.items[i];
-        bool skip = cure->second || cure->kind == traded || may_help(advice, cure);
+    for (size_t i = 0; i < advice->fixes.count; i++) {
+        const struct fix *fix = &advice->fixes.items[i];
+        bool skip = fix->second || fix->kind == traded || may_help(advice, fix);
         for (size_t k = 0; k < i; k++)
-            skip |= advice->cures.items[k].kind == cure->kind;
+            skip |= advice->fixes.items[k].kind == fix->kind;
         if (skip)
             continue;
-        const char *does = *cure->kind->does && strstr(cure->does, cure->kind->does + 1)
-                               ? cure->kind->does
-                               : cure->does; /* the kind's text has no "If ..., " prefix */
+        const char *does = *fix->kind->does && strstr(fix->does, fix->kind->does + 1)
+                               ? fix->kind->does
+                               : fix->does; /* the kind's text has no "If ..., " prefix */
         several = tried.count > 0;
         text_add(&tried, "%s%c%.*s", several ? "; " : "", tolower((unsigned char)*does),
                  (int)strcspn(does + 1, ":"), does + 1);
@@ -374,7 +374,7 @@ static void unhelpful_fixes_line(const struct advice *advice, const struct fix_k
 static bool risk_line(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
-    bool at_risk = needless_exceed(&advice->scenario, &why);
+    bool at_risk = needless_exceeds_limit(&advice->scenario, &why);
     if (at_risk)
         text_add(lines_add(lines, "risk"),
                  "This failover was normal, but rare delays can depose a healthy leader. %s Remove "
@@ -388,17 +388,18 @@ static void no_fix_line(const struct advice *advice, struct lines *lines)
 {
     const char *preset = advice->scenario.preset;
     struct text *text = lines_add(
-        lines, advice->at_floor && advice->before.scores[0].losses <= 2 ? "nothing" : "none");
+        lines,
+        advice->is_ordinary_failover && advice->before.scores[0].losses <= 2 ? "nothing" : "none");
     uint32_t losses = advice->before.scores[0].losses;
-    if (advice->at_floor && losses > 2)
+    if (advice->is_ordinary_failover && losses > 2)
         text_add(text,
                  "Each failover was normal, but the cluster lost its leader %s. Only preventing "
                  "those losses would help.",
                  short_counted(losses, "time").text);
-    else if (advice->at_floor)
+    else if (advice->is_ordinary_failover)
         text_add(text, "Nothing is wrong%s.%s",
                  losses > 1 ? " with the elections: no outage was longer than a normal failover"
-                 : losses || advice->trials.aim.gauge == GAUGE_WAIT
+                 : losses || advice->trials.goal.gauge == GAUGE_WAIT
                      ? ": the impact was no worse than a normal failover"
                      : ": the first election took no longer than usual",
                  system_has_timeouts(preset)
@@ -409,7 +410,7 @@ static void no_fix_line(const struct advice *advice, struct lines *lines)
     else
         text_add(text,
                  "raftsim found no change that reduces this problem without causing another.");
-    if (!advice->at_floor && !system_has_settings(preset))
+    if (!advice->is_ordinary_failover && !system_has_settings(preset))
         text_add(text, " %s has no configurable Raft settings.", preset);
 }
 
@@ -447,8 +448,8 @@ static bool measured_line(const struct run *run, struct lines *lines)
 
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines)
 {
-    const struct cure *cures = advice->cures.items;
-    bool any = advice->cures.count && cures[0].helps, missed = false;
+    const struct fix *fixes = advice->fixes.items;
+    bool any = advice->fixes.count && fixes[0].helps, missed = false;
     bool warned = memory_risk_line(explain, lines);
     warned |= measured_line(explain->run, lines);
     if (advice->buggy)
@@ -469,16 +470,18 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         text_add(lines_add(lines, "long run"), "The advice is based on the first %s of the run.",
                  short_duration(advice->scenario.duration_ns).text);
     const struct fix_kind *safer = any ? NULL : lower_risk_line(advice, lines);
-    bool conflicts = !any && !advice->at_floor && objective_conflict_line(explain, advice, lines);
-    if (!any && !safer && !conflicts && !(advice->at_floor && (risk_line(advice, lines) || warned)))
+    bool conflicts =
+        !any && !advice->is_ordinary_failover && objective_conflict_line(explain, advice, lines);
+    if (!any && !safer && !conflicts &&
+        !(advice->is_ordinary_failover && (risk_line(advice, lines) || warned)))
         no_fix_line(advice, lines);
-    else if (any && advice->at_floor)
+    else if (any && advice->is_ordinary_failover)
         text_add(lines_add(lines, "ordinary"),
                  "The impact was no worse than a normal failover, but you can still reduce it.");
     bool brief = any && is_brief(explain);
-    for (size_t i = 0; i < (brief ? 1 : advice->cures.count) && cures[i].helps; i++) {
-        fix_lines(explain, advice, &cures[i], lines);
-        missed |= cures[i].variant.scores[0].missed;
+    for (size_t i = 0; i < (brief ? 1 : advice->fixes.count) && fixes[i].helps; i++) {
+        fix_lines(explain, advice, &fixes[i], lines);
+        missed |= fixes[i].variant.scores[0].missed;
     }
     if (brief)
         setting_lines(explain, advice, lines);
@@ -487,13 +490,13 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     if (missed && !advice->before.scores[0].missed)
         text_add(lines_add(lines, "expected"),
                  "If you apply a fix, you may need to update the scenario's checks.");
-    if (advice->at_floor) {
+    if (advice->is_ordinary_failover) {
         limits_line(explain, lines);
         return;
     }
     if (!brief)
         unhelpful_fixes_line(advice, safer ? safer : trade_off_line(advice, lines), lines);
-    else if (advice->trials.aim.harm == HARM_data_lost)
+    else if (advice->trials.goal.harm == HARM_data_lost)
         trade_off_line(advice, lines);
     if (advice->veto.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",

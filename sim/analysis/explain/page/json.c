@@ -64,7 +64,7 @@ static cJSON *tree_of_campaign(const struct explain *explain, uint32_t at)
     cJSON_AddStringToObject(tree, "trigger", trigger_name(campaign->trigger));
     tree_add_ms(tree, "timeout_ms", start->drawn * start->unit_ns);
     add_at(tree, "heard_ms", start->heard ? start->heard_ns : NONE_NS);
-    add_wait(explain, wait_before(explain, at), tree);
+    add_wait(explain, wait_before_campaign(explain, at), tree);
     cJSON_AddBoolToObject(tree, "won", campaign->won);
     cJSON_AddStringToObject(tree, "failure", failure_name(campaign->failure));
     cJSON *ballots = cJSON_AddArrayToObject(tree, "ballots");
@@ -122,46 +122,46 @@ static void add_harm(cJSON *tree, const char *name, enum harm_id id)
 }
 
 /* NAME_ms and NAME_count, of which one is null. */
-static void add_amount(cJSON *tree, const char *name, const struct aim *aim, uint64_t amount)
+static void add_amount(cJSON *tree, const char *name, const struct goal *goal, uint64_t amount)
 {
     struct text key = {0};
     text_add(&key, "%s_ms", name);
     tree_add_value(tree, text_of(&key),
-                   (struct value){amount_is_time(aim), value_ms(amount).number});
+                   (struct value){amount_is_time(goal), value_ms(amount).number});
     text_clear(&key);
     text_add(&key, "%s_count", name);
-    tree_add_value(tree, text_of(&key), (struct value){!amount_is_time(aim), (double)amount});
+    tree_add_value(tree, text_of(&key), (struct value){!amount_is_time(goal), (double)amount});
     text_close(&key);
 }
 
-static cJSON *tree_of_cure(const struct advice *advice, const struct cure *cure)
+static cJSON *tree_of_cure(const struct advice *advice, const struct fix *fix)
 {
-    const struct score *after = cure->variant.scores, *before = advice->before.scores;
-    const struct judgement *judgement = &cure->judgement;
-    const struct aim *aim = &advice->trials.aim;
+    const struct score *after = fix->variant.scores, *before = advice->before.scores;
+    const struct judgement *judgement = &fix->judgement;
+    const struct goal *goal = &advice->trials.goal;
     cJSON *tree = cJSON_CreateObject();
-    add_sets(tree, "set", &cure->variant);
-    tree_add_text(tree, "own_names", *cure->own ? cure->own : NULL);
-    cJSON_AddBoolToObject(tree, "helps", cure->helps);
-    cJSON_AddBoolToObject(tree, "setting", cure->is_setting);
+    add_sets(tree, "set", &fix->variant);
+    tree_add_text(tree, "own_names", *fix->own ? fix->own : NULL);
+    cJSON_AddBoolToObject(tree, "helps", fix->helps);
+    cJSON_AddBoolToObject(tree, "setting", fix->is_setting);
     cJSON_AddBoolToObject(tree, "same_faults", !judgement->other_faults);
-    cJSON_AddStringToObject(tree, "does", cure->does);
-    tree_add_text(tree, "price", cure->kind->price);
+    cJSON_AddStringToObject(tree, "does", fix->does);
+    tree_add_text(tree, "price", fix->kind->price);
     add_harm(tree, "leaves", judgement->left);
     add_harm(tree, "adds", judgement->added);
-    tree_add_text(tree, "worse", *cure->loss ? cure->loss : NULL);
-    if (*cure->misses)
-        tree_add_text(tree, "misses", cure->misses);
-    add_amount(tree, "without", aim, shown_amount(aim, after));
-    add_amount(tree, "without_before", aim, shown_amount(aim, before));
+    tree_add_text(tree, "worse", *fix->loss ? fix->loss : NULL);
+    if (*fix->misses)
+        tree_add_text(tree, "misses", fix->misses);
+    add_amount(tree, "without", goal, shown_amount(goal, after));
+    add_amount(tree, "without_before", goal, shown_amount(goal, before));
     tree_add_count(tree, "terms", after->terms);
     tree_add_count(tree, "terms_before", before->terms);
-    if (!cure->helps)
+    if (!fix->helps)
         return tree;
     tree_add_count(tree, "seeds", judgement->seeds);
     tree_add_count(tree, "seeds_better", judgement->better);
-    add_amount(tree, "median", aim, judgement->median);
-    add_amount(tree, "median_before", aim, judgement->median_before);
+    add_amount(tree, "median", goal, judgement->median);
+    add_amount(tree, "median_before", goal, judgement->median_before);
     return tree;
 }
 
@@ -177,11 +177,11 @@ static void add_advice(const struct explain *explain, cJSON *tree)
     cJSON *list = cJSON_AddArrayToObject(tree, "necessary");
     for (uint32_t i = 0; i < advice->necessary.count; i++)
         cJSON_AddItemToArray(list, cJSON_CreateString(text_of(&advice->necessary.items[i].text)));
-    cJSON_AddBoolToObject(tree, "ordinary", advice->at_floor);
+    cJSON_AddBoolToObject(tree, "ordinary", advice->is_ordinary_failover);
     add_sets(tree, "advice_about", &advice->staging);
     list = cJSON_AddArrayToObject(tree, "advice");
-    for (size_t i = 0; i < advice->cures.count; i++)
-        cJSON_AddItemToArray(list, tree_of_cure(advice, &advice->cures.items[i]));
+    for (size_t i = 0; i < advice->fixes.count; i++)
+        cJSON_AddItemToArray(list, tree_of_cure(advice, &advice->fixes.items[i]));
     advice_lines(explain, advice, &lines);
     add_lines(tree, "advice_words", &lines);
     advice_close(advice);
@@ -221,7 +221,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     headline_text(explain, &text);
     add_text(tree, "headline", &text);
     text_clear(&text);
-    gist_text(explain, &text);
+    summary_text(explain, &text);
     add_text(tree, "gist", &text);
     text_clear(&text);
     cut_off_text(explain, &text);
@@ -237,9 +237,10 @@ static void add_run(const struct explain *explain, cJSON *tree)
     add_lines(tree, "violation", &lines);
     last_output_add_json(tree, explain->run->last_output.text);
     add_episodes(explain, tree);
-    idle_lines(explain, &lines);
+    idle_campaign_lines(explain, &lines);
     add_lines(tree, "while_a_leader_served", &lines);
-    partition_outages_told(explain, add_outage, cJSON_AddArrayToObject(tree, "partition_outages"));
+    describe_partition_outages(explain, add_outage,
+                               cJSON_AddArrayToObject(tree, "partition_outages"));
     partition_lines(explain, &lines);
     add_lines(tree, "partitions", &lines);
     slow_replica_lines(explain, &lines);

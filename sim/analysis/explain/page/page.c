@@ -131,7 +131,7 @@ static void head(const struct explain *explain, const struct advice *advice)
     necessary_text(advice, doc_paragraph(page->doc, "\n", 2));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
-    gist_text(explain, doc_paragraph(page->doc, "\n", 2));
+    summary_text(explain, doc_paragraph(page->doc, "\n", 2));
     settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     protocol_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     transport_caveat(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
@@ -196,7 +196,7 @@ static void partitions(const struct explain *explain)
     struct lines lines = {0};
     records_lost_lines(explain, &lines);
     section(&copy, "RECORDS LOST", &lines);
-    partition_outages_told(explain, partition_outage, &copy);
+    describe_partition_outages(explain, partition_outage, &copy);
     partition_lines(explain, &lines);
     section(&copy, "OTHER PARTITION ELECTIONS", &lines);
     slow_replica_lines(explain, &lines);
@@ -222,7 +222,7 @@ static void raft_leaders(const struct explain *explain)
     const struct page *page = &explain->page;
     struct lines lines = {0};
     episodes(explain);
-    idle_lines(explain, &lines);
+    idle_campaign_lines(explain, &lines);
     section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);
     snapshot_lines(explain, &lines);
     section(page, "SNAPSHOTS", &lines);
@@ -248,7 +248,7 @@ static void worst_section(const struct explain *explain)
         section(page, "A SLOW REPLICA", &lines);
     } else if (!worst_wait(explain)) {
         if (page->episode_count == 1)
-            idle_lines(explain, &lines);
+            idle_campaign_lines(explain, &lines);
         if (!lines.count && is_told(explain, worst_episode(explain)))
             campaign_table(explain, worst_episode(explain));
         section(page, "FAILED CAMPAIGNS WHILE THERE WAS A LEADER", &lines);

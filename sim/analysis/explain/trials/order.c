@@ -20,9 +20,9 @@ void order_lines(const struct explain *explain, struct lines *lines)
 {
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
     const struct run *shown = explain->run;
-    struct trials trials = {shown->scenario, .aim.harm = HARM_COUNT, .seed = shown->seed,
+    struct trials trials = {shown->scenario, .goal.harm = HARM_COUNT, .seed = shown->seed,
                             .event_limit = shown->events * EVENTS_TIMES + EVENTS_MORE};
-    const struct score before = score_of(shown, &trials.aim);
+    const struct score before = score_of(shown, &trials.goal);
     struct trial_variant fifo = {0};
     if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) || is_broken(&before))
         return;

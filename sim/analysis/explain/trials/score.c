@@ -89,7 +89,7 @@ static bool began_with_split(const struct run *run, const struct episode *episod
 /* Counts the leader losses and decides whether they were ordinary. A crashed or removed leader
  * costs a failover under any settings, and a split vote may add a term. One other fault of the
  * leader is tolerated too, but a lost quorum or a leader deposed by another node is not. */
-static void count_losses(const struct run *run, const struct aim *aim, struct score *score)
+static void count_losses(const struct run *run, const struct goal *goal, struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
     const uint32_t own = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(QUORUM) |
@@ -97,8 +97,8 @@ static void count_losses(const struct run *run, const struct aim *aim, struct sc
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes), tolerated = 0;
     score->losses = count - 1;
-    bool never_led = aim->harm == HARM_no_leader && episodes[0].outcome == OUTCOME_OPEN;
-    score->leaderless_ns = aim->with_start || never_led ? lasted_ns(run, &episodes[0]) : 0;
+    bool never_led = goal->harm == HARM_no_leader && episodes[0].outcome == OUTCOME_OPEN;
+    score->leaderless_ns = goal->with_start || never_led ? lasted_ns(run, &episodes[0]) : 0;
     for (uint32_t i = 1; i < count; i++) {
         const struct episode *episode = &episodes[i];
         score->leaderless_ns += lasted_ns(run, episode);
@@ -125,12 +125,13 @@ static void count_fenced(const struct run *run, struct score *score)
     }
 }
 
-static uint64_t amount_of(const struct run *run, const struct aim *aim, const struct score *score)
+static uint64_t amount_of(const struct run *run, const struct goal *goal, const struct score *score)
 {
-    switch (aim->gauge) {
+    switch (goal->gauge) {
     case GAUGE_COUNT:
-        return harms_have(score->harms, aim->harm) ? max_u64(run->account.signs[aim->harm].count, 1)
-                                                   : 0;
+        return harms_have(score->harms, goal->harm)
+                   ? max_u64(run->account.signs[goal->harm].count, 1)
+                   : 0;
     case GAUGE_LEADERLESS:
         return score->leaderless_ns;
     case GAUGE_WAIT:
@@ -140,14 +141,14 @@ static uint64_t amount_of(const struct run *run, const struct aim *aim, const st
     case GAUGE_CATCH_UP:
         return metric_ns(run, "snapshots.catch_up_ms");
     case GAUGE_LATENCY:
-        return (uint64_t)(run->findings[aim->finding].got.number * (double)NS_PER_MS);
+        return (uint64_t)(run->findings[goal->finding].got.number * (double)NS_PER_MS);
     case GAUGE_NOTHING:
         break;
     }
     return 0;
 }
 
-struct score score_of(const struct run *run, const struct aim *aim)
+struct score score_of(const struct run *run, const struct goal *goal)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct term_begun *terms;
@@ -164,13 +165,13 @@ struct score score_of(const struct run *run, const struct aim *aim)
         .events = run->events + (run->account.ran_on_ns ? run->sequel->events : 0),
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
-    count_losses(run, aim, &score);
+    count_losses(run, goal, &score);
     count_fenced(run, &score);
     score.ordinary &= score.losses || !run_long_wait(run);
-    if (aim->gauge == GAUGE_LATENCY)
-        score.decided &= run->findings[aim->finding].got.known;
-    score.amount = score.decided ? amount_of(run, aim, &score) : 0;
-    score.ordinary &= aim->gauge < GAUGE_TERMS || score.amount == 0;
+    if (goal->gauge == GAUGE_LATENCY)
+        score.decided &= run->findings[goal->finding].got.known;
+    score.amount = score.decided ? amount_of(run, goal, &score) : 0;
+    score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
     return score;
 }
 
@@ -193,51 +194,52 @@ static enum gauge choose_time_gauge(const struct run *run, const struct score *s
     return score->terms > 1 || score->harms ? GAUGE_LEADERLESS : GAUGE_NOTHING;
 }
 
-struct aim goal_of_run(const struct run *run)
+struct goal goal_of_run(const struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct catch_up *catch_up = troubled_catch_up(run);
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
-    struct aim aim = {.harm = harms_most_serious(harms_of(run), run->account.outweighed),
-                      .finding = latency_missed(run)};
-    aim.with_start = count == 1 ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
-                                      aim.harm == HARM_long_outage
-                                : lasted_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
-    aim.with_consumers = run->scenario->consumer_count > 0;
-    aim.of_partitions = measures_of_topics(run->measures);
-    const struct score score = score_of(run, &aim);
+    struct goal goal = {.harm = harms_most_serious(harms_of(run), run->account.outweighed),
+                        .finding = latency_missed(run)};
+    goal.with_start = count == 1 ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
+                                       goal.harm == HARM_long_outage
+                                 : lasted_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
+    goal.with_consumers = run->scenario->consumer_count > 0;
+    goal.of_partitions = measures_of_topics(run->measures);
+    const struct score score = score_of(run, &goal);
     if (catch_up &&
-        (aim.harm == HARM_followers_behind ||
-         (aim.harm == HARM_COUNT && catch_up->end_ns - catch_up->begin_ns > score.leaderless_ns)))
-        aim.gauge = GAUGE_CATCH_UP;
-    else if (aim.harm == HARM_term_churn)
-        aim.gauge = GAUGE_TERMS;
-    else if (aim.harm == HARM_apply_stalled ||
-             (aim.harm != HARM_COUNT && harm_at(aim.harm)->kind != HARM_EXCESS))
-        aim.gauge = GAUGE_COUNT;
-    else if (aim.harm == HARM_COUNT && aim.finding != UINT32_MAX)
-        aim.gauge = GAUGE_LATENCY;
+        (goal.harm == HARM_followers_behind ||
+         (goal.harm == HARM_COUNT && catch_up->end_ns - catch_up->begin_ns > score.leaderless_ns)))
+        goal.gauge = GAUGE_CATCH_UP;
+    else if (goal.harm == HARM_term_churn)
+        goal.gauge = GAUGE_TERMS;
+    else if (goal.harm == HARM_apply_stalled ||
+             (goal.harm != HARM_COUNT && harm_at(goal.harm)->kind != HARM_EXCESS))
+        goal.gauge = GAUGE_COUNT;
+    else if (goal.harm == HARM_COUNT && goal.finding != UINT32_MAX)
+        goal.gauge = GAUGE_LATENCY;
     else
-        aim.gauge = choose_time_gauge(run, &score);
-    if (aim.harm == HARM_backlog && aim.gauge == GAUGE_LEADERLESS && !score.losses)
-        aim.gauge = GAUGE_WAIT;
-    aim.with_start &= aim.gauge != GAUGE_TERMS;
-    return aim;
+        goal.gauge = choose_time_gauge(run, &score);
+    if (goal.harm == HARM_backlog && goal.gauge == GAUGE_LEADERLESS && !score.losses)
+        goal.gauge = GAUGE_WAIT;
+    goal.with_start &= goal.gauge != GAUGE_TERMS;
+    return goal;
 }
 
-bool amount_is_time(const struct aim *aim)
+bool amount_is_time(const struct goal *goal)
 {
-    return aim->gauge != GAUGE_TERMS &&
-           (aim->gauge != GAUGE_COUNT ||
-            (harm_at(aim->harm)->kind == HARM_STATE && aim->harm != HARM_followers_behind &&
-             aim->harm != HARM_step_unfinished));
+    return goal->gauge != GAUGE_TERMS &&
+           (goal->gauge != GAUGE_COUNT ||
+            (harm_at(goal->harm)->kind == HARM_STATE && goal->harm != HARM_followers_behind &&
+             goal->harm != HARM_step_unfinished));
 }
 
-uint64_t shown_amount(const struct aim *aim, const struct score *score)
+uint64_t shown_amount(const struct goal *goal, const struct score *score)
 {
-    if (aim->harm == HARM_no_leader)
+    if (goal->harm == HARM_no_leader)
         return score->leaderless_ns;
-    return aim->harm == HARM_partitions_down || aim->harm == HARM_clients_unserved ? score->wait_ns
-                                                                                   : score->amount;
+    return goal->harm == HARM_partitions_down || goal->harm == HARM_clients_unserved
+               ? score->wait_ns
+               : score->amount;
 }

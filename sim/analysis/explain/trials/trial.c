@@ -186,7 +186,7 @@ static void disable_items(struct scenario *scenario, const struct trials *trials
         struct item *item = &scenario->items[i];
         /* An optional step never counts as unfinished, so steps stay required when that is the
          * harm. */
-        item->optional |= trials->aim.harm != HARM_step_unfinished;
+        item->optional |= trials->goal.harm != HARM_step_unfinished;
         if (without == WITHOUT_ANY_FAULT
                 ? is_setup_item(item)
                 : !without || strcmp(item->id, original->items[without - 1].id) != 0)
@@ -257,11 +257,11 @@ static void measure_with_original_timeouts(const struct trials *trials, struct r
                 &(struct run_options){.event_limit = trials->event_limit,
                                       .yardstick = trials->scenario,
                                       .stops_at_duration = true});
-    const struct score strict = score_of(run, &trials->aim);
+    const struct score strict = score_of(run, &trials->goal);
     score->ordinary &= strict.losses <= score->losses;
     score->leaderless_ns = strict.leaderless_ns;
     score->events += strict.events;
-    if (trials->aim.gauge == GAUGE_LEADERLESS)
+    if (trials->goal.gauge == GAUGE_LEADERLESS)
         score->amount = strict.amount;
 }
 
@@ -278,7 +278,7 @@ static struct score run_trial(const struct trials *trials, struct run *run,
                     &(struct run_options){.event_limit = trials->event_limit,
                                           .subscribe = subscribe,
                                           .context = &seen});
-        score = score_of(run, &trials->aim);
+        score = score_of(run, &trials->goal);
         score.fired = seen.fired;
         score.skipped = seen.skipped;
         score.fewest_voters = seen.fewest_voters;

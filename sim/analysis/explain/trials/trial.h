@@ -20,7 +20,7 @@ enum gauge {
 
 /* The quantity that advice tries to reduce: the most serious harm, or else the run's most notable
  * problem. */
-struct aim {
+struct goal {
     enum harm_id harm; /* HARM_COUNT if the run has no harm */
     enum gauge gauge;
     bool with_start; /* the time until the first leader counts */
@@ -58,13 +58,13 @@ static inline bool is_broken(const struct score *score)
 /* Returns true if the fault splits the network into groups, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *deed);
 
-struct aim goal_of_run(const struct run *run);
-struct score score_of(const struct run *run, const struct aim *aim);
+struct goal goal_of_run(const struct run *run);
+struct score score_of(const struct run *run, const struct goal *goal);
 /* Returns the amount to show to users. An outage at the end of the run only counts 1, so its
  * duration is shown instead. */
-uint64_t shown_amount(const struct aim *aim, const struct score *score);
+uint64_t shown_amount(const struct goal *goal, const struct score *score);
 /* Returns true if shown_amount is in ns. Otherwise it counts records, followers or terms. */
-bool amount_is_time(const struct aim *aim);
+bool amount_is_time(const struct goal *goal);
 
 /* ---- variants of a scenario (trial.c) ---- */
 
@@ -108,7 +108,7 @@ bool is_setup_item(const struct item *item);
 struct trials {
     /* its timeouts set the threshold between latency and an outage */
     const struct scenario *scenario;
-    struct aim aim;
+    struct goal goal;
     uint64_t seed;
     uint32_t count;
     uint32_t first_leader; /* the node to elect first; 0 for any */

@@ -57,7 +57,7 @@ struct member {
     struct held *held, **held_end;
     uint64_t message_count;
     struct bytes encoded;
-    struct letter received;
+    struct decoded_message received;
 
     uv_poll_t sigterm_poll;
     uv_timer_t dial_timer, start_timer, stop_timer;
@@ -279,28 +279,28 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
 static bool on_received(void *context, const struct mesh_message *received)
 {
     struct member *member = context;
-    struct letter *letter = &member->received;
-    struct raft_message *message = &letter->message;
-    if (!codec_decode(received->bytes, received->size, letter))
+    struct decoded_message *decoded_message = &member->received;
+    struct raft_message *message = &decoded_message->message;
+    if (!codec_decode(received->bytes, received->size, decoded_message))
         return false;
     message->from = received->peer;
     message->to = member->plan->id;
     if (message->kind == RAFT_MSG_APPEND_REPLY && !message->reject)
         member->acknowledged[message->from] = message->index;
-    report(member, message_record(RECORD_DELIVERED, message, message->from, letter->id));
-    step(member,
-         (struct raft_input){.kind = RAFT_RECEIVE, .message = message, .body = letter->body});
+    report(member, message_record(RECORD_DELIVERED, message, message->from, decoded_message->id));
+    step(member, (struct raft_input){
+                     .kind = RAFT_RECEIVE, .message = message, .body = decoded_message->body});
     finish_event(member);
     return true;
 }
 
 static void on_lost(void *context, const struct mesh_message *lost, enum loss_reason why)
 {
-    struct letter letter = {0};
-    must(codec_decode(lost->bytes, lost->size, &letter));
-    letter.message.to = lost->peer;
-    report_loss(context, &letter.message, letter.id, why);
-    free(letter.body);
+    struct decoded_message decoded_message = {0};
+    must(codec_decode(lost->bytes, lost->size, &decoded_message));
+    decoded_message.message.to = lost->peer;
+    report_loss(context, &decoded_message.message, decoded_message.id, why);
+    free(decoded_message.body);
 }
 
 static void on_connection_changed(void *context, uint32_t peer, enum disconnect why)

@@ -59,9 +59,9 @@ static bool recover(struct storage *storage, struct bytes *contents, const struc
     const struct bytes nothing = {0};
     if (wal_decode(contents->data, contents->size, wal) == WAL_DAMAGED)
         return refuse(error, "%s is damaged at byte %zu: restore it, or replace this node",
-                      storage->path, wal->sound);
-    bool is_new = wal->sound == 0;
-    if (ftruncate(storage->file, (off_t)wal->sound) < 0)
+                      storage->path, wal->valid_size);
+    bool is_new = wal->valid_size == 0;
+    if (ftruncate(storage->file, (off_t)wal->valid_size) < 0)
         return file_error(error, "cut", storage->path, errno);
     if (is_new) {
         contents->size = 0;

@@ -53,12 +53,13 @@ static uint64_t hash_of_numbers(const struct record *record)
 }
 
 static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
-                               const struct shot *recorded)
+                               const struct recorded_event *recorded)
 {
     const struct record *record = &recorded->record;
     uint64_t who = (uint64_t)record->node << 48 | (uint64_t)(record->peer & 0xffff) << 32 |
                    (uint64_t)record->kind << 24 | (uint64_t)record->message << 16 |
-                   (uint64_t)record->detail << 8 | (recorded->flags & (SHOT_REJECT | SHOT_PREVOTE));
+                   (uint64_t)record->detail << 8 |
+                   (recorded->flags & (RECORDED_REJECT | RECORDED_PREVOTE));
     uint64_t *known = map_put(&pool->known, who, record->term ^ hash_of_numbers(record) << 20, 0);
     if (*known)
         return (uint32_t)*known;
@@ -69,7 +70,7 @@ static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
         text_add(&text, "%s logs: %s", node,
                  user_log_line(facts->report->run->cluster, record->value)->text);
     else if (!add_generic_sentence(record, node, &text))
-        told_record(&told, record, &text);
+        describe_run_record(&told, record, &text);
     *known = pool_add(pool, &text);
     text_close(&text);
     return (uint32_t)*known;
@@ -79,12 +80,13 @@ static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
 
 /* Returns the record whose detail is shown with an event, or NULL. For a refused vote, that is the
  * voter's record, which has the reason. */
-static const struct record *record_with_detail(const struct film *film, const struct shot *recorded)
+static const struct record *record_with_detail(const struct recording *recording,
+                                               const struct recorded_event *recorded)
 {
     if (recorded->record.kind != RECORD_SENT)
         return &recorded->record;
-    return recorded->flags & SHOT_REJECT && recorded->besides
-               ? &film->shots[recorded->besides - 1].record
+    return recorded->flags & RECORDED_REJECT && recorded->besides
+               ? &recording->recorded_events[recorded->besides - 1].record
                : NULL;
 }
 
@@ -107,17 +109,17 @@ static uint32_t label_index(struct pool *pool, const struct record *record)
 
 struct picture_record *records_of(const struct facts *facts, cJSON *tree)
 {
-    const struct film *film = facts->film;
+    const struct recording *recording = facts->recording;
     struct pool sentences = pool_open(tree, "sentences"), words = pool_open(tree, "words");
-    struct picture_record *records = allocate(film->count + 1, sizeof *records);
-    for (size_t i = 0; i < film->count; i++) {
-        const struct shot *recorded = &film->shots[i];
+    struct picture_record *records = allocate(recording->count + 1, sizeof *records);
+    for (size_t i = 0; i < recording->count; i++) {
+        const struct recorded_event *recorded = &recording->recorded_events[i];
         records[i] = (struct picture_record){
             .at_us = us_of(recorded->record.at_ns),
             .term = recorded->record.term,
             .node = recorded->record.node,
             .peer = recorded->record.peer,
-            .word = label_index(&words, record_with_detail(film, recorded)),
+            .word = label_index(&words, record_with_detail(recording, recorded)),
             .sentence = sentence_index(facts, &sentences, recorded),
             .cause = recorded->cause,
             .besides = recorded->besides,

@@ -101,7 +101,7 @@ static void add_nodes(const struct facts *facts, cJSON *tree)
         cJSON_AddBoolToObject(item, "voter", members_vote(&scenario->members, node));
         cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
         cJSON_AddItemToObject(item, "lane", tree_of_lane(facts, node));
-        cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->film, node));
+        cJSON_AddItemToObject(item, "leads", tree_of_leads(facts->recording, node));
         cJSON_AddItemToArray(nodes, item);
     }
 }
@@ -144,9 +144,9 @@ static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
     cJSON *item = cJSON_CreateObject();
     cJSON_AddNumberToObject(item, "node", campaign->node);
     add_us(item, "at", campaign->at_ns);
-    add_us(item, "heard", told_heard_ns(&told, at));
+    add_us(item, "heard", last_leader_contact_ns(&told, at));
     struct text silence = {0};
-    told_silence(&told, at, &silence);
+    describe_delayed_heartbeat(&told, at, &silence);
     add_text(item, "silence", &silence);
     tree_add_count(item, "term", campaign->term);
     if (campaign->episode != UINT32_MAX)
@@ -158,7 +158,7 @@ static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
     cJSON_AddBoolToObject(item, "won", campaign->won);
     cJSON_AddStringToObject(item, "failure",
                             campaign->ended ? failure_name(campaign->failure) : "");
-    told_campaign(&told, at, &words);
+    describe_campaign(&told, at, &words);
     add_text(item, "words", &words);
     return item;
 }
@@ -215,11 +215,11 @@ static cJSON *tree_of_episode(const struct facts *facts, uint32_t at)
     cJSON_AddBoolToObject(item, "startup", at == 0);
     add_us(item, "at", episode->begin_ns);
     add_us(item, "end", episode->end_ns);
-    told_cause(&told, at, &cause);
+    describe_episode_cause(&told, at, &cause);
     add_text(item, "cause", &cause);
     cJSON_AddNumberToObject(item, "leader", episode->leader);
     add_phases(item, episode);
-    cJSON_AddItemToObject(item, "told", told_episode(&told, at));
+    cJSON_AddItemToObject(item, "told", episode_paragraphs(&told, at));
     return item;
 }
 
@@ -244,7 +244,7 @@ static void add_broken_rule(const struct facts *facts, cJSON *tree)
     cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
     add_us(broken, "at", run->cluster->stream->judge.at_ns);
     cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
-    cJSON_AddItemToObject(broken, "told", told_violation(&told));
+    cJSON_AddItemToObject(broken, "told", violation_paragraphs(&told));
 }
 
 static void add_run(const struct facts *facts, cJSON *tree)
@@ -264,15 +264,15 @@ static void add_run(const struct facts *facts, cJSON *tree)
     verdict_text(run, &verdict);
     add_text(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run_verdict_alone(run) == VERDICT_PASS);
-    told_gist(&told, &summary);
+    describe_run(&told, &summary);
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);
     add_text(tree, "gist", &summary);
     report_replay(facts->report, &replay);
     add_text(tree, "replay", &replay);
     add_us(tree, "end", run->simulated_ns);
-    tree_add_count(tree, "count", facts->film->count);
-    tree_add_count(tree, "seen", facts->film->seen);
+    tree_add_count(tree, "count", facts->recording->count);
+    tree_add_count(tree, "seen", facts->recording->seen);
 }
 
 static void add_results(const struct run *run, cJSON *tree)

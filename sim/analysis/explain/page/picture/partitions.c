@@ -27,12 +27,12 @@ static bool is_leader_loss(const struct partition_episode *episode)
 /* ---- outages ---- */
 
 /* Returns the number of recorded events up to `at_ns`. */
-static size_t count_events_until(const struct film *film, uint64_t at_ns)
+static size_t count_events_until(const struct recording *recording, uint64_t at_ns)
 {
-    size_t low = 0, high = film->count;
+    size_t low = 0, high = recording->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (film->shots[middle].record.at_ns <= at_ns)
+        if (recording->recorded_events[middle].record.at_ns <= at_ns)
             low = middle + 1;
         else
             high = middle;
@@ -46,9 +46,9 @@ static uint64_t last_heartbeat_ns(const struct facts *facts,
                                   const struct partition_episode *episode)
 {
     uint64_t session_ns = facts->report->run->scenario->elector_options.timeout_ns;
-    const struct shot *shots = facts->film->shots;
-    for (size_t i = count_events_until(facts->film, episode->decided_ns); i-- > 0;) {
-        const struct record *record = &shots[i].record;
+    const struct recorded_event *recorded_events = facts->recording->recorded_events;
+    for (size_t i = count_events_until(facts->recording, episode->decided_ns); i-- > 0;) {
+        const struct record *record = &recorded_events[i].record;
         if (record->at_ns + 2 * session_ns < episode->decided_ns)
             break;
         if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_BROKER_HEARTBEAT &&
@@ -191,7 +191,7 @@ static void add_groups(const struct facts *facts, cJSON *outages)
 {
     const struct partition_episode *items;
     uint32_t count = measures_partitions(facts->report->run->measures, &items);
-    cJSON *told = told_partition_outages(&(struct told){facts->report, facts->watch});
+    cJSON *told = partition_outage_paragraphs(&(struct told){facts->report, facts->watch});
     for (uint32_t first = 0, end; first < count; first = end) {
         end = first + 1;
         while (end < count && items[end].begin_ns == items[first].begin_ns &&
@@ -265,8 +265,8 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
     cJSON *row = cJSON_CreateObject();
     cJSON_AddStringToObject(row, "name", partition_name(run->scenario, partition).text);
     cJSON *changes = cJSON_AddArrayToObject(row, "changes");
-    for (size_t i = 0; i < facts->film->move_count; i++) {
-        const struct partition_move *move = &facts->film->moves[i];
+    for (size_t i = 0; i < facts->recording->move_count; i++) {
+        const struct partition_move *move = &facts->recording->moves[i];
         if (move->partition == partition && move->kind == RECORD_PARTITION_CHANGED)
             cJSON_AddItemToArray(changes, tree_of_change(facts, move));
     }
@@ -300,7 +300,7 @@ void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
     tree_add_count(partitions, "count", data_partition_count(facts->report->run->scenario));
     cJSON_AddBoolToObject(partitions, "controller",
                           facts->report->run->scenario->elector->controller);
-    cJSON_AddItemToObject(partitions, "told", told_partitions(&told));
+    cJSON_AddItemToObject(partitions, "told", partition_paragraphs(&told));
     cJSON *rows = cJSON_AddArrayToObject(partitions, "rows");
     bool *chosen = choose_partition_rows(facts);
     for (uint32_t i = 0; i < count; i++)
@@ -319,15 +319,15 @@ static void add_lead_count(cJSON *list, uint64_t at_ns, uint32_t count)
     cJSON_AddItemToArray(list, item);
 }
 
-cJSON *tree_of_leads(const struct film *film, uint32_t node)
+cJSON *tree_of_leads(const struct recording *recording, uint32_t node)
 {
     cJSON *list = cJSON_CreateArray();
     uint64_t since_ns = 0;
     uint32_t count = 0, told = 0;
     /* A leader takes a partition over again in each new epoch, without leaving it in between. */
-    bool *leads = allocate(film->run->scenario->layout.partition_count + 1, sizeof *leads);
-    for (size_t i = 0; i < film->move_count; i++) {
-        const struct partition_move *move = &film->moves[i];
+    bool *leads = allocate(recording->run->scenario->layout.partition_count + 1, sizeof *leads);
+    for (size_t i = 0; i < recording->move_count; i++) {
+        const struct partition_move *move = &recording->moves[i];
         if (move->node != node || move->kind == RECORD_PARTITION_CHANGED)
             continue;
         if (move->at_ns != since_ns && count != told) { /* merge all changes at the same instant */

@@ -4,7 +4,7 @@
 #define SIM_ANALYSIS_EXPLAIN_PAGE_PICTURE_PARTS_H
 
 #include "sim/analysis/explain/explain.h"
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 
 /* The inputs of a picture. facts_tree converts them to the JSON that the page draws; the caller
@@ -12,14 +12,14 @@
 struct facts {
     const struct report *report;
     const struct watch *watch;
-    const struct film *film;
+    const struct recording *recording;
 };
 cJSON *facts_tree(const struct facts *facts);
 /* Adds "partitions" to the tree, and the partitions' outages to `outages`. */
 void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages);
 /* Returns how many partitions the broker led over time, as a list of [from, count]. Each entry
  * holds until the next. */
-cJSON *tree_of_leads(const struct film *film, uint32_t node);
+cJSON *tree_of_leads(const struct recording *recording, uint32_t node);
 
 /* Adds "whatIf": the actions that the page offers, and the command that adds one. */
 void offers_add(const struct facts *facts, cJSON *tree);
@@ -27,7 +27,7 @@ void offers_add(const struct facts *facts, cJSON *tree);
 /* Tracks the cluster's state. Call states_update after each event. Once the recording is finished,
  * states_add gives the page references to the collected states. */
 struct states;
-struct states *states_open(const struct film *film, const struct cluster_state *cluster);
+struct states *states_open(const struct recording *recording, const struct cluster_state *cluster);
 void states_update(struct states *states, const struct cluster_state *cluster);
 void states_add(struct states *states, struct picture_page *page);
 void states_free(struct states *states);

@@ -10,7 +10,7 @@
 
 struct picture_observers {
     struct strip *strip;
-    struct film *film;
+    struct recording *recording;
     struct states *states;
 };
 
@@ -21,7 +21,7 @@ static bool write_run(const struct facts *facts, struct states *states, const ch
     struct picture_page page = {.name = scenario->name,
                                 .description = scenario->description,
                                 .facts = facts_tree(facts),
-                                .count = facts->film->count};
+                                .count = facts->recording->count};
     struct picture_record *records = records_of(facts, page.facts);
     page.records = records;
     states_add(states, &page);
@@ -35,16 +35,16 @@ static void subscribe(void *context, const struct cluster_state *cluster)
 {
     struct picture_observers *observers = context;
     strip_open(observers->strip, cluster);
-    film_open(observers->film, cluster);
-    observers->states = states_open(observers->film, cluster);
+    recording_open(observers->recording, cluster);
+    observers->states = states_open(observers->recording, cluster);
 }
 
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
 {
     struct run *run = run_new();
     struct watch *watch = watch_new();
-    struct film film = {.run = run};
-    struct picture_observers observers = {strip_new(), &film, NULL};
+    struct recording recording = {.run = run};
+    struct picture_observers observers = {strip_new(), &recording, NULL};
     struct run_options options = {.subscribe = subscribe, .context = &observers};
     struct record evidence[EVIDENCE_MAX];
     struct text path = {0};
@@ -57,15 +57,16 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
         goes_on = watch_step(watch);
     run_complete(run);
-    film_finish(&film, evidence, told_evidence(&(struct told){&report, watch}, evidence));
+    recording_finish(&recording, evidence,
+                     find_violation_evidence(&(struct told){&report, watch}, evidence));
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));
-    bool ok =
-        write_run(&(struct facts){&report, watch, &film}, observers.states, text_of(&path), error);
+    bool ok = write_run(&(struct facts){&report, watch, &recording}, observers.states,
+                        text_of(&path), error);
     text_close(&path);
     states_free(observers.states);
-    film_close(&film);
+    recording_close(&recording);
     strip_free(observers.strip);
     watch_free(watch);
     run_free(run);

@@ -9,7 +9,7 @@
 #include "sim/cluster/world/world.h"
 
 struct states {
-    const struct film *film;
+    const struct recording *recording;
     struct picture_state *items;
     size_t count, room;
     struct picture_state *latest; /* [node] */
@@ -71,7 +71,7 @@ static void drop_routine_states(struct states *states, uint32_t node_count)
     for (size_t i = 0; i < states->count; i++) {
         struct picture_state state = states->items[i];
         if (is_routine_change(&before[state.node], &state) &&
-            !recording_is_complete_at(states->film, state.at_us * NS_PER_US)) {
+            !recording_is_complete_at(states->recording, state.at_us * NS_PER_US)) {
             if (before[state.node].left_out)
                 continue;
             state.left_out = true;
@@ -80,7 +80,7 @@ static void drop_routine_states(struct states *states, uint32_t node_count)
         states->items[kept++] = before[state.node] = state;
     }
     states->count = kept;
-    states->whole_from_ns = states->film->whole_from_ns;
+    states->whole_from_ns = states->recording->whole_from_ns;
     free(before);
 }
 
@@ -133,10 +133,10 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
     states->partitions_changed |= cluster->brokers && record->kind != RECORD_LINKS;
 }
 
-struct states *states_open(const struct film *film, const struct cluster_state *cluster)
+struct states *states_open(const struct recording *recording, const struct cluster_state *cluster)
 {
     struct states *states = allocate(1, sizeof *states);
-    *states = (struct states){.film = film,
+    *states = (struct states){.recording = recording,
                               .latest = allocate(cluster->node_count + 1, sizeof *states->latest),
                               .cut = allocate(cluster->node_count + 1, sizeof *states->cut),
                               .cuts = cJSON_CreateArray(),
@@ -159,13 +159,13 @@ void states_update(struct states *states, const struct cluster_state *cluster)
     if (states->partitions_changed)
         update_partitions(states, cluster);
     states->links_changed = states->partitions_changed = false;
-    if (states->whole_from_ns != states->film->whole_from_ns)
+    if (states->whole_from_ns != states->recording->whole_from_ns)
         drop_routine_states(states, cluster->node_count);
 }
 
 void states_add(struct states *states, struct picture_page *page)
 {
-    drop_routine_states(states, states->film->run->cluster->node_count);
+    drop_routine_states(states, states->recording->run->cluster->node_count);
     page->states = states->items;
     page->state_count = states->count;
     cJSON_AddNumberToObject(page->facts, "states", (double)states->count);

@@ -1,22 +1,22 @@
 /* An observer that stores a run's records for pictures, and links each record to its cause. In a
  * long run, it keeps routine traffic only around the longest outages. */
-#ifndef SIM_OBSERVE_TIMELINE_FILM_H
-#define SIM_OBSERVE_TIMELINE_FILM_H
+#ifndef SIM_OBSERVE_TIMELINE_RECORDING_H
+#define SIM_OBSERVE_TIMELINE_RECORDING_H
 
 #include "sim/base/map.h"
 #include "sim/observe/run/run.h"
 
 enum recorded_flag {
-    SHOT_REJECT = 1,
-    SHOT_PREVOTE = 2,
+    RECORDED_REJECT = 1,
+    RECORDED_PREVOTE = 2,
     /* drawn as an arrow, because it is about votes or its arrival changed something */
-    SHOT_ARROW = 4,
+    RECORDED_ARROW = 4,
     RECORDED_EVIDENCE = 8, /* is evidence of the broken rule */
 };
 
 /* A stored record. Its causes are given as 1 + the index of an earlier record, or 0 if none is
  * stored. */
-struct shot {
+struct recorded_event {
     struct record record;
     uint64_t event; /* shared by the records of one event, or of one node's step in it */
     /* the main and second cause; for a lost message, its sending and the fault */
@@ -46,9 +46,9 @@ struct excerpts {
     uint32_t count, most;
 };
 
-struct film {
+struct recording {
     const struct run *run;
-    struct shot *shots;
+    struct recorded_event *recorded_events;
     size_t count, room;
     size_t full;   /* the count at which routine traffic is next dropped */
     uint64_t seen; /* records observed, including dropped ones */
@@ -61,14 +61,14 @@ struct film {
 };
 
 /* Subscribes to the cluster. The signature matches run_options.subscribe. */
-void film_open(void *film, const struct cluster_state *cluster);
+void recording_open(void *recording, const struct cluster_state *cluster);
 /* Marks the evidence, drops the records that do not fit on the page, and finds causes. Call it
  * after the run. */
-void film_finish(struct film *film, const struct record *evidence, size_t count);
+void recording_finish(struct recording *recording, const struct record *evidence, size_t count);
 /* Returns true if no heartbeats or data at that time have been dropped so far. */
-bool recording_is_complete_at(const struct film *film, uint64_t at_ns);
-void film_close(struct film *film);
+bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns);
+void recording_close(struct recording *recording);
 /* Sets `cause` and `besides` of every stored record. */
-void recording_find_causes(struct film *film);
+void recording_find_causes(struct recording *recording);
 
 #endif

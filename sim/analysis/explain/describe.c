@@ -17,13 +17,13 @@ static struct explain make_explain(const struct told *told)
     return explain;
 }
 
-void told_gist(const struct told *told, struct text *text)
+void describe_run(const struct told *told, struct text *text)
 {
     struct explain explain = make_explain(told);
-    gist_text(&explain, text);
+    summary_text(&explain, text);
 }
 
-void told_cause(const struct told *told, uint32_t episode, struct text *text)
+void describe_episode_cause(const struct told *told, uint32_t episode, struct text *text)
 {
     struct explain explain = make_explain(told);
     if (!episode)
@@ -37,13 +37,13 @@ void told_cause(const struct told *told, uint32_t episode, struct text *text)
                        name_of(&explain, first->node), first->term);
 }
 
-void told_campaign(const struct told *told, uint32_t campaign, struct text *text)
+void describe_campaign(const struct told *told, uint32_t campaign, struct text *text)
 {
     struct explain explain = make_explain(told);
     campaign_text(&explain, campaign, text);
 }
 
-uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
+uint64_t last_leader_contact_ns(const struct told *told, uint32_t campaign)
 {
     const struct campaign *campaigns;
     const struct campaign_start *start = &told->watch->starts[campaign];
@@ -58,29 +58,29 @@ uint64_t told_heard_ns(const struct told *told, uint32_t campaign)
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
-void told_silence(const struct told *told, uint32_t campaign, struct text *text)
+void describe_delayed_heartbeat(const struct told *told, uint32_t campaign, struct text *text)
 {
     struct explain explain = make_explain(told);
-    const struct message_wait *wait = wait_before(&explain, campaign);
+    const struct message_wait *wait = wait_before_campaign(&explain, campaign);
     if (!wait)
         return;
     text_add(text, "the %s ", message_noun(wait->stall.message).text);
     wait_predicate(&explain, wait, text);
 }
 
-void told_record(const struct told *told, const struct record *record, struct text *text)
+void describe_run_record(const struct told *told, const struct record *record, struct text *text)
 {
     struct explain explain = make_explain(told);
-    seen_sentence(&explain, record, text);
+    record_sentence_text(&explain, record, text);
 }
 
-size_t told_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
+size_t find_violation_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
 {
     const struct judge *judge = &told->report->run->cluster->stream->judge;
     return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
 }
 
-cJSON *told_episode(const struct told *told, uint32_t episode)
+cJSON *episode_paragraphs(const struct told *told, uint32_t episode)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -88,7 +88,7 @@ cJSON *told_episode(const struct told *told, uint32_t episode)
     return tree_of_lines(&lines);
 }
 
-cJSON *told_violation(const struct told *told)
+cJSON *violation_paragraphs(const struct told *told)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -96,7 +96,7 @@ cJSON *told_violation(const struct told *told)
     return tree_of_lines(&lines);
 }
 
-cJSON *told_partitions(const struct told *told)
+cJSON *partition_paragraphs(const struct told *told)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -110,10 +110,10 @@ static void add_outage(void *list, const char *title, struct lines *lines)
     cJSON_AddItemToArray(list, tree_of_lines(lines));
 }
 
-cJSON *told_partition_outages(const struct told *told)
+cJSON *partition_outage_paragraphs(const struct told *told)
 {
     struct explain explain = make_explain(told);
     cJSON *list = cJSON_CreateArray();
-    partition_outages_told(&explain, add_outage, list);
+    describe_partition_outages(&explain, add_outage, list);
     return list;
 }

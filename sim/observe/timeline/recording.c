@@ -1,6 +1,6 @@
 /* Stores a run's records. A long run has more heartbeats and data than a page can hold, so these
  * are kept only around the longest outages. */
-#include "sim/observe/timeline/film.h"
+#include "sim/observe/timeline/recording.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,49 +38,49 @@ static const uint64_t vote_messages = RAFT_MSG_BIT(VOTE) | RAFT_MSG_BIT(VOTE_REP
                                       RAFT_MSG_BIT(PREVOTE) | RAFT_MSG_BIT(PREVOTE_REPLY) |
                                       RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(END_EPOCH);
 
-static bool has_kind_in(const struct shot *recorded, const uint8_t *kinds)
+static bool has_kind_in(const struct recorded_event *recorded, const uint8_t *kinds)
 {
     return kinds_have(kinds, recorded->record.kind);
 }
 
 /* ---- which messages become arrows ---- */
 
-static void mark_votes(struct film *film)
+static void mark_votes(struct recording *recording)
 {
-    for (size_t i = 0; i < film->count; i++) {
-        struct shot *recorded = &film->shots[i];
-        recorded->flags &= (uint8_t)~SHOT_ARROW;
+    for (size_t i = 0; i < recording->count; i++) {
+        struct recorded_event *recorded = &recording->recorded_events[i];
+        recorded->flags &= (uint8_t)~RECORDED_ARROW;
         if (vote_messages >> recorded->record.message & 1 && has_kind_in(recorded, message_kinds))
-            recorded->flags |= SHOT_ARROW;
+            recorded->flags |= RECORDED_ARROW;
     }
 }
 
 /* Marks messages as arrows if they changed something. A delivery starts its event, so it caused
  * every change in that event. */
-static void mark_changes(struct film *film)
+static void mark_changes(struct recording *recording)
 {
-    struct shot *arrival = NULL;
-    for (size_t i = 0; i < film->count; i++) {
-        struct shot *recorded = &film->shots[i];
+    struct recorded_event *arrival = NULL;
+    for (size_t i = 0; i < recording->count; i++) {
+        struct recorded_event *recorded = &recording->recorded_events[i];
         if (recorded->record.kind == RECORD_DELIVERED)
             arrival = recorded;
         else if (arrival && arrival->event == recorded->event &&
                  recorded->record.kind != RECORD_SENT && has_kind_in(recorded, change_kinds))
-            arrival->flags |= SHOT_ARROW;
+            arrival->flags |= RECORDED_ARROW;
     }
-    for (size_t i = 0; i < film->count; i++) {
-        const struct shot *recorded = &film->shots[i];
-        if (recorded->record.kind == RECORD_DELIVERED && recorded->flags & SHOT_ARROW &&
+    for (size_t i = 0; i < recording->count; i++) {
+        const struct recorded_event *recorded = &recording->recorded_events[i];
+        if (recorded->record.kind == RECORD_DELIVERED && recorded->flags & RECORDED_ARROW &&
             recorded->cause)
-            film->shots[recorded->cause - 1].flags |= SHOT_ARROW;
+            recording->recorded_events[recorded->cause - 1].flags |= RECORDED_ARROW;
     }
 }
 
-static void find_causes_and_arrows(struct film *film)
+static void find_causes_and_arrows(struct recording *recording)
 {
-    recording_find_causes(film);
-    mark_votes(film);
-    mark_changes(film);
+    recording_find_causes(recording);
+    mark_votes(recording);
+    mark_changes(recording);
 }
 
 /* ---- what is left out ---- */
@@ -91,11 +91,11 @@ static uint64_t length_of(const struct recording_excerpt *excerpt)
 }
 
 /* Inserts an excerpt into the list, which keeps only the longest ones, longest first. */
-static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint64_t from_ns,
-                        uint64_t to_ns)
+static void add_excerpt(struct excerpts *excerpts, const struct recording *recording,
+                        uint64_t from_ns, uint64_t to_ns)
 {
-    struct recording_excerpt excerpt = {from_ns,
-                                        to_ns == UINT64_MAX ? film->run->cluster->now_ns : to_ns};
+    struct recording_excerpt excerpt = {
+        from_ns, to_ns == UINT64_MAX ? recording->run->cluster->now_ns : to_ns};
     uint32_t at = excerpts->count;
     while (at > 0 && length_of(&excerpt) > length_of(&excerpts->items[at - 1]))
         at--;
@@ -108,18 +108,18 @@ static void add_excerpt(struct excerpts *excerpts, const struct film *film, uint
     excerpts->items[at] = excerpt;
 }
 
-static struct excerpts find_excerpts(const struct film *film, uint32_t most)
+static struct excerpts find_excerpts(const struct recording *recording, uint32_t most)
 {
     struct excerpts excerpts = {.most = most};
     const struct episode *episodes;
     const struct partition_episode *partitions;
-    uint32_t count = measures_episodes(film->run->measures, &episodes);
+    uint32_t count = measures_episodes(recording->run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++)
-        add_excerpt(&excerpts, film, episodes[i].begin_ns, episodes[i].end_ns);
-    count = measures_partitions(film->run->measures, &partitions);
+        add_excerpt(&excerpts, recording, episodes[i].begin_ns, episodes[i].end_ns);
+    count = measures_partitions(recording->run->measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
         if (partitions[i].cause != PARTITION_LOST_START)
-            add_excerpt(&excerpts, film, partitions[i].begin_ns, partitions[i].end_ns);
+            add_excerpt(&excerpts, recording, partitions[i].begin_ns, partitions[i].end_ns);
     for (uint32_t i = 0; i < excerpts.count; i++) {
         struct recording_excerpt *excerpt = &excerpts.items[i];
         uint64_t margin_ns = 100 * NS_PER_MS + length_of(excerpt) / 4;
@@ -137,56 +137,58 @@ static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
-bool recording_is_complete_at(const struct film *film, uint64_t at_ns)
+bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
 {
-    return at_ns >= film->whole_from_ns || excerpts_contain(&film->excerpts, at_ns);
+    return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
 }
 
 /* Removes the records marked as dropped. Returns true if there were any; the causes are then out of
  * date. */
-static bool remove_dropped(struct film *film)
+static bool remove_dropped(struct recording *recording)
 {
     size_t kept = 0;
-    for (size_t i = 0; i < film->count; i++)
-        if (!film->shots[i].dropped)
-            film->shots[kept++] = film->shots[i];
-    bool removed = kept < film->count;
-    film->count = kept;
+    for (size_t i = 0; i < recording->count; i++)
+        if (!recording->recorded_events[i].dropped)
+            recording->recorded_events[kept++] = recording->recorded_events[i];
+    bool removed = kept < recording->count;
+    recording->count = kept;
     return removed;
 }
 
 /* Drops routine traffic before index `until`, except around the `most` longest outages. A delivery
  * is dropped with its sending, so causes and arrows must be up to date. Returns true if anything
  * was dropped. */
-static bool drop_routine_traffic(struct film *film, uint32_t most, size_t until)
+static bool drop_routine_traffic(struct recording *recording, uint32_t most, size_t until)
 {
-    film->excerpts = find_excerpts(film, most);
-    film->whole_from_ns = until < film->count ? film->shots[until].record.at_ns : NS_MAX;
-    for (size_t i = 0; i < film->count; i++) {
-        struct shot *recorded = &film->shots[i];
+    recording->excerpts = find_excerpts(recording, most);
+    recording->whole_from_ns =
+        until < recording->count ? recording->recorded_events[until].record.at_ns : NS_MAX;
+    for (size_t i = 0; i < recording->count; i++) {
+        struct recorded_event *recorded = &recording->recorded_events[i];
         bool arrives = recorded->cause && has_kind_in(recorded, message_kinds);
         if (arrives)
-            recorded->dropped = film->shots[recorded->cause - 1].dropped;
+            recorded->dropped = recording->recorded_events[recorded->cause - 1].dropped;
         else
             recorded->dropped = i < until &&
                                 (has_kind_in(recorded, routine_kinds) ||
                                  has_kind_in(recorded, evidence_only_kinds)) &&
-                                !(recorded->flags & SHOT_ARROW) &&
-                                !excerpts_contain(&film->excerpts, recorded->record.at_ns);
+                                !(recorded->flags & RECORDED_ARROW) &&
+                                !excerpts_contain(&recording->excerpts, recorded->record.at_ns);
     }
-    return remove_dropped(film);
+    return remove_dropped(recording);
 }
 
 /* ---- lifecycle ---- */
 
-static void record_partition_change(struct film *film, const struct cluster_state *cluster,
+static void record_partition_change(struct recording *recording,
+                                    const struct cluster_state *cluster,
                                     const struct record *record)
 {
     bool changed = record->kind == RECORD_PARTITION_CHANGED;
     const struct metadata *metadata = &brokers_of(cluster)->items[record->node].metadata;
-    film->moves =
-        make_room(film->moves, &film->move_room, film->move_count + 1, sizeof *film->moves);
-    film->moves[film->move_count++] = (struct partition_move){
+    recording->moves = make_room(recording->moves, &recording->move_room, recording->move_count + 1,
+                                 sizeof *recording->moves);
+    recording->moves[recording->move_count++] = (struct partition_move){
         .at_ns = record->at_ns,
         .partition = (uint32_t)record->index,
         .node = (uint16_t)(changed ? record->peer : record->node),
@@ -197,10 +199,10 @@ static void record_partition_change(struct film *film, const struct cluster_stat
 
 /* Returns true if the record follows a longer stall on the same link at the same instant. Only the
  * first of the messages released together is kept, because it waited longest. */
-static bool repeats_stall(const struct film *film, const struct record *record)
+static bool repeats_stall(const struct recording *recording, const struct record *record)
 {
-    for (size_t i = film->count; record->kind == RECORD_STALLED && i-- > 0;) {
-        const struct record *before = &film->shots[i].record;
+    for (size_t i = recording->count; record->kind == RECORD_STALLED && i-- > 0;) {
+        const struct record *before = &recording->recorded_events[i].record;
         if (before->kind != RECORD_LOST || before->at_ns != record->at_ns)
             return before->kind == RECORD_STALLED && before->at_ns == record->at_ns &&
                    before->node == record->node && before->peer == record->peer &&
@@ -211,62 +213,64 @@ static bool repeats_stall(const struct film *film, const struct record *record)
 
 static void observe(void *state, const struct cluster_state *cluster, const struct record *record)
 {
-    struct film *film = state;
-    if (kinds_have(ignored_kinds, record->kind) || repeats_stall(film, record))
+    struct recording *recording = state;
+    if (kinds_have(ignored_kinds, record->kind) || repeats_stall(recording, record))
         return;
     bool begins = record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE;
-    if (film->popped != cluster->popped || begins)
-        film->event++;
-    film->popped = cluster->popped;
-    film->seen++;
+    if (recording->popped != cluster->popped || begins)
+        recording->event++;
+    recording->popped = cluster->popped;
+    recording->seen++;
     if (kinds_have(move_kinds, record->kind) &&
         !is_offsets_partition(cluster->scenario, (uint32_t)record->index))
-        record_partition_change(film, cluster, record);
-    if (film->count == film->full) {
-        find_causes_and_arrows(film);
+        record_partition_change(recording, cluster, record);
+    if (recording->count == recording->full) {
+        find_causes_and_arrows(recording);
         /* keep the last quarter, where an outage may have begun */
-        drop_routine_traffic(film, EXCERPTS_MAX, film->count / 4 * 3);
-        film->full = film->count * 2 > FULL ? film->count * 2 : FULL;
+        drop_routine_traffic(recording, EXCERPTS_MAX, recording->count / 4 * 3);
+        recording->full = recording->count * 2 > FULL ? recording->count * 2 : FULL;
     }
-    film->shots = make_room(film->shots, &film->room, film->count + 1, sizeof *film->shots);
-    film->shots[film->count++] = (struct shot){
+    recording->recorded_events =
+        make_room(recording->recorded_events, &recording->room, recording->count + 1,
+                  sizeof *recording->recorded_events);
+    recording->recorded_events[recording->count++] = (struct recorded_event){
         .record = *record,
-        .event = film->event,
-        .flags =
-            (uint8_t)((record->reject ? SHOT_REJECT : 0) | (record->prevote ? SHOT_PREVOTE : 0)),
+        .event = recording->event,
+        .flags = (uint8_t)((record->reject ? RECORDED_REJECT : 0) |
+                           (record->prevote ? RECORDED_PREVOTE : 0)),
     };
 }
 
-void film_open(void *state, const struct cluster_state *cluster)
+void recording_open(void *state, const struct cluster_state *cluster)
 {
-    struct film *film = state;
-    film->full = FULL;
+    struct recording *recording = state;
+    recording->full = FULL;
     cluster_subscribe(cluster, record_all_kinds,
-                      (struct subscription){.observe = observe, .state = film});
+                      (struct subscription){.observe = observe, .state = recording});
 }
 
-void film_finish(struct film *film, const struct record *evidence, size_t count)
+void recording_finish(struct recording *recording, const struct record *evidence, size_t count)
 {
-    for (size_t i = 0; i < film->count; i++) {
-        struct shot *recorded = &film->shots[i];
+    for (size_t i = 0; i < recording->count; i++) {
+        struct recorded_event *recorded = &recording->recorded_events[i];
         for (size_t k = 0; k < count; k++)
             if (record_same(&recorded->record, &evidence[k]))
                 recorded->flags |= RECORDED_EVIDENCE;
         recorded->dropped =
             has_kind_in(recorded, evidence_only_kinds) && !(recorded->flags & RECORDED_EVIDENCE);
         if (recorded->record.kind == RECORD_USER_LOG)
-            recorded->dropped = !user_log_line(film->run->cluster, recorded->record.value);
+            recorded->dropped = !user_log_line(recording->run->cluster, recorded->record.value);
     }
-    remove_dropped(film);
-    find_causes_and_arrows(film);
-    for (uint32_t most = EXCERPTS_MAX; film->count > PAGE_MAX && most; most /= 2)
-        if (drop_routine_traffic(film, most, film->count))
-            find_causes_and_arrows(film);
+    remove_dropped(recording);
+    find_causes_and_arrows(recording);
+    for (uint32_t most = EXCERPTS_MAX; recording->count > PAGE_MAX && most; most /= 2)
+        if (drop_routine_traffic(recording, most, recording->count))
+            find_causes_and_arrows(recording);
 }
 
-void film_close(struct film *film)
+void recording_close(struct recording *recording)
 {
-    free(film->shots);
-    free(film->moves);
-    map_close(&film->sent);
+    free(recording->recorded_events);
+    free(recording->moves);
+    map_close(&recording->sent);
 }

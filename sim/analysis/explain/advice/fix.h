@@ -1,8 +1,8 @@
 /* Lists candidate fixes: changes to a scenario that may reduce its harm. The code that proposes a
  * fix must rely on the cluster's state and on tables, never on names or on the order of items.
  * Trial runs decide later whether the fix works. */
-#ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_CURE_H
-#define SIM_ANALYSIS_EXPLAIN_ADVICE_CURE_H
+#ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
+#define SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
 
 #include <stdio.h>
 
@@ -72,7 +72,7 @@ struct judgement {
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
 };
 
-struct cure {
+struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
     struct trial_variant variant;
     char does[2 * FIX_TEXT], condition[FIX_TEXT];
@@ -97,34 +97,34 @@ struct cure {
 };
 
 /* The candidate fixes for one scenario. */
-struct cures {
+struct fixes {
     const struct scenario *scenario;
     const struct raft_options *options; /* the options of most nodes */
     const cJSON *tree;
     const struct run *run; /* a run of that scenario */
-    const struct aim *aim;
-    struct cure *items;
+    const struct goal *goal;
+    struct fix *items;
     size_t count, room;
 };
 
-/* ---- cure.c ---- */
+/* ---- fix.c ---- */
 
 /* Lists all fixes that the system's users could apply, ordered by effort. `run` is not used after
  * the call. */
-void fixes_list(struct cures *cures, const struct run *run, const struct aim *aim);
-void fixes_close(struct cures *cures);
+void fixes_list(struct fixes *fixes, const struct run *run, const struct goal *goal);
+void fixes_close(struct fixes *fixes);
 /* Appends a fix and returns a pointer that is valid until the next call. A fix that is left without
  * changes is dropped later. */
-struct cure *fix_add(struct cures *cures, const struct fix_kind *kind);
+struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
 /* fix_set adds a PATH=VALUE change to a fix. fix_format overwrites one of its text fields. */
-#define fix_set(cure, ...) variant_set(&(cure)->variant, __VA_ARGS__)
-#define fix_format(cure, member, ...) snprintf((cure)->member, sizeof(cure)->member, __VA_ARGS__)
+#define fix_set(fix, ...) variant_set(&(fix)->variant, __VA_ARGS__)
+#define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
 /* Adds the reason that follows the colon in a fix's `does` as a separate sentence. Adds nothing if
  * `colon` points to the end of the string. */
 void fix_reason_text(const char *colon, struct text *text);
 /* Appends a fix that combines two others. `second` must have been listed for the scenario with
  * `first` applied. */
-void fix_add_pair(struct cures *pairs, const struct cure *first, const struct cure *second);
+void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second);
 
 /* Returns a node that has the most common timers, which are those set by cluster.raft. */
 const struct node_plan *usual_node(const struct scenario *scenario);
@@ -133,17 +133,17 @@ const struct node_plan *usual_node(const struct scenario *scenario);
 const char *system_of(const struct scenario *scenario);
 /* These return an item's path, such as "timeline[2]", and its JSON value. */
 struct short_text item_path(const struct scenario *scenario, const struct item *item);
-const cJSON *item_tree(const struct cures *cures, const struct item *item);
+const cJSON *item_tree(const struct fixes *fixes, const struct item *item);
 /* Formats a name as one component of a PATH, such as .n1 or ["eu.a"]. */
 struct short_text path_key(const char *name);
 /* Returns all nodes that the deed's action hit at the same instant, including through other
  * items. */
-struct raft_set nodes_hit_together(const struct cures *cures, const struct deed *deed);
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *deed);
 /* Returns the node whose links are exactly those that the deed cut, in both directions; or 0. A
  * partition, a cut and a total loss can all isolate a node. */
-uint32_t isolated_node(const struct cures *cures, const struct deed *deed);
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed);
 /* Sets PATH to a list of these nodes' names. */
-void fix_set_nodes(struct cure *cure, const char *path, const struct scenario *scenario,
+void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes);
 
 static inline uint64_t least_election_ns(const struct raft_options *options)
@@ -159,14 +159,14 @@ static inline uint64_t settling_ns(const struct scenario *scenario)
 
 /* ---- functions that propose fixes ---- */
 
-void propose_switch_fixes(struct cures *cures);
-void propose_timer_fixes(struct cures *cures);
-void propose_snapshot_fixes(struct cures *cures);
-void propose_topic_fixes(struct cures *cures);
-void propose_client_fixes(struct cures *cures);
-void propose_membership_fixes(struct cures *cures);
-void propose_procedure_fixes(struct cures *cures);
-void propose_fault_removals(struct cures *cures);
+void propose_switch_fixes(struct fixes *fixes);
+void propose_timer_fixes(struct fixes *fixes);
+void propose_snapshot_fixes(struct fixes *fixes);
+void propose_topic_fixes(struct fixes *fixes);
+void propose_client_fixes(struct fixes *fixes);
+void propose_membership_fixes(struct fixes *fixes);
+void propose_procedure_fixes(struct fixes *fixes);
+void propose_fault_removals(struct fixes *fixes);
 
 /* Multiplies the election timeouts by the fraction by/of, as closely as the system allows
  * (timers.c). */
@@ -174,6 +174,6 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
                     uint64_t of);
 /* Adds brokers that do not vote. Returns false if they would escape a fault only because the
  * scenario does not name them (members.c). */
-bool add_brokers(const struct cures *cures, struct cure *cure, uint32_t count);
+bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
 
 #endif

@@ -1,6 +1,6 @@
 /* Builds the list of fixes that a system's users could apply, described with that system's setting
  * names. */
-#include "sim/analysis/explain/advice/cure.h"
+#include "sim/analysis/explain/advice/fix.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -11,20 +11,20 @@
 #include "sim/scenario/system_settings.h"
 
 /* Fixes with the same effort are listed in the order of these functions. */
-typedef void fix_proposer(struct cures *cures);
+typedef void fix_proposer(struct fixes *fixes);
 static fix_proposer *const makers[] = {
     propose_switch_fixes, propose_timer_fixes,  propose_procedure_fixes, propose_membership_fixes,
     propose_topic_fixes,  propose_client_fixes, propose_fault_removals,  propose_snapshot_fixes,
 };
 
-struct cure *fix_add(struct cures *cures, const struct fix_kind *kind)
+struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
 {
-    cures->items = make_room(cures->items, &cures->room, cures->count + 1, sizeof *cures->items);
-    struct cure *cure = &cures->items[cures->count++];
-    *cure = (struct cure){.kind = kind, .effort = kind->effort, .traits = kind->traits};
-    fix_format(cure, does, "%s", kind->does);
-    fix_format(cure, condition, "%s", kind->condition ? kind->condition : "");
-    return cure;
+    fixes->items = make_room(fixes->items, &fixes->room, fixes->count + 1, sizeof *fixes->items);
+    struct fix *fix = &fixes->items[fixes->count++];
+    *fix = (struct fix){.kind = kind, .effort = kind->effort, .traits = kind->traits};
+    fix_format(fix, does, "%s", kind->does);
+    fix_format(fix, condition, "%s", kind->condition ? kind->condition : "");
+    return fix;
 }
 
 void fix_reason_text(const char *colon, struct text *text)
@@ -33,12 +33,12 @@ void fix_reason_text(const char *colon, struct text *text)
         text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
 }
 
-void fix_add_pair(struct cures *pairs, const struct cure *first, const struct cure *second)
+void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
-    struct cure *pair = fix_add(pairs, first->kind);
+    struct fix *pair = fix_add(pairs, first->kind);
     /* Describe a change to the cluster before an operation that moves its leader. */
     bool swaps = first->traits & MOVES_LEADER && !(second->traits & MOVES_LEADER);
-    const struct cure *const both[] = {swaps ? second : first, swaps ? first : second};
+    const struct fix *const both[] = {swaps ? second : first, swaps ? first : second};
     struct text does = {0};
     for (size_t i = 0; i < countof(both); i++) {
         int length = (int)strcspn(both[i]->does, ":");
@@ -64,13 +64,13 @@ void fix_add_pair(struct cures *pairs, const struct cure *first, const struct cu
     text_close(&does);
 }
 
-void fix_set_nodes(struct cure *cure, const char *path, const struct scenario *scenario,
+void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes)
 {
     struct text list = {0};
     for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
         text_add(&list, "%s\"%s\"", list.count ? "," : "", scenario->nodes[id].name);
-    fix_set(cure, "%s=[%s]", path, text_of(&list));
+    fix_set(fix, "%s=[%s]", path, text_of(&list));
     text_close(&list);
 }
 
@@ -121,23 +121,23 @@ static bool cuts_only_links_of(const struct cluster_state *cluster, const struct
     return true;
 }
 
-uint32_t isolated_node(const struct cures *cures, const struct deed *deed)
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed)
 {
-    const struct scenario *scenario = cures->scenario;
+    const struct scenario *scenario = fixes->scenario;
     /* With two nodes, each has the same links as the other. */
     if (scenario->node_count < 3 || !item_does(&scenario->items[deed->item], EFFECT(CUTS_LINKS)))
         return 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (cuts_only_links_of(cures->run->cluster, deed, id))
+        if (cuts_only_links_of(fixes->run->cluster, deed, id))
             return id;
     return 0;
 }
 
-struct raft_set nodes_hit_together(const struct cures *cures, const struct deed *deed)
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *deed)
 {
     const struct fault_query now = {.during = timespan_at(deed->began_ns)};
     struct raft_set nodes = deed->hit;
-    for (const struct deed *other = NULL; (other = fault_next(cures->run->cluster, &now, other));)
+    for (const struct deed *other = NULL; (other = fault_next(fixes->run->cluster, &now, other));)
         for (uint32_t id = 0; other->action == deed->action && other->began_ns == deed->began_ns &&
                               (id = raft_set_next(&other->hit, id));)
             raft_set_add(&nodes, id);
@@ -157,22 +157,21 @@ struct short_text item_path(const struct scenario *scenario, const struct item *
     return path;
 }
 
-const cJSON *item_tree(const struct cures *cures, const struct item *item)
+const cJSON *item_tree(const struct fixes *fixes, const struct item *item)
 {
-    return cJSON_GetArrayItem(json_member(cures->tree, item->chaos ? "chaos" : "timeline"),
-                              (int)item_index(cures->scenario, item));
+    return cJSON_GetArrayItem(json_member(fixes->tree, item->chaos ? "chaos" : "timeline"),
+                              (int)item_index(fixes->scenario, item));
 }
 
 /* ---- which fixes are possible ---- */
 
 /* Returns true if the real system allows the change on every node, and would still start. */
-static bool can_be_set(const struct scenario *was, const struct scenario *is,
-                       const struct cure *cure)
+static bool can_be_set(const struct scenario *was, const struct scenario *is, const struct fix *fix)
 {
     for (uint32_t id = 1; id <= was->node_count; id++) {
         struct node_options from = node_options_of(&was->nodes[id]),
                             to = node_options_of(&is->nodes[id]);
-        if (cure->by_command)
+        if (fix->by_command)
             to.host.hands_over = from.host.hands_over;
         if (!system_can_change(is->preset, &from, &to))
             return false;
@@ -180,97 +179,97 @@ static bool can_be_set(const struct scenario *was, const struct scenario *is,
     return true;
 }
 
-static bool is_setting(const struct cure *cure)
+static bool is_setting(const struct fix *fix)
 {
     const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
                               1U << EFFORT_LONGER | 1U << EFFORT_SHORTER;
-    if (cure->traits & REMOVES_FAULTS || cure->names_version)
+    if (fix->traits & REMOVES_FAULTS || fix->names_version)
         return false;
-    return settings >> cure->effort & 1 || (cure->effort == EFFORT_VERSION && *cure->own);
+    return settings >> fix->effort & 1 || (fix->effort == EFFORT_VERSION && *fix->own);
 }
 
 /* Sets the fix's flags, and names the changed settings as the real system does unless the fix
  * already names them. */
 static void complete_description(const struct scenario *was, const struct scenario *is,
-                                 struct cure *cure)
+                                 struct fix *fix)
 {
     const struct node_options from = node_options_of(usual_node(was)),
                               to = node_options_of(usual_node(is));
     struct text own = {0};
     system_add_changes(is->preset, &from, &to, &own);
-    if (!*cure->own)
-        fix_format(cure, own, "%s", text_of(&own));
+    if (!*fix->own)
+        fix_format(fix, own, "%s", text_of(&own));
     text_close(&own);
-    cure->is_setting = is_setting(cure);
-    cure->shortens |= shortens_timeouts(was, is);
-    cure->lengthens = least_election_ns(&to.raft) > least_election_ns(&from.raft);
-    cure->only_mitigates |= cure->effort >= EFFORT_LONGER && cure->traits & TIMERS;
+    fix->is_setting = is_setting(fix);
+    fix->shortens |= shortens_timeouts(was, is);
+    fix->lengthens = least_election_ns(&to.raft) > least_election_ns(&from.raft);
+    fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
-static bool can_address_harm(const struct cure *cure, const struct cures *cures)
+static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 {
-    const struct aim *aim = cures->aim;
-    if (aim->harm >= HARM_clients_unserved &&
-        harms_have(cures->run->account.harms, HARM_apply_stalled))
-        return cure->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
-    if (aim->harm == HARM_safety || aim->harm == HARM_data_lost)
-        return cure->traits & (aim->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);
+    const struct goal *goal = fixes->goal;
+    if (goal->harm >= HARM_clients_unserved &&
+        harms_have(fixes->run->account.harms, HARM_apply_stalled))
+        return fix->traits & (REMOVES_FAULTS | AVOIDS_STALLS);
+    if (goal->harm == HARM_safety || goal->harm == HARM_data_lost)
+        return fix->traits & (goal->harm == HARM_safety ? KEEPS_SAFE : KEEPS_DATA);
     return true;
 }
 
 /* Returns true if the fix applies, changes the scenario, and is no duplicate of the first `kept`
  * fixes. Also completes its description. */
-static bool is_possible(const struct cures *cures, size_t kept, struct cure *cure)
+static bool is_possible(const struct fixes *fixes, size_t kept, struct fix *fix)
 {
     struct scenario changed = {0};
-    bool ok = cure->variant.count > 0 && can_address_harm(cure, cures);
+    bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
     for (size_t i = 0; ok && i < kept; i++)
-        ok = !variant_equals(&cures->items[i].variant, &cure->variant);
-    ok = ok && variant_scenario(&cure->variant, cures->scenario, &changed) &&
-         changed.digest != cures->scenario->digest && can_be_set(cures->scenario, &changed, cure);
+        ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
+    ok = ok && variant_scenario(&fix->variant, fixes->scenario, &changed) &&
+         changed.digest != fixes->scenario->digest && can_be_set(fixes->scenario, &changed, fix);
     if (ok)
-        complete_description(cures->scenario, &changed, cure);
+        complete_description(fixes->scenario, &changed, fix);
     scenario_close(&changed);
     return ok;
 }
 
-static void keep_possible_fixes(struct cures *cures)
+static void keep_possible_fixes(struct fixes *fixes)
 {
-    struct cure *all = cures->items;
-    size_t count = cures->count;
-    cures->items = allocate(count, sizeof *all);
-    cures->room = count;
-    cures->count = 0;
+    struct fix *all = fixes->items;
+    size_t count = fixes->count;
+    fixes->items = allocate(count, sizeof *all);
+    fixes->room = count;
+    fixes->count = 0;
     for (enum effort effort = 0; effort <= EFFORT_RISKY; effort++)
         for (size_t i = 0; i < count; i++) {
             if (all[i].effort != effort)
                 continue;
-            if (is_possible(cures, cures->count, &all[i]))
-                cures->items[cures->count++] = all[i];
+            if (is_possible(fixes, fixes->count, &all[i]))
+                fixes->items[fixes->count++] = all[i];
             else
                 variant_close(&all[i].variant);
         }
     free(all);
 }
 
-void fixes_list(struct cures *cures, const struct run *run, const struct aim *aim)
+void fixes_list(struct fixes *fixes, const struct run *run, const struct goal *goal)
 {
     const struct scenario *scenario = run->scenario;
     struct json json;
     struct error error;
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
-    *cures = (struct cures){scenario, &usual_node(scenario)->options, json.root, run, .aim = aim};
+    *fixes = (struct fixes){scenario, &usual_node(scenario)->options, json.root, run, .goal = goal};
     for (size_t i = 0; ok && i < countof(makers); i++)
-        makers[i](cures);
-    keep_possible_fixes(cures);
-    *cures = (struct cures){.items = cures->items, .count = cures->count, .room = cures->room};
+        makers[i](fixes);
+    keep_possible_fixes(fixes);
+    *fixes = (struct fixes){.items = fixes->items, .count = fixes->count, .room = fixes->room};
     json_close(&json);
 }
 
-void fixes_close(struct cures *cures)
+void fixes_close(struct fixes *fixes)
 {
-    for (size_t i = 0; i < cures->count; i++)
-        variant_close(&cures->items[i].variant);
-    free(cures->items);
-    *cures = (struct cures){0};
+    for (size_t i = 0; i < fixes->count; i++)
+        variant_close(&fixes->items[i].variant);
+    free(fixes->items);
+    *fixes = (struct fixes){0};
 }
