@@ -32,11 +32,11 @@ expect "a refused command fails, even if its output is left out" 1 docs \
     '```' '$ raftsim run gone.json' '...' '```' '`raftsim fly`, `raftsim run --fast`, `make tea`'
 tells "  also in prose" 'gone.json` exits with 2' 'fly --help` exits with 2' '--fast` exits with 2' "no goal tea"
 
-seq $((29000 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
-expect "29,000 words pass, not counting the reference" 0 docs ''
+seq $((28000 - $(wc -w <"$tree/docs/a.md"))) | tee "$tree/docs/reference.md" >"$tree/docs/long.md"
+expect "28,000 words pass, not counting the reference" 0 docs ''
 echo more >>"$tree/docs/long.md"
 expect "one more word fails" 1 docs ''
-tells "  with the count" "docs/ has 29,001 words"
+tells "  with the count" "docs/ has 28,001 words"
 rm "$tree"/docs/{long,reference}.md
 
 touch "$tree"/docs/{1..21}.md
