@@ -5,7 +5,7 @@
 
 #define EMBEDDED_ROOT "built-in:"
 
-/* Written by scripts/embed: for each file its path without the root, then its text, both
+/* Written by scripts/compile/embed: for each file its path without the root, then its text, both
  * terminated. The paths are sorted, and an empty one ends the list. */
 extern const char embedded_files[];
 

@@ -1,4 +1,4 @@
-/* Made by scripts/make-tables.py; see there. */
+/* Made by scripts/compile/make-tables.py; see there. */
 /* clang-format off */
 #include "sim/base/quantile_tables.h"
 

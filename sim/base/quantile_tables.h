@@ -1,4 +1,4 @@
-/* Tables for sampling in integers; made by scripts/make-tables.py with 60 digits. */
+/* Tables for sampling in integers; made by scripts/compile/make-tables.py with 60 digits. */
 #ifndef SIM_BASE_QUANTILE_TABLES_H
 #define SIM_BASE_QUANTILE_TABLES_H
 

@@ -287,7 +287,7 @@ uint64_t quantile_samples_needed(uint64_t share, uint64_t of)
     return count;
 }
 
-bool coin_leans(uint64_t heads, uint64_t tails, double tail)
+bool sign_test_rejects(uint64_t heads, uint64_t tails, double tail)
 {
     struct ranks ranks;
     return heads < tails && quantile_ranks(heads + tails, 1, 2, tail, &ranks) && heads < ranks.low;

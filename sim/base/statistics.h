@@ -46,7 +46,7 @@ bool quantile_ranks(uint64_t count, uint64_t share, uint64_t of, double tail, st
 
 /* Would a fair coin fall so unevenly, with more `tails` than `heads`, in at most a share `tail` of
  * all series of as many tosses? */
-bool coin_leans(uint64_t heads, uint64_t tails, double tail);
+bool sign_test_rejects(uint64_t heads, uint64_t tails, double tail);
 
 /* Wilson's interval of a rate, of `hits` among `count`. Without any: all of [0, 1]. */
 struct confidence rate_interval(double hits, double count);

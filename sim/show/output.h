@@ -34,7 +34,7 @@ struct report {
 struct output {
     const char *name;
     const char *help;
-    bool needs_film;
+    bool needs_recording;
     void (*record)(const struct cluster_state *cluster, const struct record *record, FILE *out);
     void (*write)(const struct report *report, FILE *out);
 };

@@ -313,7 +313,7 @@ TEST_EACH(a_harm_names_known_metrics_and_implies_only_lesser_harms, 0, HARM_COUN
     ck_assert(metric_resolve(harm->metric, &ref, NULL) && ref.metric->worse != WORSE_NEITHER);
     for (size_t i = 0; i < countof(lists); i++)
         check_listed(lists[i], harm->name);
-    ck_assert_int_gt(harms_gravest(harm->implies), _i);
+    ck_assert_int_gt(harms_first_in_table(harm->implies), _i);
     ck_assert_uint_eq(harms_read(harm->name), 1U << _i);
 }
 

@@ -235,65 +235,65 @@ static const struct {
     const char *name;
     struct seed_values one, other;
     int others;
-    enum worth verdict;
+    enum rating verdict;
     const char *sentence; /* its beginning */
 } verdicts[] = {
     {"nothing changes",
      {.a = {500}, .b = {500}},
      {.a = {0}},
      0,
-     WORTH_SAME,
+     RATING_SAME,
      "WITHIN TOLERANCE: every seed gives the same failover under A and B"},
     {"all are faster",
      {.a = {500}, .b = {480}},
      {.a = {0}},
      0,
-     WORTH_BETTER,
+     RATING_BETTER,
      "B IS BETTER: failover p99 falls from 595 ms to 575 ms, and the median falls from 546 ms to "
      "526 ms."},
     {"all are slower",
      {.a = {500}, .b = {501}},
      {.a = {0}},
      0,
-     WORTH_WORSE,
+     RATING_WORSE,
      "B IS WORSE: failover p99 rises from 595 ms to 596 ms, and the median rises from 546 ms to "
      "547 ms."},
     {"the slow are faster, the usual slower",
      {.a = {500}, .b = {510}},
      {.a = {3000}, .b = {1000}},
      2,
-     WORTH_MIXED,
+     RATING_MIXED,
      "MIXED: failover p99 falls from 3.09 s to 1.09 s"},
     {"half change a little either way",
      {.a = {500}, .b = {510}},
      {.a = {510}, .b = {500}},
      5,
-     WORTH_SAME,
+     RATING_SAME,
      "WITHIN TOLERANCE: median failover is about"},
     {"half change much either way, which may hide a change of the median",
      {.a = {500}, .b = {700}},
      {.a = {700}, .b = {500}},
      5,
-     WORTH_UNSURE,
+     RATING_UNSURE,
      "TOO FEW RUNS: median failover is about"},
     {"safety weighs more than time",
      {.a = {500}, .b = {100}},
      {.a = {500}, .b = {100}, .b_broken = true},
      1,
-     WORTH_WORSE,
+     RATING_WORSE,
      "SAFETY BROKEN: B violates a safety rule in 40 of 400 runs (0 under A). B IS WORSE."},
     {"an unsafe setting is not better for being faster, nor for breaking less often",
      {.a = {500}, .b = {100}, .a_broken = true},
      {.a = {500}, .b = {100}, .a_broken = true, .b_broken = true},
      1,
-     WORTH_UNSAFE,
+     RATING_UNSAFE,
      "SAFETY BROKEN: B violates a safety rule in 40 of 400 runs (400 under A). Timings are not "
      "compared."},
     {"who is never elected weighs more than who is fast",
      {.a = {500}, .b = {100}},
      {.a = {500}, .b = {(double)INFINITY}},
      1,
-     WORTH_WORSE,
+     RATING_WORSE,
      "B IS WORSE: no leader is elected in 40 of 400 runs (0 under A)."},
 };
 
@@ -308,7 +308,7 @@ TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
     make(runs, seeds, countof(seeds), 400);
     compare_sides(&c, runs, 0, (const uint32_t[2]){0, 1}, (struct tolerance){.title = "failover"});
     change_sentence(
-        &(struct change_verdict){.worth = c.verdict, .of_criteria = c.verdict, .deciding = &c}, &c,
+        &(struct change_verdict){.rating = c.verdict, .of_criteria = c.verdict, .deciding = &c}, &c,
         &sentence);
     ck_assert_msg(c.verdict == verdicts[_i].verdict, "%s: %s", verdicts[_i].name,
                   text_of(&sentence));
@@ -344,58 +344,58 @@ TEST(pairs_find_what_samples_of_their_own_would_not)
 
 #define GAIN(ms)                                                                                   \
     {                                                                                              \
-        WORTH_BETTER, .gain_ms = (ms)                                                              \
+        RATING_BETTER, .gain_ms = (ms)                                                             \
     }
 #define LOSS(ms)                                                                                   \
     {                                                                                              \
-        WORTH_WORSE, .loss_ms = (ms)                                                               \
+        RATING_WORSE, .loss_ms = (ms)                                                              \
     }
 #define DOUBT(ms)                                                                                  \
     {                                                                                              \
-        WORTH_UNSURE, .loss_ms = (ms)                                                              \
+        RATING_UNSURE, .loss_ms = (ms)                                                             \
     }
 static const struct {
     const char *name;
     struct criterion_change moves[3]; /* the rest are SAME */
     struct ranked wanted;
 } rankings[] = {
-    {"nothing changes", {{.worth = WORTH_SAME}}, {WORTH_SAME, NO_MOVE, NO_MOVE}},
-    {"the least criterion alone decides", {[2] = LOSS(100)}, {WORTH_WORSE, 2, NO_MOVE}},
-    {"the first change decides", {GAIN(100), GAIN(9000)}, {WORTH_BETTER, 0, NO_MOVE}},
-    {"a small loss is the price", {GAIN(23000), LOSS(26)}, {WORTH_BETTER, 0, 1}},
-    {"a loss of like size is mixed", {GAIN(400), LOSS(20), LOSS(100)}, {WORTH_MIXED, 0, 2}},
-    {"so is a much larger loss", {GAIN(100), LOSS(20000)}, {WORTH_MIXED, 0, 1}},
+    {"nothing changes", {{.rating = RATING_SAME}}, {RATING_SAME, NO_MOVE, NO_MOVE}},
+    {"the least criterion alone decides", {[2] = LOSS(100)}, {RATING_WORSE, 2, NO_MOVE}},
+    {"the first change decides", {GAIN(100), GAIN(9000)}, {RATING_BETTER, 0, NO_MOVE}},
+    {"a small loss is the price", {GAIN(23000), LOSS(26)}, {RATING_BETTER, 0, 1}},
+    {"a loss of like size is mixed", {GAIN(400), LOSS(20), LOSS(100)}, {RATING_MIXED, 0, 2}},
+    {"so is a much larger loss", {GAIN(100), LOSS(20000)}, {RATING_MIXED, 0, 1}},
     {"a mixed criterion has a loss",
-     {GAIN(400), {WORTH_MIXED, 300, 200, false}},
-     {WORTH_MIXED, 0, 1}},
-    {"doubt alone is no pass", {[1] = DOUBT(50)}, {WORTH_UNSURE, 1, NO_MOVE}},
+     {GAIN(400), {RATING_MIXED, 300, 200, false}},
+     {RATING_MIXED, 0, 1}},
+    {"doubt alone is no pass", {[1] = DOUBT(50)}, {RATING_UNSURE, 1, NO_MOVE}},
     {"a gain is undecided beside what seems a larger loss",
      {DOUBT(300), GAIN(200)},
-     {WORTH_UNSURE, 0, NO_MOVE}},
-    {"but not a smaller one", {DOUBT(100), GAIN(200)}, {WORTH_BETTER, 1, NO_MOVE}},
+     {RATING_UNSURE, 0, NO_MOVE}},
+    {"but not a smaller one", {DOUBT(100), GAIN(200)}, {RATING_BETTER, 1, NO_MOVE}},
     {"and a loss beside what seems a larger gain",
-     {{WORTH_UNSURE, .gain_ms = 300}, LOSS(200)},
-     {WORTH_UNSURE, 0, NO_MOVE}},
-    {"doubt does not excuse a loss", {DOUBT(300), LOSS(200)}, {WORTH_WORSE, 1, NO_MOVE}},
+     {{RATING_UNSURE, .gain_ms = 300}, LOSS(200)},
+     {RATING_UNSURE, 0, NO_MOVE}},
+    {"doubt does not excuse a loss", {DOUBT(300), LOSS(200)}, {RATING_WORSE, 1, NO_MOVE}},
     {"no gain makes up for a named metric",
-     {GAIN(9000), {WORTH_WORSE, .loss_ms = 1, .named = true}},
-     {WORTH_WORSE, 1, NO_MOVE}},
+     {GAIN(9000), {RATING_WORSE, .loss_ms = 1, .named = true}},
+     {RATING_WORSE, 1, NO_MOVE}},
     {"nor does its gain soften a loss",
-     {{WORTH_BETTER, .gain_ms = 2, .named = true}, LOSS(2400)},
-     {WORTH_WORSE, 1, NO_MOVE}},
+     {{RATING_BETTER, .gain_ms = 2, .named = true}, LOSS(2400)},
+     {RATING_WORSE, 1, NO_MOVE}},
     {"unsafe runs have no better times",
-     {GAIN(9000), {.worth = WORTH_UNSAFE}},
-     {WORTH_UNSAFE, 1, NO_MOVE}},
+     {GAIN(9000), {.rating = RATING_UNSAFE}},
+     {RATING_UNSAFE, 1, NO_MOVE}},
 };
 
 TEST_EACH(the_first_criterion_that_changed_decides, 0, countof(rankings))
 {
     struct ranked got = ranking_decide(rankings[_i].moves, 3);
     const struct ranked *wanted = &rankings[_i].wanted;
-    ck_assert_msg(got.worth == wanted->worth && got.deciding == wanted->deciding &&
+    ck_assert_msg(got.rating == wanted->rating && got.deciding == wanted->deciding &&
                       got.against == wanted->against,
-                  "%s: %s by %d against %d", rankings[_i].name, worth_name(got.worth), got.deciding,
-                  got.against);
+                  "%s: %s by %d against %d", rankings[_i].name, rating_name(got.rating),
+                  got.deciding, got.against);
 }
 
 /* ---- harms that advice adds ---- */

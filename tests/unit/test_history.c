@@ -8,11 +8,11 @@
 /* A history in letters: "w1" client 1 sends the next command, "r2" client 2 a read; "1=12" call 1
  * is told of the log of commands 1 and 2, "3=" of an empty one; "2!" is refused. The verdict is
  * that of the last answer: of phantom, lost, order, own, back, stale those that are so. */
-struct told {
+struct explained_run {
     const char *history, *verdict;
 };
 
-static const struct told table[] = {
+static const struct explained_run table[] = {
     {"w1 1=1 r2 2=1", ""},
     {"w1 1=1 r2 2=", "stale"},
     {"w1 1=1 r1 2=", "own stale"},

@@ -268,14 +268,14 @@ static const char *why_undecided(const struct baseline_check *check)
         return refers_to_sample_file(&check->baseline)
                    ? "the model or a sample file changed; save the baseline again"
                    : "the model changed; save the baseline again";
-    if (harms->verdict == WORTH_UNSURE)
+    if (harms->verdict == RATING_UNSURE)
         return harms->rows[harms_leading_row(harms)].unseen
                    ? "cannot tell: the saved runs stopped too early for a comparison"
                    : "cannot tell: too few runs have the new harm; save more seeds without the "
                      "change";
     if (change_is_unsafe_and_slower(change))
         return "cannot tell: times are longer, but runs that break safety end early";
-    if (change->worth == WORTH_MIXED)
+    if (change->rating == RATING_MIXED)
         return "mixed: some results are better and some are worse";
     if (change->undecided)
         return "more runs are undecided than in the baseline";
@@ -294,10 +294,10 @@ static const char *why_undecided(const struct baseline_check *check)
 static void judge_saved_harms(struct baseline_check *check)
 {
     struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
-    if (harms.verdict == WORTH_WORSE && check->change.harms.verdict != WORTH_WORSE)
+    if (harms.verdict == RATING_WORSE && check->change.harms.verdict != RATING_WORSE)
         check->change.harms = harms;
-    if (harms.verdict == WORTH_WORSE)
-        check->change.worth = WORTH_WORSE;
+    if (harms.verdict == RATING_WORSE)
+        check->change.rating = RATING_WORSE;
 }
 
 static enum verdict gate_verdict(const struct baseline_check *check, uint32_t before)
@@ -307,7 +307,7 @@ static enum verdict gate_verdict(const struct baseline_check *check, uint32_t be
         /* After a model change, times that differ from the saved values do not show that the
          * scenario got worse. */
         bool worse = before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
-                                           : check->change.harms.verdict == WORTH_WORSE;
+                                           : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
     /* An unchanged scenario needs no evidence, even on fresh seeds. */

@@ -12,7 +12,7 @@ enum { LABEL = 12 };
 static void add_most_changed_phase(const struct comparison *c, struct text *text)
 {
     enum phase most = 0;
-    if (c->all.pairs == 0 || c->verdict == WORTH_UNSURE || c->by_outages)
+    if (c->all.pairs == 0 || c->verdict == RATING_UNSURE || c->by_outages)
         return;
     for (enum phase phase = 1; phase < PHASE_COUNT; phase++)
         if (c->all.phases[phase] * c->all.sum > c->all.phases[most] * c->all.sum)
@@ -41,16 +41,16 @@ static void write_criterion(const struct change_verdict *verdict, const struct c
 
 /* Prints the changes that have the given verdict, harms first, and omits harms that a more serious
  * one implies. For SAME, it prints the harms that remain. */
-static void write_changes(const struct baseline_check *check, enum worth worth, struct doc *doc)
+static void write_changes(const struct baseline_check *check, enum rating rating, struct doc *doc)
 {
     const struct change_verdict *verdict = &check->change;
     const struct harm_comparison *harms = &verdict->harms;
     char label[16];
-    snprintf(label, sizeof label, "    %s", worth == WORTH_SAME ? "harm" : worth_name(worth));
+    snprintf(label, sizeof label, "    %s", rating == RATING_SAME ? "harm" : rating_name(rating));
     for (uint32_t place = 0, implied = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(harms, place);
         const struct harm_change *change = &harms->rows[row];
-        if (change->worth != worth || (worth == WORTH_SAME && !change->runs[1]) ||
+        if (change->rating != rating || (rating == RATING_SAME && !change->runs[1]) ||
             implied >> row & 1)
             continue;
         implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
@@ -60,14 +60,14 @@ static void write_changes(const struct baseline_check *check, enum worth worth, 
             text_add(text, "; see seed %" PRIu64, change->seed);
     }
     /* A check may pass without evidence if the scenario is unchanged or a harm is fixed. */
-    if (worth == WORTH_SAME || (worth == WORTH_UNSURE && check->verdict != VERDICT_UNDECIDED))
+    if (rating == RATING_SAME || (rating == RATING_UNSURE && check->verdict != VERDICT_UNDECIDED))
         return;
     /* A producer that drops its records waits less, which is no gain. */
-    if (worth == WORTH_BETTER && harms->rows[HARM_records_dropped].worth == WORTH_WORSE)
+    if (rating == RATING_BETTER && harms->rows[HARM_records_dropped].rating == RATING_WORSE)
         return;
-    if (verdict->deciding->verdict == worth)
+    if (verdict->deciding->verdict == rating)
         write_criterion(verdict, verdict->deciding, label, doc);
-    if (verdict->against && verdict->against->verdict == worth)
+    if (verdict->against && verdict->against->verdict == rating)
         write_criterion(verdict, verdict->against, label, doc);
 }
 
@@ -88,13 +88,13 @@ static void write_missing_data_note(const struct baseline_check *check, struct d
 
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
 {
-    static const enum worth order[] = {WORTH_WORSE, WORTH_MIXED,  WORTH_UNSURE,
-                                       WORTH_SAME,  WORTH_BETTER, WORTH_DIFFERS};
+    static const enum rating order[] = {RATING_WORSE, RATING_MIXED,  RATING_UNSURE,
+                                        RATING_SAME,  RATING_BETTER, RATING_DIFFERS};
     const struct change_verdict *change = &check->change;
     if (check->model_changed && check->verdict == VERDICT_EXPECTATION)
         doc_print(doc,
                   "    The model changed too. Fix this first, then save the baseline again.\n");
-    if (check->model_changed && change->worth != WORTH_SAME)
+    if (check->model_changed && change->rating != RATING_SAME)
         doc_print(
             doc,
             change->harms.sides[0] == SAVED_AGAIN
@@ -105,11 +105,11 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     unexercised_text(&change->unexercised, doc_paragraph(doc, "    unsure", LABEL));
     for (size_t i = 0; i < countof(order); i++)
         write_changes(check, order[i], doc);
-    if (!change->reason && (!change->avoided || change->harms.verdict != WORTH_BETTER))
+    if (!change->reason && (!change->avoided || change->harms.verdict != RATING_BETTER))
         change_offset_text(change, "in the baseline", doc_paragraph(doc, "    but", LABEL));
-    if (check->verdict == VERDICT_PASS && change->of_criteria == WORTH_SAME)
+    if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
         compare_unjudged_tail(change->deciding, doc_paragraph(doc, "    note", LABEL));
-    if (change->worth != WORTH_WORSE)
+    if (change->rating != RATING_WORSE)
         harms_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
     write_missing_data_note(check, doc);
 }
@@ -118,7 +118,7 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
 {
     const struct harm_comparison *harms = &check->change.harms;
     const struct comparison *c = check->change.deciding;
-    if (harms->verdict == WORTH_WORSE) {
+    if (harms->verdict == RATING_WORSE) {
         text_add(text, "%s", harm_row_name(harms_leading_row(harms)));
         return;
     }
@@ -131,7 +131,7 @@ void baseline_add_worst(const struct baseline_check *check, struct text *text)
     }
     text_add(text, "%s", c->runs->metrics[c->by_outages ? c->outages : c->metric].name);
     for (int row = CHANGE_P50; row <= CHANGE_MEAN && !c->by_outages; row++)
-        if (c->changes[row].judged == WORTH_WORSE) {
+        if (c->changes[row].judged == RATING_WORSE) {
             text_add(text, " %s", c->changes[row].name);
             return;
         }

@@ -23,14 +23,14 @@ void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool
  * rate. */
 static void add_change(cJSON *list, const char *metric, const struct change *change)
 {
-    if (change->judged == WORTH_SAME || change->judged == WORTH_UNSURE)
+    if (change->judged == RATING_SAME || change->judged == RATING_UNSURE)
         return;
     double saved = fabs(change->a.number);
     cJSON *one = cJSON_CreateObject();
     cJSON_AddStringToObject(one, "metric", metric);
     if (change->name)
         cJSON_AddStringToObject(one, "statistic", change->name);
-    cJSON_AddBoolToObject(one, "worse", change->judged == WORTH_WORSE);
+    cJSON_AddBoolToObject(one, "worse", change->judged == RATING_WORSE);
     tree_add_value(one, "saved", change->a);
     tree_add_value(one, "now", change->b);
     tree_add_value(one, "share",
@@ -41,11 +41,11 @@ static void add_change(cJSON *list, const char *metric, const struct change *cha
     cJSON_AddItemToArray(list, one);
 }
 
-static struct change rate_change(const struct run_hits sides[2], enum worth worth)
+static struct change rate_change(const struct run_hits sides[2], enum rating rating)
 {
     return (struct change){.a = {true, (double)sides[0].hits / (double)sides[0].count},
                            .b = {true, (double)sides[1].hits / (double)sides[1].count},
-                           .judged = worth};
+                           .judged = rating};
 }
 
 static void add_statistics(cJSON *list, const struct comparison *c)
@@ -71,7 +71,7 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
         const struct run_hits sides[2] = {
             {.hits = harms->rows[row].runs[0], .count = harms->seeds},
             {.hits = harms->rows[row].runs[1], .count = harms->seeds}};
-        struct change change = rate_change(sides, harms->rows[row].worth);
+        struct change change = rate_change(sides, harms->rows[row].rating);
         add_change(list, harm_row_name(row), &change);
     }
     for (uint32_t i = 0; i < verdict->count; i++) {
@@ -98,7 +98,7 @@ cJSON *baseline_check_tree(const struct baseline_check *check)
     cJSON_AddStringToObject(object, "scenario", check->given->given_name);
     cJSON_AddStringToObject(object, "verdict", verdict_name(verdict));
     objectives_add_json(object, &check->objectives);
-    cJSON_AddStringToObject(object, "change", worth_name(change->worth));
+    cJSON_AddStringToObject(object, "change", rating_name(change->rating));
     cJSON_AddStringToObject(object, "baseline", check->path);
     cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
     tree_add_count(object, "pairs", check->pairs);

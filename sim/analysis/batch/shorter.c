@@ -386,7 +386,7 @@ static struct day run_quiet_scenario(const struct scenario *scenario, const stru
 static enum harm_id added_harm(const struct day *before, const struct day *after)
 {
     for (uint32_t left = after->harms & ~before->harms; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         if (harm_at(id)->kind != HARM_EXCESS || after->amounts[id] > before->amounts[id])
             return id;
     }

@@ -11,7 +11,7 @@ enum { DRAWS = 2000, DRAWS_OF_MANY = 1000, MANY = 100000 };
 /* Loops over clusters go in blocks of a fixed size, which compilers turn into vector code. */
 enum { BLOCK = 32 };
 /* With fewer clusters, all draws take less time than starting workers. */
-enum { WORTH_A_FORK = 5000 };
+enum { MIN_WORK_TO_FORK = 5000 };
 #define TAIL_99 .005
 
 static int by_value(const void *a, const void *b)
@@ -163,7 +163,7 @@ static void lose_draw(void *context, uint64_t draw, const char *why)
 static void make_draws(struct bootstrap *plan, uint32_t workers)
 {
     struct bytes result = {0};
-    if (plan->places >= WORTH_A_FORK && workers != 1)
+    if (plan->places >= MIN_WORK_TO_FORK && workers != 1)
         workers_run(&(struct workers){.count = workers,
                                       .jobs = plan->draws,
                                       .context = plan,

@@ -37,7 +37,7 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
         moves[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
     struct ranked ranked = ranking_decide(moves, (int)criteria->count);
-    verdict->of_criteria = ranked.worth;
+    verdict->of_criteria = ranked.rating;
     verdict->deciding = ranked.deciding == NO_MOVE ? &verdict->comparisons[first_listed(criteria)]
                                                    : &verdict->comparisons[ranked.deciding];
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
@@ -48,8 +48,8 @@ static void judge_criteria(struct change_verdict *verdict, const struct criteria
 static uint32_t lessened_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
-    for (enum harm_id id = 0; harms->verdict != WORTH_UNSURE && id < HARM_COUNT; id++)
-        if (harms->rows[id].worth == WORTH_BETTER && !harms_have(HARMS_OF_SCENARIO, id))
+    for (enum harm_id id = 0; harms->verdict != RATING_UNSURE && id < HARM_COUNT; id++)
+        if (harms->rows[id].rating == RATING_BETTER && !harms_have(HARMS_OF_SCENARIO, id))
             lessened |= 1U << id;
     return lessened;
 }
@@ -58,7 +58,7 @@ static uint32_t lessened_harms(const struct harm_comparison *harms)
 static bool any_is_fixed(const struct harm_comparison *harms, uint32_t lessened)
 {
     for (; lessened; lessened &= lessened - 1) {
-        const struct harm_change *row = &harms->rows[harms_gravest(lessened)];
+        const struct harm_change *row = &harms->rows[harms_first_in_table(lessened)];
         if (2 * row->runs[1] <= row->runs[0])
             return true;
     }
@@ -85,25 +85,25 @@ static void adjust_for_harms(struct change_verdict *verdict)
     const struct comparison *deciding = verdict->deciding;
     const struct harm_comparison *harms = &verdict->harms;
     uint32_t lessened = lessened_harms(harms);
-    verdict->worth = worth_worst(harms->verdict, verdict->of_criteria);
-    if (harms->verdict == WORTH_WORSE && lessened) {
+    verdict->rating = rating_worst(harms->verdict, verdict->of_criteria);
+    if (harms->verdict == RATING_WORSE && lessened) {
         uint32_t added = harms_leading_row(harms);
         uint32_t first = harms_most_serious(lessened | 1U << added, harms->outweighed);
         if (first != added) {
-            verdict->worth = WORTH_MIXED;
+            verdict->rating = RATING_MIXED;
             verdict->reason = REASON_TRADED_HARMS;
             verdict->avoided = 1U << first;
         }
     }
-    if (harms->verdict == WORTH_WORSE || !deciding->tolerance.title ||
+    if (harms->verdict == RATING_WORSE || !deciding->tolerance.title ||
         deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
-        deciding->rates[RATE_UNENDED].sure == WORTH_WORSE)
+        deciding->rates[RATE_UNENDED].sure == RATING_WORSE)
         return;
     if (any_is_fixed(harms, lessened)) {
-        verdict->worth = WORTH_BETTER;
-    } else if (verdict->worth == WORTH_WORSE) {
+        verdict->rating = RATING_BETTER;
+    } else if (verdict->rating == RATING_WORSE) {
         verdict->avoided = lessened ? lessened : vanished_harms(harms);
-        verdict->worth = verdict->avoided ? WORTH_MIXED : WORTH_WORSE;
+        verdict->rating = verdict->avoided ? RATING_MIXED : RATING_WORSE;
     }
 }
 
@@ -118,17 +118,17 @@ static void adjust_for_acks(struct change_verdict *verdict)
         [ACK_UNREPLICATED] = "stored on only one broker",
         [ACK_NEVER] = "sent without any acknowledgement"};
     const struct harm_comparison *harms = &verdict->harms;
-    bool weaker = harms->acks.worth != WORTH_BETTER;
-    enum worth rest = verdict->worth;
-    if (harms->acks.worth == WORTH_SAME || harms->rows[HARM_data_lost].worth == WORTH_WORSE ||
-        harms->rows[HARM_safety].runs[1] || (verdict->reason && rest != WORTH_BETTER) ||
-        (weaker ? harms->verdict == WORTH_WORSE : rest != WORTH_WORSE && rest != WORTH_SAME))
+    bool weaker = harms->acks.rating != RATING_BETTER;
+    enum rating rest = verdict->rating;
+    if (harms->acks.rating == RATING_SAME || harms->rows[HARM_data_lost].rating == RATING_WORSE ||
+        harms->rows[HARM_safety].runs[1] || (verdict->reason && rest != RATING_BETTER) ||
+        (weaker ? harms->verdict == RATING_WORSE : rest != RATING_WORSE && rest != RATING_SAME))
         return;
-    bool gains = (rest == WORTH_BETTER || rest == WORTH_MIXED) && harms->ack_risk[1] != ACK_NEVER;
+    bool gains = (rest == RATING_BETTER || rest == RATING_MIXED) && harms->ack_risk[1] != ACK_NEVER;
     if (weaker)
-        verdict->worth = gains ? WORTH_MIXED : worth_worst(rest, harms->acks.worth);
+        verdict->rating = gains ? RATING_MIXED : rating_worst(rest, harms->acks.rating);
     else
-        verdict->worth = rest == WORTH_WORSE ? WORTH_MIXED : WORTH_BETTER;
+        verdict->rating = rest == RATING_WORSE ? RATING_MIXED : RATING_BETTER;
     verdict->reason = REASON_COPIES;
     text_clear(&verdict->reason_words);
     text_add(&verdict->reason_words, "acknowledgements are %s in %s",
@@ -160,11 +160,11 @@ struct change_verdict change_judge_part(const struct runs *runs, const struct cr
     struct change_verdict verdict = judge_without_veto(runs, criteria, before, after, tolerance);
     if (first && before != after) {
         const struct harm_change *undecided = &verdict.harms.undecided;
-        verdict.undecided = undecided->worth == WORTH_UNSURE || undecided->runs[1] == runs->done;
+        verdict.undecided = undecided->rating == RATING_UNSURE || undecided->runs[1] == runs->done;
         veto_judge(&verdict, first, runs->sides[after].plan);
     }
     if (verdict.undecided)
-        verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
+        verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
     return verdict;
 }
 
@@ -175,7 +175,7 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
     if (runs->sides[before].plan && before != after)
         verdict.unexercised = unexercised_find(runs, before, after);
     if (verdict.unexercised.count)
-        verdict.worth = worth_worst(verdict.worth, WORTH_UNSURE);
+        verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
     return verdict;
 }
 
@@ -214,16 +214,16 @@ void change_trial_free(struct change_trial *trial)
     free(trial);
 }
 
-static enum verdict gate_verdict_for(enum worth worth)
+static enum verdict gate_verdict_for(enum rating rating)
 {
-    if (worth == WORTH_WORSE)
+    if (rating == RATING_WORSE)
         return VERDICT_EXPECTATION;
-    return worth == WORTH_MIXED || worth == WORTH_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
+    return rating == RATING_MIXED || rating == RATING_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
-    for (uint32_t i = 0; verdict->worth == WORTH_UNSAFE && i < verdict->count; i++)
+    for (uint32_t i = 0; verdict->rating == RATING_UNSAFE && i < verdict->count; i++)
         if (verdict->comparisons[i].loss > 0)
             return true;
     return false;
@@ -233,7 +233,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return veto_gate(verdict, gate_verdict_for(verdict->worth));
+    return veto_gate(verdict, gate_verdict_for(verdict->rating));
 }
 
 /* The estimated number of seeds is enough only about half of the time, so the gate doubles it. */
@@ -241,8 +241,8 @@ uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
 {
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
     const struct runs *runs = verdict->harms.runs;
-    if (verdict->worth != WORTH_UNSURE || verdict->undecided || verdict->unexercised.count ||
-        verdict->harms.verdict == WORTH_UNSURE || verdict->reason)
+    if (verdict->rating != RATING_UNSURE || verdict->undecided || verdict->unexercised.count ||
+        verdict->harms.verdict == RATING_UNSURE || verdict->reason)
         return 0;
     uint64_t needed = 0;
     for (uint32_t i = 0; i < verdict->count; i++)
@@ -255,7 +255,7 @@ uint64_t change_seeds_to_settle(const struct change_verdict *verdict)
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return verdict->veto.count || harms_remain(&verdict->harms) || verdict->against ||
-           (verdict->worth == WORTH_BETTER &&
+           (verdict->rating == RATING_BETTER &&
             gate_verdict_for(verdict->of_criteria) != VERDICT_PASS);
 }
 

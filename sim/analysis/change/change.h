@@ -17,12 +17,12 @@ enum change_reason {
 };
 
 struct change_verdict {
-    enum worth worth;
+    enum rating rating;
     enum change_reason reason;
     struct text reason_words; /* the reason as text, such as "the objective ... is now met" */
     struct harm_comparison harms;
     struct needless needless[2];    /* rates of A and B, for REASON_NEEDLESS without `too_short` */
-    enum worth of_criteria;         /* the verdict of the criteria alone, ignoring harms */
+    enum rating of_criteria;        /* the verdict of the criteria alone, ignoring harms */
     struct comparison *comparisons; /* one for each criterion */
     uint32_t count;
     /* The criterion that decided `of_criteria`. If nothing changed, it is the first listed one. */

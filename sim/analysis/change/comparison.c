@@ -28,39 +28,40 @@ static uint32_t clusters_of(const struct comparison *c)
 }
 
 /* `way`: 1 if the metric rose, -1 if it fell, or 0. */
-static enum worth worth_of_way(const struct comparison *c, int way)
+static enum rating rating_of_direction(const struct comparison *c, int way)
 {
-    return way ? worth_of_move(c, way > 0) : WORTH_SAME;
+    return way ? rating_of_move(c, way > 0) : RATING_SAME;
 }
 
-static enum worth worth_of(const struct comparison *c, struct confidence bounds)
+static enum rating rating_of(const struct comparison *c, struct confidence bounds)
 {
-    return bounds.low > 0 || bounds.high < 0 ? worth_of_move(c, bounds.low > 0) : WORTH_SAME;
+    return bounds.low > 0 || bounds.high < 0 ? rating_of_move(c, bounds.low > 0) : RATING_SAME;
 }
 
-static enum worth worth_by_swaps(const struct comparison *c, const struct change *change)
+static enum rating rating_by_swaps(const struct comparison *c, const struct change *change)
 {
     ptrdiff_t row = change - c->changes;
     if (row == CHANGE_SEED || !change->gap.known)
-        return WORTH_SAME;
-    return worth_of_way(c, row == CHANGE_MEAN ? swap_mean(c->samples, clusters_of(c), &rarity)
-                                              : swap_quantile(c->samples, clusters_of(c),
-                                                              &compare_quantiles[row], &rarity));
+        return RATING_SAME;
+    return rating_of_direction(
+        c, row == CHANGE_MEAN
+               ? swap_mean(c->samples, clusters_of(c), &rarity)
+               : swap_quantile(c->samples, clusters_of(c), &compare_quantiles[row], &rarity));
 }
 
 static void judge(const struct comparison *c, struct change *change, struct confidence strict)
 {
-    change->worth = change->bounded ? worth_of(c, change->paired) : WORTH_SAME;
-    change->sure = change->bounded ? worth_of(c, strict) : WORTH_SAME;
-    if (has_other_seeds(c) && change->sure != worth_by_swaps(c, change))
-        change->sure = WORTH_SAME;
+    change->rating = change->bounded ? rating_of(c, change->paired) : RATING_SAME;
+    change->sure = change->bounded ? rating_of(c, strict) : RATING_SAME;
+    if (has_other_seeds(c) && change->sure != rating_by_swaps(c, change))
+        change->sure = RATING_SAME;
     /* Against the smaller value, so that A and B can be swapped. That of the usual seed is measured
      * against the medians. */
     const struct change *base = change->a.known ? change : &c->changes[CHANGE_P50];
     double share = fmax(c->tolerance.share, c->tolerance.least_share);
     double smaller = fmin(fabs(base->a.number), fabs(base->b.number));
     double most = fmax(isfinite(smaller) ? share * smaller : 0, c->tolerance.least_ms);
-    change->judged = most > 0 && fabs(change->gap.number) <= most ? WORTH_SAME : change->sure;
+    change->judged = most > 0 && fabs(change->gap.number) <= most ? RATING_SAME : change->sure;
 }
 
 static struct value finite(double number)
@@ -169,12 +170,12 @@ static void find_seed_change(struct comparison *c)
 /* ---- rates ---- */
 
 /* Of those in which it was so under one alone, half would be under each if nothing had changed. */
-static enum worth sign_test(const struct rate *rate, double tail)
+static enum rating sign_test(const struct rate *rate, double tail)
 {
     uint64_t a = rate->only[0], b = rate->only[1];
-    if (coin_leans(a, b, tail))
-        return WORTH_WORSE;
-    return coin_leans(b, a, tail) ? WORTH_BETTER : WORTH_SAME;
+    if (sign_test_rejects(a, b, tail))
+        return RATING_WORSE;
+    return sign_test_rejects(b, a, tail) ? RATING_BETTER : RATING_SAME;
 }
 
 /* A rate that costs a leader or safety is never tolerated. */
@@ -206,46 +207,46 @@ void compare_rates(struct comparison *c)
     }
     /* Saved values do not include what these two are counted from. */
     if (!c->runs->sides[c->sides[0]].plan && c->runs->sides[c->sides[1]].plan)
-        c->rates[RATE_RISING].sure = c->rates[RATE_UNENDED].sure = WORTH_SAME;
+        c->rates[RATE_RISING].sure = c->rates[RATE_UNENDED].sure = RATING_SAME;
     /* One broken run is one too many. */
     struct rate *broken = &c->rates[RATE_BROKEN];
     if (broken->sides[0].hits != broken->sides[1].hits)
-        broken->sure = broken->sides[0].hits < broken->sides[1].hits ? WORTH_WORSE : WORTH_BETTER;
+        broken->sure = broken->sides[0].hits < broken->sides[1].hits ? RATING_WORSE : RATING_BETTER;
 }
 
 /* ---- the verdict ---- */
 
-static enum worth both(enum worth one, enum worth other)
+static enum rating both(enum rating one, enum rating other)
 {
-    if (one == WORTH_SAME || one == other)
+    if (one == RATING_SAME || one == other)
         return other;
-    if (other == WORTH_SAME || other == WORTH_DIFFERS)
+    if (other == RATING_SAME || other == RATING_DIFFERS)
         return one;
-    return one == WORTH_DIFFERS ? other : WORTH_MIXED;
+    return one == RATING_DIFFERS ? other : RATING_MIXED;
 }
 
 /* What moved among all episodes; what most seeds do decides alone only if nothing else moved. */
-static enum worth verdict_of_values(const struct comparison *c)
+static enum rating verdict_of_values(const struct comparison *c)
 {
-    enum worth verdict = both(c->rates[RATE_DISRUPTED].judged, c->rates[RATE_RISING].judged);
+    enum rating verdict = both(c->rates[RATE_DISRUPTED].judged, c->rates[RATE_RISING].judged);
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
         verdict = both(verdict, c->changes[i].judged);
-    if (verdict == WORTH_SAME)
+    if (verdict == RATING_SAME)
         verdict = both(c->changes[CHANGE_SEED].judged, c->rates[RATE_TERMS].judged);
     return verdict;
 }
 
 /* Broken safety weighs most, then runs that end without a leader. Safety that only A breaks does
  * not hide a loss in the values. */
-static enum worth verdict_of(const struct comparison *c)
+static enum rating verdict_of(const struct comparison *c)
 {
     const struct rate *broken = &c->rates[RATE_BROKEN];
-    enum worth values = verdict_of_values(c);
+    enum rating values = verdict_of_values(c);
     if (broken->sides[1].hits > 0)
-        return broken->sure == WORTH_WORSE ? WORTH_WORSE : WORTH_UNSAFE;
-    if (broken->sure == WORTH_BETTER)
-        return values == WORTH_WORSE || c->tolerance.without_churn ? values : WORTH_BETTER;
-    return c->rates[RATE_UNENDED].sure != WORTH_SAME ? c->rates[RATE_UNENDED].sure : values;
+        return broken->sure == RATING_WORSE ? RATING_WORSE : RATING_UNSAFE;
+    if (broken->sure == RATING_BETTER)
+        return values == RATING_WORSE || c->tolerance.without_churn ? values : RATING_BETTER;
+    return c->rates[RATE_UNENDED].sure != RATING_SAME ? c->rates[RATE_UNENDED].sure : values;
 }
 
 /* ---- evidence that nothing changed ---- */
@@ -283,11 +284,11 @@ static uint64_t rounded_up(double seeds)
     return (uint64_t)(ceil(seeds / step) * step);
 }
 
-static void note_size(struct comparison *c, enum worth worth, double size)
+static void note_size(struct comparison *c, enum rating rating, double size)
 {
-    if (worth == WORTH_BETTER)
+    if (rating == RATING_BETTER)
         c->gain = fmax(c->gain, size);
-    else if (worth == WORTH_WORSE)
+    else if (rating == RATING_WORSE)
         c->loss = fmax(c->loss, size);
 }
 
@@ -298,26 +299,26 @@ static void require_evidence(struct comparison *c, const struct comparison *valu
 {
     static const int typical[] = {CHANGE_P50, CHANGE_MEAN};
     const struct change *median = &values->changes[CHANGE_P50];
-    if ((c->verdict != WORTH_SAME && c->verdict != WORTH_UNSURE) ||
+    if ((c->verdict != RATING_SAME && c->verdict != RATING_UNSURE) ||
         isinf(values->tolerance.least_ms))
         return;
     bool named_in_vain = values == c && !c->tolerance.title && c->pairs == 0;
     if (median->a.known != median->b.known || named_in_vain)
-        c->verdict = WORTH_UNSURE;
+        c->verdict = RATING_UNSURE;
     for (size_t i = 0; compare_has_changed(values) && i < countof(typical); i++) {
         const struct change *change = &values->changes[typical[i]];
         bool can_be_known = change->gap.known || c->seeds < BOOTSTRAP_CLUSTERS_LEAST;
         double seeds = can_be_known ? seeds_to_settle(values, change) : 0;
         if (seeds == 0)
             continue;
-        c->verdict = WORTH_UNSURE;
+        c->verdict = RATING_UNSURE;
         if (rounded_up(seeds) > c->seeds_needed || (values == c && c->unsettled_outages)) {
             c->unsettled = *change;
             c->unsettled_outages = values != c;
         }
         c->seeds_needed = max_u64(c->seeds_needed, rounded_up(seeds));
         if (change->gap.known)
-            note_size(c, worth_of_move(values, change->gap.number > 0), fabs(change->gap.number));
+            note_size(c, rating_of_move(values, change->gap.number > 0), fabs(change->gap.number));
     }
 }
 
@@ -329,7 +330,7 @@ static void require_evidence(struct comparison *c, const struct comparison *valu
 static void judge_outages(struct comparison *c)
 {
     struct comparison outages;
-    enum worth sure = WORTH_SAME;
+    enum rating sure = RATING_SAME;
     if (!c->has_phases || !compare_outages(&outages, c))
         return;
     find_quantiles(&outages);
@@ -339,9 +340,9 @@ static void judge_outages(struct comparison *c)
     c->outage = outages.changes[CHANGE_MEAN];
     c->outage.name = "mean downtime per run";
     c->by_outages =
-        (sure == WORTH_BETTER || sure == WORTH_WORSE) && sure != c->verdict &&
+        (sure == RATING_BETTER || sure == RATING_WORSE) && sure != c->verdict &&
         c->rates[RATE_BROKEN].sides[0].hits + c->rates[RATE_BROKEN].sides[1].hits == 0 &&
-        c->rates[RATE_UNENDED].sure != WORTH_WORSE;
+        c->rates[RATE_UNENDED].sure != RATING_WORSE;
     if (c->by_outages)
         c->verdict = sure;
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
@@ -367,7 +368,7 @@ static void judge_rates(struct comparison *c)
         bool is_churn = i == RATE_TERMS || i == RATE_RISING || i == RATE_DISRUPTED;
         bool counts = !(is_churn && c->tolerance.without_churn) &&
                       !rate_is_tolerated(c, i, c->tolerance.share);
-        c->rates[i].judged = counts ? c->rates[i].sure : WORTH_SAME;
+        c->rates[i].judged = counts ? c->rates[i].sure : RATING_SAME;
         if (is_churn && i != RATE_TERMS)
             note_size(c, c->rates[i].judged, churn_ms(c));
     }

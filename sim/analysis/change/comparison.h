@@ -8,16 +8,16 @@
 #include "sim/base/sampling.h"
 #include "sim/show/document.h"
 
-/* What a change is worth. UNSAFE: B breaks safety, though no more often than A. UNSURE: the runs
+/* How B is rated against A. UNSAFE: B breaks safety, though no more often than A. UNSURE: the runs
  * cannot tell. DIFFERS: a metric changed of which neither more nor less is worse. */
-enum worth {
-    WORTH_SAME,
-    WORTH_BETTER,
-    WORTH_WORSE,
-    WORTH_MIXED,
-    WORTH_UNSAFE,
-    WORTH_UNSURE,
-    WORTH_DIFFERS
+enum rating {
+    RATING_SAME,
+    RATING_BETTER,
+    RATING_WORSE,
+    RATING_MIXED,
+    RATING_UNSAFE,
+    RATING_UNSURE,
+    RATING_DIFFERS
 };
 
 /* Changes that are too small for a verdict, however sure they are. {0}: none is. */
@@ -38,9 +38,9 @@ struct change {
     struct value a, b, gap;
     bool bounded;                    /* there are enough samples for intervals */
     struct confidence paired, apart; /* 95 %; apart: had the seeds not been the same */
-    enum worth worth;                /* by the paired 95 % interval */
-    enum worth sure;                 /* by that of 99 % */
-    enum worth judged;               /* `sure`, if the change is above the tolerance */
+    enum rating rating;              /* by the paired 95 % interval */
+    enum rating sure;                /* by that of 99 % */
+    enum rating judged;              /* `sure`, if the change is above the tolerance */
 };
 enum change_row { CHANGE_P50, CHANGE_P90, CHANGE_P99, CHANGE_P999, CHANGE_MEAN, CHANGE_SEED };
 enum { CHANGES = CHANGE_SEED + 1, CHANGE_QUANTILES = CHANGE_P999 + 1 };
@@ -58,9 +58,9 @@ struct movers {
 struct rate {
     const char *name, *of; /* "took more than one term", "episodes" */
     struct run_hits sides[2];
-    uint64_t only[2];  /* seeds in which it was so more often under that side */
-    enum worth sure;   /* by the sign test of these, at 99 % */
-    enum worth judged; /* `sure`, unless the change is tolerated */
+    uint64_t only[2];   /* seeds in which it was so more often under that side */
+    enum rating sure;   /* by the sign test of these, at 99 % */
+    enum rating judged; /* `sure`, unless the change is tolerated */
 };
 enum rate_row { RATE_TERMS, RATE_RISING, RATE_DISRUPTED, RATE_BROKEN, RATE_UNENDED, RATES };
 /* A run's terms keep rising if so many elect nobody: one or two are an ordinary split vote. */
@@ -96,7 +96,7 @@ struct comparison {
     uint32_t outages;          /* position of outage.total_ms, or UINT32_MAX */
     struct change outage;      /* mean time in outages a run; its name is NULL: not compared */
     bool by_outages;           /* they decided the verdict */
-    enum worth verdict;
+    enum rating verdict;
     double gain, loss; /* see struct move */
     /* If the verdict is UNSURE: about how many seeds would settle it, or 0 if none would; and the
      * statistic that needs them, of the metric or of the outages. */
@@ -120,12 +120,12 @@ bool compare_has_changed(const struct comparison *comparison);
 void compare_close(struct comparison *comparison);
 
 /* "same", "better", "worse", "mixed", "unsafe", "unsure", "differs" */
-const char *worth_name(enum worth worth);
+const char *rating_name(enum rating rating);
 /* Its place when the worst comes first, from 0. */
-int worth_rank(enum worth worth);
-enum worth worth_worst(enum worth one, enum worth other);
+int rating_rank(enum rating rating);
+enum rating rating_worst(enum rating one, enum rating other);
 /* What it is worth that the compared metric rises, or falls. */
-enum worth worth_of_move(const struct comparison *comparison, bool rises);
+enum rating rating_of_move(const struct comparison *comparison, bool rises);
 
 /* ---- comparison.c: from pairs to rates, changes and a verdict ---- */
 

@@ -198,18 +198,20 @@ static void match_expectations(struct pair *pair)
 
 /* Applies a sign test: if nothing had changed, seeds would count against both sides equally often.
  * A HARM_EXCESS occurs now and then in any cluster, so only a significant change in it counts. */
-static enum worth sign_test_verdict(const struct harm_change *change, uint32_t row, bool same_seeds)
+static enum rating sign_test_verdict(const struct harm_change *change, uint32_t row,
+                                     bool same_seeds)
 {
     const uint64_t *against = change->against;
     double tail = same_seeds ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS;
-    if (coin_leans(against[0], against[1], tail))
-        return WORTH_WORSE;
-    if (coin_leans(against[1], against[0], tail))
-        return WORTH_BETTER;
+    if (sign_test_rejects(against[0], against[1], tail))
+        return RATING_WORSE;
+    if (sign_test_rejects(against[1], against[0], tail))
+        return RATING_BETTER;
     if (!same_seeds || (row != ROW_MISSED && harm_at(row)->kind == HARM_EXCESS))
-        return WORTH_SAME;
+        return RATING_SAME;
     bool is_new = change->runs[0] == 0 && against[1] > 0;
-    return is_new || coin_leans(against[0], against[1], TAIL_DOUBT) ? WORTH_UNSURE : WORTH_SAME;
+    return is_new || sign_test_rejects(against[0], against[1], TAIL_DOUBT) ? RATING_UNSURE
+                                                                           : RATING_SAME;
 }
 
 static bool stopped_early(const struct side *side, uint64_t job)
@@ -221,15 +223,15 @@ static bool stopped_early(const struct side *side, uint64_t job)
 
 /* The verdict is UNSURE if it would be bad when the seeds that could not be compared count against
  * B. */
-static enum worth verdict_with_unseen_seeds(const struct harm_change *change, uint32_t row,
-                                            bool same_seeds)
+static enum rating verdict_with_unseen_seeds(const struct harm_change *change, uint32_t row,
+                                             bool same_seeds)
 {
     struct harm_change at_worst = *change;
     at_worst.against[1] += change->unseen;
-    enum worth worth = sign_test_verdict(change, row, same_seeds);
+    enum rating rating = sign_test_verdict(change, row, same_seeds);
     bool may_be_worse =
-        worth_rank(sign_test_verdict(&at_worst, row, same_seeds)) <= worth_rank(WORTH_UNSURE);
-    return may_be_worse ? worth_worst(worth, WORTH_UNSURE) : worth;
+        rating_rank(sign_test_verdict(&at_worst, row, same_seeds)) <= rating_rank(RATING_UNSURE);
+    return may_be_worse ? rating_worst(rating, RATING_UNSURE) : rating;
 }
 
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
@@ -265,15 +267,15 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     free(pair.clients);
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
-        change->worth = verdict_with_unseen_seeds(change, row, first->shift == second->shift);
-        comparison.verdict = worth_worst(comparison.verdict, change->worth);
+        change->rating = verdict_with_unseen_seeds(change, row, first->shift == second->shift);
+        comparison.verdict = rating_worst(comparison.verdict, change->rating);
     }
-    comparison.acks.worth =
+    comparison.acks.rating =
         sign_test_verdict(&comparison.acks, HARM_data_lost, first->shift == second->shift);
     if (first->plan &&
-        coin_leans(comparison.undecided.against[0], comparison.undecided.against[1],
-                   first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))
-        comparison.undecided.worth = WORTH_UNSURE;
+        sign_test_rejects(comparison.undecided.against[0], comparison.undecided.against[1],
+                          first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))
+        comparison.undecided.rating = RATING_UNSURE;
     return comparison;
 }
 
@@ -283,8 +285,8 @@ bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t s
     uint64_t before = change->runs[0];
     uint64_t chance =
         before ? 1 + before / 4 : harm_at(id)->kind == HARM_EXCESS && seeds >= MANY_RUNS;
-    if (change->worth == WORTH_WORSE || change->worth == WORTH_UNSURE)
-        return change->runs[1] > (change->worth == WORTH_WORSE ? 0 : before);
+    if (change->rating == RATING_WORSE || change->rating == RATING_UNSURE)
+        return change->runs[1] > (change->rating == RATING_WORSE ? 0 : before);
     return change->against[1] > change->against[0] + (id == HARM_safety ? 0 : chance);
 }
 
@@ -325,8 +327,9 @@ uint32_t harms_leading_row(const struct harm_comparison *comparison)
 {
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(comparison, place);
-        if (comparison->verdict == WORTH_SAME ? comparison->rows[row].runs[1] > 0
-                                              : comparison->rows[row].worth == comparison->verdict)
+        if (comparison->verdict == RATING_SAME
+                ? comparison->rows[row].runs[1] > 0
+                : comparison->rows[row].rating == comparison->verdict)
             return row;
     }
     return HARM_ROWS;
@@ -368,11 +371,11 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
                       struct text *text)
 {
     const struct harm_change *change = &comparison->rows[row];
-    int worse = change->worth != WORTH_BETTER;
+    int worse = change->rating != RATING_BETTER;
     const char *predicate = row == ROW_MISSED
                                 ? "failed a check"
                                 : harm_predicate(row, runs_failed_library(comparison->runs));
-    if (change->worth == WORTH_BETTER && change->runs[0] &&
+    if (change->rating == RATING_BETTER && change->runs[0] &&
         !change->runs[1]) { /* avoids "no run ended without a leader" */
         text_add(text, "%s %s %s, and none did after the change",
                  runs_subject(change->runs[0], comparison->seeds).text, before, predicate);
@@ -387,7 +390,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
              change->runs[0] && change->runs[0] == change->runs[1] ? "as did" : "compared with",
              change->runs[0] == comparison->seeds && change->runs[0] > 1 ? "all " : "",
              change->runs[0] ? short_count(change->runs[0]).text : "none", before);
-    if (change->worth == WORTH_SAME ||
+    if (change->rating == RATING_SAME ||
         change->runs[worse] >= change->runs[!worse] + change->against[worse] / 2 + 1)
         return;
     text_add(text, ", but %s got %s", short_counted(change->against[worse], "run").text,
@@ -401,7 +404,7 @@ cJSON *tree_of_harm_change(const struct harm_comparison *comparison, uint32_t ro
     const struct harm_change *change = &comparison->rows[row];
     cJSON *object = row == ROW_MISSED ? cJSON_CreateObject()
                                       : tree_of_harm(row, change->runs[1] && !change->unexpected);
-    cJSON_AddStringToObject(object, "verdict", worth_name(change->worth));
+    cJSON_AddStringToObject(object, "verdict", rating_name(change->rating));
     tree_add_count(object, "a_runs", change->runs[0]);
     tree_add_count(object, "b_runs", change->runs[1]);
     tree_add_count(object, "a_worse", change->against[0]);

@@ -16,7 +16,7 @@ struct harm_change {
     uint64_t unexpected; /* runs of B with this harm that its scenario does not expect */
     /* An example seed: the first in which B is worse, or else the first in which B has the harm. */
     uint64_t seed;
-    enum worth worth; /* SAME, BETTER, WORSE or UNSURE */
+    enum rating rating; /* SAME, BETTER, WORSE or UNSURE */
 };
 
 struct harm_comparison {
@@ -34,7 +34,7 @@ struct harm_comparison {
     uint32_t outweighed;  /* harms_outweighed, combined over all runs of both sides */
     /* The checks that only B fails because their symptom is gone, and the number of such runs. */
     uint64_t gone, gone_runs;
-    enum worth verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
+    enum rating verdict; /* the worst of the rows; BETTER only if none is worse or unsure */
 };
 
 /* Compares the harms of two sides. `tolerance` is the fraction by which the amount of a harm may

@@ -42,45 +42,45 @@ static bool meets_all(const struct objective_answers *answers)
     return true;
 }
 
-static enum worth data_safety_verdict(const struct harm_comparison *harms)
+static enum rating data_safety_verdict(const struct harm_comparison *harms)
 {
-    return worth_worst(
-        worth_worst(harms->rows[HARM_safety].worth, harms->rows[HARM_data_lost].worth),
-        harms->rows[HARM_records_dropped].worth);
+    return rating_worst(
+        rating_worst(harms->rows[HARM_safety].rating, harms->rows[HARM_data_lost].rating),
+        harms->rows[HARM_records_dropped].rating);
 }
 
 /* A newly met objective excuses longer times, but not a new harm or a worse --metric. */
-static enum worth verdict_if_objective_gained(const struct change_verdict *verdict)
+static enum rating verdict_if_objective_gained(const struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
-    if (verdict->harms.verdict == WORTH_WORSE ||
-        deciding->rates[RATE_UNENDED].sure == WORTH_WORSE ||
-        (!deciding->tolerance.title && deciding->verdict == WORTH_WORSE))
-        return WORTH_MIXED;
+    if (verdict->harms.verdict == RATING_WORSE ||
+        deciding->rates[RATE_UNENDED].sure == RATING_WORSE ||
+        (!deciding->tolerance.title && deciding->verdict == RATING_WORSE))
+        return RATING_MIXED;
     bool unsure =
-        verdict->harms.verdict == WORTH_UNSURE || verdict->undecided || verdict->unexercised.count;
-    return unsure ? WORTH_UNSURE : WORTH_BETTER;
+        verdict->harms.verdict == RATING_UNSURE || verdict->undecided || verdict->unexercised.count;
+    return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after)
 {
-    enum worth data = data_safety_verdict(&verdict->harms);
-    if (data == WORTH_WORSE || verdict->harms.acks.worth != WORTH_SAME ||
+    enum rating data = data_safety_verdict(&verdict->harms);
+    if (data == RATING_WORSE || verdict->harms.acks.rating != RATING_SAME ||
         verdict->deciding->rates[RATE_BROKEN].sides[1].hits)
         return;
     struct text words = {0};
     bool gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &words);
     bool lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED, &words);
-    enum worth worth = WORTH_UNSURE;
-    if (lost && (gained || data == WORTH_BETTER))
-        worth = WORTH_MIXED;
-    else if (lost && verdict->worth != WORTH_WORSE)
-        worth = WORTH_WORSE;
+    enum rating rating = RATING_UNSURE;
+    if (lost && (gained || data == RATING_BETTER))
+        rating = RATING_MIXED;
+    else if (lost && verdict->rating != RATING_WORSE)
+        rating = RATING_WORSE;
     else if (gained && meets_all(after) && verdict->reason != REASON_NEEDLESS)
-        worth = verdict_if_objective_gained(verdict);
-    if (worth != WORTH_UNSURE) {
-        verdict->worth = worth;
+        rating = verdict_if_objective_gained(verdict);
+    if (rating != RATING_UNSURE) {
+        verdict->rating = rating;
         verdict->reason = REASON_OBJECTIVE;
         text_clear(&verdict->reason_words);
         text_add(&verdict->reason_words, "%s", text_of(&words));

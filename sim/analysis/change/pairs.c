@@ -266,29 +266,29 @@ void compare_close(struct comparison *c)
     *c = (struct comparison){0};
 }
 
-const char *worth_name(enum worth worth)
+const char *rating_name(enum rating rating)
 {
     static const char *const names[] = {"same",   "better", "worse",  "mixed",
                                         "unsafe", "unsure", "differs"};
-    return names[worth];
+    return names[rating];
 }
 
-int worth_rank(enum worth worth)
+int rating_rank(enum rating rating)
 {
     static const int ranks[] = {
-        [WORTH_WORSE] = 0,  [WORTH_MIXED] = 1,   [WORTH_UNSURE] = 2, [WORTH_UNSAFE] = 3,
-        [WORTH_BETTER] = 4, [WORTH_DIFFERS] = 5, [WORTH_SAME] = 6};
-    return ranks[worth];
+        [RATING_WORSE] = 0,  [RATING_MIXED] = 1,   [RATING_UNSURE] = 2, [RATING_UNSAFE] = 3,
+        [RATING_BETTER] = 4, [RATING_DIFFERS] = 5, [RATING_SAME] = 6};
+    return ranks[rating];
 }
 
-enum worth worth_worst(enum worth one, enum worth other)
+enum rating rating_worst(enum rating one, enum rating other)
 {
-    return worth_rank(one) < worth_rank(other) ? one : other;
+    return rating_rank(one) < rating_rank(other) ? one : other;
 }
 
-enum worth worth_of_move(const struct comparison *c, bool rises)
+enum rating rating_of_move(const struct comparison *c, bool rises)
 {
     if (c->worse == WORSE_NEITHER)
-        return WORTH_DIFFERS;
-    return rises == (c->worse == WORSE_HIGHER) ? WORTH_WORSE : WORTH_BETTER;
+        return RATING_DIFFERS;
+    return rises == (c->worse == WORSE_HIGHER) ? RATING_WORSE : RATING_BETTER;
 }

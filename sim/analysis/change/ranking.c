@@ -4,7 +4,8 @@
 
 static bool has_changed(const struct criterion_change *move)
 {
-    return move->worth == WORTH_BETTER || move->worth == WORTH_WORSE || move->worth == WORTH_MIXED;
+    return move->rating == RATING_BETTER || move->rating == RATING_WORSE ||
+           move->rating == RATING_MIXED;
 }
 
 /* Returns the index of the deciding criterion. One that cannot be outweighed comes first, and then
@@ -14,33 +15,33 @@ static int find_deciding_criterion(const struct criterion_change *moves, int cou
 {
     int found = NO_MOVE;
     for (int i = 0; i < count; i++)
-        if (moves[i].worth == WORTH_UNSAFE || (moves[i].named && moves[i].worth == WORTH_WORSE))
+        if (moves[i].rating == RATING_UNSAFE || (moves[i].named && moves[i].rating == RATING_WORSE))
             return i;
     for (int i = 0; i < count; i++)
-        if (has_changed(&moves[i]) && !(moves[i].named && moves[i].worth == WORTH_BETTER))
+        if (has_changed(&moves[i]) && !(moves[i].named && moves[i].rating == RATING_BETTER))
             return i;
     for (int i = 0; i < count; i++) {
         if (has_changed(&moves[i]))
             return i;
-        enum worth worst = found == NO_MOVE ? WORTH_SAME : moves[found].worth;
-        if (worth_rank(moves[i].worth) < worth_rank(worst))
+        enum rating worst = found == NO_MOVE ? RATING_SAME : moves[found].rating;
+        if (rating_rank(moves[i].rating) < rating_rank(worst))
             found = i;
     }
     return found;
 }
 
-static double change_size_ms(const struct criterion_change *move, enum worth direction)
+static double change_size_ms(const struct criterion_change *move, enum rating direction)
 {
-    return direction == WORTH_BETTER ? move->gain_ms : move->loss_ms;
+    return direction == RATING_BETTER ? move->gain_ms : move->loss_ms;
 }
 
 static int find_largest_change(const struct criterion_change *moves, int count,
-                               enum worth direction)
+                               enum rating direction)
 {
     int found = NO_MOVE;
     for (int i = 0; i < count; i++)
-        if ((moves[i].worth == direction || moves[i].worth == WORTH_MIXED) &&
-            !(moves[i].named && direction == WORTH_BETTER) &&
+        if ((moves[i].rating == direction || moves[i].rating == RATING_MIXED) &&
+            !(moves[i].named && direction == RATING_BETTER) &&
             (found == NO_MOVE ||
              change_size_ms(&moves[i], direction) > change_size_ms(&moves[found], direction)))
             found = i;
@@ -51,23 +52,23 @@ struct ranked ranking_decide(const struct criterion_change *moves, int count)
 {
     int at = find_deciding_criterion(moves, count);
     if (at == NO_MOVE)
-        return (struct ranked){WORTH_SAME, NO_MOVE, NO_MOVE};
+        return (struct ranked){RATING_SAME, NO_MOVE, NO_MOVE};
     const struct criterion_change *deciding = &moves[at];
-    struct ranked ranked = {deciding->worth, at, NO_MOVE};
-    bool better = deciding->worth == WORTH_BETTER;
-    if (!better && (deciding->worth != WORTH_WORSE || deciding->named))
+    struct ranked ranked = {deciding->rating, at, NO_MOVE};
+    bool better = deciding->rating == RATING_BETTER;
+    if (!better && (deciding->rating != RATING_WORSE || deciding->named))
         return ranked;
 
-    enum worth opposite = better ? WORTH_WORSE : WORTH_BETTER;
-    double size = deciding->named ? 0 : change_size_ms(deciding, deciding->worth);
+    enum rating opposite = better ? RATING_WORSE : RATING_BETTER;
+    double size = deciding->named ? 0 : change_size_ms(deciding, deciding->rating);
     ranked.against = find_largest_change(moves, count, opposite);
     if (ranked.against != NO_MOVE &&
         (moves[ranked.against].named ||
          change_size_ms(&moves[ranked.against], opposite) >= MIXED_SIZE_RATIO * size))
-        ranked.worth = WORTH_MIXED;
-    for (int i = 0; ranked.worth != WORTH_MIXED && i < count; i++)
-        if (moves[i].worth == WORTH_UNSURE &&
+        ranked.rating = RATING_MIXED;
+    for (int i = 0; ranked.rating != RATING_MIXED && i < count; i++)
+        if (moves[i].rating == RATING_UNSURE &&
             (moves[i].named ? better : change_size_ms(&moves[i], opposite) > size))
-            return (struct ranked){WORTH_UNSURE, i, NO_MOVE};
+            return (struct ranked){RATING_UNSURE, i, NO_MOVE};
     return ranked;
 }

@@ -6,7 +6,7 @@
 
 /* The verdict of one criterion. */
 struct criterion_change {
-    enum worth worth;
+    enum rating rating;
     /* The largest significant change in each direction, in ms; for UNSURE, the estimates. */
     double gain_ms, loss_ms;
     bool named; /* named by the user: it may have any unit, and no gain offsets its loss */
@@ -15,7 +15,7 @@ struct criterion_change {
 enum { NO_MOVE = -1 };
 
 struct ranked {
-    enum worth worth;
+    enum rating rating;
     int deciding; /* index of the deciding criterion, or NO_MOVE if all are SAME */
     int against;  /* index of the largest opposite change, or NO_MOVE */
 };

@@ -45,8 +45,8 @@ static struct lean lean_beyond(const struct sample samples[2], uint32_t clusters
 
 static int way_of(struct lean lean, const struct rarity *rarity)
 {
-    return coin_leans(lean.fell, lean.rose, rarity->tail) -
-           coin_leans(lean.rose, lean.fell, rarity->tail);
+    return sign_test_rejects(lean.fell, lean.rose, rarity->tail) -
+           sign_test_rejects(lean.rose, lean.fell, rarity->tail);
 }
 
 /* Where many values are the same, the quantile may be the last of the lower or the first of the

@@ -8,36 +8,36 @@
  * elections that are too rare to show in these runs. */
 void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2])
 {
-    bool faster = verdict->worth == WORTH_BETTER; /* the index of the faster side */
-    if ((verdict->worth != WORTH_BETTER && verdict->worth != WORTH_WORSE) ||
-        verdict->harms.verdict == verdict->worth || !verdict->deciding->tolerance.title ||
+    bool faster = verdict->rating == RATING_BETTER; /* the index of the faster side */
+    if ((verdict->rating != RATING_BETTER && verdict->rating != RATING_WORSE) ||
+        verdict->harms.verdict == verdict->rating || !verdict->deciding->tolerance.title ||
         isinf(faster ? verdict->deciding->gain : verdict->deciding->loss))
         return;
     if (tightens_timers(plans[!faster], plans[faster]) &&
         timers_are_too_tight(plans[faster], plans[!faster], &verdict->too_short))
-        verdict->worth = WORTH_MIXED;
+        verdict->rating = RATING_MIXED;
 }
 
-static void decide_by_rates(struct change_verdict *verdict, enum worth worth,
+static void decide_by_rates(struct change_verdict *verdict, enum rating rating,
                             const struct needless *before, const struct needless *after,
                             double limit)
 {
     struct text *words = &verdict->reason_words;
-    verdict->worth = worth;
+    verdict->rating = rating;
     verdict->reason = REASON_NEEDLESS;
     verdict->needless[0] = *before;
     verdict->needless[1] = *after;
     text_clear(&verdict->too_short);
     text_clear(words);
     text_add(words, "needless elections per month %s from ",
-             worth == WORTH_WORSE    ? "rise"
-             : worth == WORTH_UNSURE ? "may rise"
-                                     : "fall");
+             rating == RATING_WORSE    ? "rise"
+             : rating == RATING_UNSURE ? "may rise"
+                                       : "fall");
     needless_rate_text(before, words);
     text_add(words, " to ");
     needless_rate_text(after, words);
     text_add(words, " (limit: %s)", per_month(limit).text);
-    if (worth == WORTH_WORSE && *after->cause)
+    if (rating == RATING_WORSE && *after->cause)
         text_add(words, ", mostly due to %s", after->cause);
 }
 
@@ -46,9 +46,9 @@ static bool has_other_cost(const struct change_verdict *verdict, const struct sc
                            const struct scenario *after)
 {
     const struct comparison *deciding = verdict->deciding;
-    return verdict->reason || verdict->harms.verdict != WORTH_SAME || !deciding->tolerance.title ||
-           isinf(deciding->loss) || deciding->rates[RATE_UNENDED].sure == WORTH_WORSE ||
-           (verdict->worth != WORTH_SAME && !tightens_timers(after, before));
+    return verdict->reason || verdict->harms.verdict != RATING_SAME || !deciding->tolerance.title ||
+           isinf(deciding->loss) || deciding->rates[RATE_UNENDED].sure == RATING_WORSE ||
+           (verdict->rating != RATING_SAME && !tightens_timers(after, before));
 }
 
 /* Returns true if B's longer timeout is excessive, or if B is still slower when A gets B's
@@ -58,7 +58,7 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
 {
     if (timeouts_are_excessive(before, after))
         return true;
-    if (verdict->worth == WORTH_SAME)
+    if (verdict->rating == RATING_SAME)
         return false;
     const struct runs *runs = verdict->harms.runs;
     struct scenario retimed;
@@ -78,13 +78,13 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
                                           const struct scenario *before,
                                           const struct scenario *after)
 {
-    if (verdict->worth == WORTH_WORSE)
+    if (verdict->rating == RATING_WORSE)
         return;
     struct needless rates[2];
-    bool may_gain = verdict->worth != WORTH_BETTER && !has_other_cost(verdict, before, after);
+    bool may_gain = verdict->rating != RATING_BETTER && !has_other_cost(verdict, before, after);
     enum needless_trend trend = needless_compare(before, after, may_gain, rates);
     if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
-        decide_by_rates(verdict, trend == NEEDLESS_RISE ? WORTH_WORSE : WORTH_UNSURE, &rates[0],
+        decide_by_rates(verdict, trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE, &rates[0],
                         &rates[1], needless_limit(after));
         return;
     }
@@ -93,7 +93,7 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     if (!gains || is_slower_than_needed(verdict, before, after))
         return;
     if (trend == NEEDLESS_FALL) {
-        decide_by_rates(verdict, WORTH_BETTER, &rates[0], &rates[1], needless_limit(after));
+        decide_by_rates(verdict, RATING_BETTER, &rates[0], &rates[1], needless_limit(after));
     } else {
         verdict->reason = REASON_NEEDLESS;
         text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
@@ -104,7 +104,7 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
 void veto_judge(struct change_verdict *verdict, const struct scenario *before,
                 const struct scenario *after)
 {
-    if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == WORTH_BETTER)
+    if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == RATING_BETTER)
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
     const struct rate *broken = &verdict->deciding->rates[RATE_BROKEN];
     if (!broken->sides[0].hits && !broken->sides[1].hits)
@@ -114,15 +114,15 @@ void veto_judge(struct change_verdict *verdict, const struct scenario *before,
 const char *veto_headline(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
-    bool only_untested = !verdict->too_short.count && harms->verdict != WORTH_BETTER &&
+    bool only_untested = !verdict->too_short.count && harms->verdict != RATING_BETTER &&
                          delays_are_placeholders(harms->runs->sides[harms->sides[0]].plan);
     return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
 }
 
 enum verdict veto_gate(const struct change_verdict *verdict, enum verdict otherwise)
 {
-    bool accepted =
-        verdict->reason ? verdict->reason == REASON_NEEDLESS : verdict->of_criteria == WORTH_BETTER;
+    bool accepted = verdict->reason ? verdict->reason == REASON_NEEDLESS
+                                    : verdict->of_criteria == RATING_BETTER;
     return verdict->too_short.count && accepted && !verdict->undecided &&
                    !verdict->unexercised.count
                ? VERDICT_PASS

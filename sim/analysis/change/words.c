@@ -116,7 +116,7 @@ static void add_move(struct text *text, const struct comparison *c, const char *
         text_add(text, "%s %s", title, statistic);
     else
         text_add(text, "%s %s", statistic, title);
-    if (change->judged == WORTH_SAME && strcmp(from.text, to.text) == 0)
+    if (change->judged == RATING_SAME && strcmp(from.text, to.text) == 0)
         text_add(text, " is about %s on both sides", to.text);
     else
         text_add(text, " %s from %s to %s", verb, from.text, to.text);
@@ -126,21 +126,21 @@ static void add_move(struct text *text, const struct comparison *c, const char *
 static bool is_named(const struct comparison *c, int row)
 {
     const struct change *changes = c->changes;
-    if (changes[row].judged == WORTH_SAME)
+    if (changes[row].judged == RATING_SAME)
         return false;
-    bool slow = changes[CHANGE_P99].judged != WORTH_SAME,
-         usual = changes[CHANGE_P50].judged != WORTH_SAME;
+    bool slow = changes[CHANGE_P99].judged != RATING_SAME,
+         usual = changes[CHANGE_P50].judged != RATING_SAME;
     return row == CHANGE_P99 || row == CHANGE_P50 || (row == CHANGE_P90 && !slow) ||
            (row == CHANGE_P999 && !slow) || (row == CHANGE_MEAN && !slow && !usual) ||
-           c->verdict == WORTH_MIXED;
+           c->verdict == RATING_MIXED;
 }
 
-static uint32_t add_moves(struct text *text, const struct comparison *c, enum worth worth)
+static uint32_t add_moves(struct text *text, const struct comparison *c, enum rating rating)
 {
     static const int rows[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
     uint32_t named = 0;
     for (size_t i = 0; i < countof(rows); i++)
-        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == worth)
+        if (is_named(c, rows[i]) && c->changes[rows[i]].judged == rating)
             add_move(text, c, named++ ? NULL : title_of(c), &c->changes[rows[i]],
                      c->changes[rows[i]].gap.number < 0 ? "falls" : "rises");
     return named;
@@ -168,7 +168,7 @@ static void add_values(struct text *text, const struct comparison *c, const char
 static void add_seeds(struct text *text, const struct comparison *c, bool alone)
 {
     const struct change *change = &c->changes[CHANGE_SEED];
-    if (change->judged == WORTH_SAME || change->gap.number == 0 ||
+    if (change->judged == RATING_SAME || change->gap.number == 0 ||
         (!alone && change->judged == c->verdict))
         return;
     if (alone)
@@ -214,11 +214,11 @@ static bool is_identical(const struct comparison *c)
 static void add_same(struct text *text, const struct comparison *c)
 {
     const struct change *shown = c->seeds_needed ? &c->unsettled : &c->changes[CHANGE_P50];
-    if (c->verdict == WORTH_SAME && is_identical(c)) {
+    if (c->verdict == RATING_SAME && is_identical(c)) {
         text_add(text, "A and B give identical runs");
         return;
     }
-    if (c->verdict == WORTH_SAME && c->pairs && !compare_has_changed(c)) {
+    if (c->verdict == RATING_SAME && c->pairs && !compare_has_changed(c)) {
         text_add(text, "every seed gives the same %s under A and B", title_of(c));
         return;
     }
@@ -230,7 +230,7 @@ static void add_same(struct text *text, const struct comparison *c)
     if (c->seeds_needed)
         text_add(text, "; about %s seeds are needed to confirm or rule out a change of more than",
                  short_count(c->seeds_needed).text);
-    else if (c->verdict == WORTH_SAME && shown->bounded && isfinite(c->tolerance.least_ms))
+    else if (c->verdict == RATING_SAME && shown->bounded && isfinite(c->tolerance.least_ms))
         text_add(text, "; typical values change by at most");
     else
         return;
@@ -261,11 +261,11 @@ static void add_outages(struct text *text, const struct comparison *c)
 }
 
 /* What became better, or worse: times first, then rates. Returns how many things that is. */
-static uint32_t add_changes(struct text *text, const struct comparison *c, enum worth worth)
+static uint32_t add_changes(struct text *text, const struct comparison *c, enum rating rating)
 {
-    uint32_t named = add_moves(text, c, worth);
+    uint32_t named = add_moves(text, c, rating);
     for (int row = RATE_RISING; row <= RATE_DISRUPTED; row++)
-        if (c->rates[row].judged == worth) {
+        if (c->rates[row].judged == rating) {
             text_add(text, "%s", named++ ? "; " : "");
             add_rate(text, c, row);
         }
@@ -278,23 +278,23 @@ void compare_text(const struct comparison *c, struct text *text)
         add_outages(text, c);
         return;
     }
-    if (c->rates[RATE_UNENDED].sure != WORTH_SAME) {
+    if (c->rates[RATE_UNENDED].sure != RATING_SAME) {
         add_rate(text, c, RATE_UNENDED);
         return;
     }
-    if (c->verdict == WORTH_SAME || c->verdict == WORTH_UNSURE) {
+    if (c->verdict == RATING_SAME || c->verdict == RATING_UNSURE) {
         add_same(text, c);
         return;
     }
-    uint32_t named = add_changes(text, c, WORTH_BETTER);
-    if (named && c->verdict == WORTH_MIXED)
+    uint32_t named = add_changes(text, c, RATING_BETTER);
+    if (named && c->verdict == RATING_MIXED)
         text_add(text, "; but ");
-    named += add_changes(text, c, WORTH_WORSE);
+    named += add_changes(text, c, RATING_WORSE);
     if (!named)
-        named = add_moves(text, c, WORTH_DIFFERS);
+        named = add_moves(text, c, RATING_DIFFERS);
     size_t before = text->count;
     add_seeds(text, c, !named);
-    if (!named && c->rates[RATE_TERMS].judged != WORTH_SAME) {
+    if (!named && c->rates[RATE_TERMS].judged != RATING_SAME) {
         text_add(text, "%s", text->count > before ? "; " : "");
         add_rate(text, c, RATE_TERMS);
     }
@@ -317,7 +317,7 @@ static uint64_t count_unended(const struct comparison *c, int which)
 static void add_notes(struct text *text, const struct comparison *c)
 {
     const struct rate *unended = &c->rates[RATE_UNENDED];
-    if (unended->sides[1].hits > 0 && (c->by_outages || unended->sure == WORTH_SAME))
+    if (unended->sides[1].hits > 0 && (c->by_outages || unended->sure == RATING_SAME))
         text_add(text, " Under B, %s of %s runs end without a leader (%s under A).",
                  hits_of(unended, 1).text, short_count(unended->sides[1].count).text,
                  hits_of(unended, 0).text);
@@ -336,7 +336,7 @@ static void add_notes(struct text *text, const struct comparison *c)
 void compare_worse_rates(const struct comparison *c, struct text *text)
 {
     for (int row = 0, named = 0; row < RATES; row++)
-        if (row != RATE_BROKEN && c->rates[row].sure == WORTH_WORSE) {
+        if (row != RATE_BROKEN && c->rates[row].sure == RATING_WORSE) {
             text_add(text, "%sWorse under B: ", named++ ? " " : "");
             add_rate(text, c, row);
             text_add(text, ".");
@@ -346,35 +346,36 @@ void compare_worse_rates(const struct comparison *c, struct text *text)
 static const char *headline_of(const struct change_verdict *verdict)
 {
     static const char *const words[] = {
-        [WORTH_SAME] = "WITHIN TOLERANCE", [WORTH_BETTER] = "B IS BETTER",
-        [WORTH_WORSE] = "B IS WORSE",      [WORTH_MIXED] = "MIXED",
-        [WORTH_UNSAFE] = "NOT JUDGED",     [WORTH_UNSURE] = "TOO FEW RUNS",
-        [WORTH_DIFFERS] = "B DIFFERS"};
-    if (verdict->reason && verdict->worth != WORTH_BETTER)
-        return verdict->worth == WORTH_UNSURE ? "CANNOT TELL" : words[verdict->worth];
-    if (verdict->of_criteria == WORTH_BETTER && verdict->veto.count &&
-        (verdict->worth == WORTH_BETTER || verdict->too_short.count))
+        [RATING_SAME] = "WITHIN TOLERANCE", [RATING_BETTER] = "B IS BETTER",
+        [RATING_WORSE] = "B IS WORSE",      [RATING_MIXED] = "MIXED",
+        [RATING_UNSAFE] = "NOT JUDGED",     [RATING_UNSURE] = "TOO FEW RUNS",
+        [RATING_DIFFERS] = "B DIFFERS"};
+    if (verdict->reason && verdict->rating != RATING_BETTER)
+        return verdict->rating == RATING_UNSURE ? "CANNOT TELL" : words[verdict->rating];
+    if (verdict->of_criteria == RATING_BETTER && verdict->veto.count &&
+        (verdict->rating == RATING_BETTER || verdict->too_short.count))
         return veto_headline(verdict);
-    if (verdict->worth == WORTH_UNSURE && !verdict->deciding->seeds_needed)
+    if (verdict->rating == RATING_UNSURE && !verdict->deciding->seeds_needed)
         return "CANNOT TELL";
-    return verdict->worth == WORTH_SAME && is_identical(verdict->deciding) ? "THE SAME"
-                                                                           : words[verdict->worth];
+    return verdict->rating == RATING_SAME && is_identical(verdict->deciding)
+               ? "THE SAME"
+               : words[verdict->rating];
 }
 
 static void add_against(const struct change_verdict *verdict, struct text *text)
 {
-    text_add(text, verdict->of_criteria == WORTH_MIXED ? "; but " : ". However, ");
+    text_add(text, verdict->of_criteria == RATING_MIXED ? "; but " : ". However, ");
     compare_text(verdict->against, text);
 }
 
 /* Adds the first criterion that changed in that direction. Returns false if there is none. */
-static bool add_but(const struct change_verdict *verdict, enum worth worth, struct text *text)
+static bool add_but(const struct change_verdict *verdict, enum rating rating, struct text *text)
 {
     for (uint32_t i = 0; i < verdict->count; i++) {
         const struct comparison *c = &verdict->comparisons[i];
-        if (c->verdict != worth && c->verdict != WORTH_MIXED)
+        if (c->verdict != rating && c->verdict != RATING_MIXED)
             continue;
-        text_add(text, verdict->worth == WORTH_MIXED ? "; but " : ". However, ");
+        text_add(text, verdict->rating == RATING_MIXED ? "; but " : ". However, ");
         compare_text(c, text);
         return true;
     }
@@ -385,16 +386,16 @@ void change_reason_text(const struct change_verdict *verdict, const char *before
 {
     const struct harm_comparison *harms = &verdict->harms;
     if (verdict->reason == REASON_TRADED_HARMS)
-        harm_change_text(harms, harms_gravest(verdict->avoided), before, text);
+        harm_change_text(harms, harms_first_in_table(verdict->avoided), before, text);
     else
         text_add(text, "%s", text_of(&verdict->reason_words));
-    bool weaker = verdict->reason == REASON_COPIES && harms->acks.worth != WORTH_BETTER;
-    if (weaker && verdict->worth != WORTH_MIXED)
+    bool weaker = verdict->reason == REASON_COPIES && harms->acks.rating != RATING_BETTER;
+    if (weaker && verdict->rating != RATING_MIXED)
         return;
-    bool by_harm = verdict->worth == WORTH_MIXED && harms->verdict != WORTH_SAME;
+    bool by_harm = verdict->rating == RATING_MIXED && harms->verdict != RATING_SAME;
     /* A time says more than the name of a failed check. */
     if ((!by_harm || harms_leading_row(harms) == ROW_MISSED) &&
-        add_but(verdict, weaker || verdict->worth == WORTH_WORSE ? WORTH_BETTER : WORTH_WORSE,
+        add_but(verdict, weaker || verdict->rating == RATING_WORSE ? RATING_BETTER : RATING_WORSE,
                 text))
         return;
     if (by_harm) {
@@ -407,7 +408,7 @@ void change_loss_text(const struct change_verdict *verdict, const char *before, 
 {
     if (verdict->reason)
         change_reason_text(verdict, before, text);
-    else if (verdict->harms.verdict == WORTH_WORSE)
+    else if (verdict->harms.verdict == RATING_WORSE)
         harm_change_text(&verdict->harms, harms_leading_row(&verdict->harms), before, text);
     else
         compare_text(verdict->deciding, text);
@@ -416,7 +417,7 @@ void change_loss_text(const struct change_verdict *verdict, const char *before, 
 void change_offset_text(const struct change_verdict *verdict, const char *before, struct text *text)
 {
     if (verdict->avoided)
-        harm_change_text(&verdict->harms, harms_gravest(verdict->avoided), before, text);
+        harm_change_text(&verdict->harms, harms_first_in_table(verdict->avoided), before, text);
     else if (verdict->too_short.count)
         text_add(text, "the shorter timeout is risky. %.*s", (int)verdict->too_short.count - 1,
                  text_of(&verdict->too_short));
@@ -426,9 +427,10 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
                      struct text *text)
 {
     static const char *const lesser[] = {
-        [WORTH_SAME] = "No change",   [WORTH_BETTER] = "Better",     [WORTH_WORSE] = "Worse",
-        [WORTH_MIXED] = "Mixed",      [WORTH_UNSAFE] = "Not judged", [WORTH_UNSURE] = "Undecided",
-        [WORTH_DIFFERS] = "Different"};
+        [RATING_SAME] = "No change",    [RATING_BETTER] = "Better",
+        [RATING_WORSE] = "Worse",       [RATING_MIXED] = "Mixed",
+        [RATING_UNSAFE] = "Not judged", [RATING_UNSURE] = "Undecided",
+        [RATING_DIFFERS] = "Different"};
     if (c == verdict->deciding && verdict->reason) {
         text_add(text, "%s: ", headline_of(verdict));
         change_reason_text(verdict, "under A", text);
@@ -437,19 +439,19 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
     }
     const struct rate *broken = &c->rates[RATE_BROKEN];
     if (broken->sides[1].hits ||
-        (broken->sides[0].hits && c->verdict == WORTH_BETTER && !c->tolerance.without_churn)) {
+        (broken->sides[0].hits && c->verdict == RATING_BETTER && !c->tolerance.without_churn)) {
         text_add(text, "%s: ", runs_unsafe_headline(c->runs));
         add_rate(text, c, RATE_BROKEN);
         text_add(text, ". %s.",
-                 c->verdict == WORTH_UNSAFE  ? "Timings are not compared"
-                 : c->verdict == WORTH_WORSE ? "B IS WORSE"
-                                             : "B IS BETTER");
+                 c->verdict == RATING_UNSAFE  ? "Timings are not compared"
+                 : c->verdict == RATING_WORSE ? "B IS WORSE"
+                                              : "B IS BETTER");
         return;
     }
     bool decides = c == verdict->deciding;
     bool offset = verdict->avoided || verdict->too_short.count;
-    bool leads = decides && (verdict->of_criteria == verdict->worth || offset) &&
-                 !(verdict->worth == WORTH_SAME && change_has_caveat(verdict));
+    bool leads = decides && (verdict->of_criteria == verdict->rating || offset) &&
+                 !(verdict->rating == RATING_SAME && change_has_caveat(verdict));
     text_add(text, "%s: ",
              leads ? headline_of(verdict) : lesser[decides ? verdict->of_criteria : c->verdict]);
     compare_text(c, text);
@@ -460,7 +462,7 @@ void change_sentence(const struct change_verdict *verdict, const struct comparis
         add_against(verdict, text);
     }
     text_add(text, ".");
-    if (decides && c->verdict == WORTH_SAME)
+    if (decides && c->verdict == RATING_SAME)
         compare_unjudged_tail(c, text);
     add_notes(text, c);
 }

@@ -140,10 +140,10 @@ static uint64_t default_seed_count(const struct fault_comparison *all)
 static bool is_noise(const struct fault_comparison *all, const struct change_verdict *change)
 {
     for (uint32_t i = 0; i < change->count; i++)
-        if (worth_rank(change->comparisons[i].verdict) < worth_rank(WORTH_UNSURE))
+        if (rating_rank(change->comparisons[i].verdict) < rating_rank(RATING_UNSURE))
             return false;
-    return change->worth == WORTH_UNSURE && !change->undecided && !change->reason &&
-           change->harms.verdict != WORTH_UNSURE && change->harms.seeds >= default_seed_count(all);
+    return change->rating == RATING_UNSURE && !change->undecided && !change->reason &&
+           change->harms.verdict != RATING_UNSURE && change->harms.seeds >= default_seed_count(all);
 }
 
 /* More seeds could prove a loss only where a mean has already risen by a noticeable amount. */
@@ -153,7 +153,7 @@ static bool seems_slower(const struct change_verdict *change)
          c++) {
         const struct change *mean = c->unsettled_outages ? &c->outage : &c->changes[CHANGE_MEAN];
         double margin = fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms);
-        if (c->verdict == WORTH_UNSURE && (!mean->gap.known || mean->gap.number > margin / 2))
+        if (c->verdict == RATING_UNSURE && (!mean->gap.known || mean->gap.number > margin / 2))
             return true;
     }
     return false;
@@ -168,11 +168,11 @@ static void confirm_with_more_seeds(const struct fault_comparison *all,
     const struct change_verdict *change = &report->variants[1].change;
     if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
         report->runs->lost || change_gate(change) == VERDICT_PASS ||
-        change->harms.verdict == WORTH_WORSE || change->reason || compare_is_unsafe(report->runs) ||
-        (is_noise(all, change) && !seems_slower(change)))
+        change->harms.verdict == RATING_WORSE || change->reason ||
+        compare_is_unsafe(report->runs) || (is_noise(all, change) && !seems_slower(change)))
         return;
     uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * default_seed_count(all));
-    if (change->harms.verdict != WORTH_UNSURE && !*report->variants[1].missed.name)
+    if (change->harms.verdict != RATING_UNSURE && !*report->variants[1].missed.name)
         request.first = request.last + 1;
     request.last = request.first + count - 1;
     sides_compare(report, &request);
@@ -184,13 +184,13 @@ static bool may_be_replication_cost(const struct change_verdict *change)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         const struct harm_change *row = &change->harms.rows[id];
-        if ((row->worth == WORTH_WORSE || row->worth == WORTH_UNSURE ||
+        if ((row->rating == RATING_WORSE || row->rating == RATING_UNSURE ||
              (row->runs[1] && !row->runs[0])) &&
             (harm_at(id)->kind != HARM_EXCESS || id == HARM_records_dropped ||
              id == HARM_not_survived))
             return false;
     }
-    return !change->undecided && change->harms.acks.worth != WORTH_WORSE;
+    return !change->undecided && change->harms.acks.rating != RATING_WORSE;
 }
 
 static bool passes_on_same_shape(const struct fault_comparison *all,
@@ -227,7 +227,7 @@ static void run_fault(const struct fault_comparison *all, struct compared_fault 
         confirm_with_more_seeds(all, &fault->report, request);
     if (is_noise(all, &b->change))
         fault->excuse = EXCUSE_NOISE;
-    fault->worth = fault->excuse ? WORTH_SAME : b->change.worth;
+    fault->rating = fault->excuse ? RATING_SAME : b->change.rating;
     fault->gate = fault->excuse ? VERDICT_PASS : change_gate(&b->change);
     if (side_failure(fault->report.runs, 1, VERDICT_SAFETY).runs)
         fault->gate = VERDICT_SAFETY;
@@ -280,8 +280,8 @@ static void excuse_cost_of_fix(struct fault_comparison *all)
     struct compared_fault *end = all->faults + all->count;
     bool fixes = false;
     for (const struct compared_fault *fault = all->faults; fault < end; fault++)
-        fixes |= fault->worth == WORTH_BETTER &&
-                 fault->report.variants[1].change.harms.verdict == WORTH_BETTER;
+        fixes |= fault->rating == RATING_BETTER &&
+                 fault->report.variants[1].change.harms.verdict == RATING_BETTER;
     for (struct compared_fault *fault = all->faults; fixes && fault < end; fault++) {
         const struct compare_report *report = &fault->report;
         if (!report->runs || fault->gate == VERDICT_PASS || fault->gate == VERDICT_SAFETY ||
@@ -291,7 +291,7 @@ static void excuse_cost_of_fix(struct fault_comparison *all)
             change_between(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
         if (change_gate(&lenient) == VERDICT_PASS || is_noise(all, &lenient)) {
             fault->excuse = EXCUSE_FIX;
-            fault->worth = WORTH_SAME;
+            fault->rating = RATING_SAME;
             fault->gate = VERDICT_PASS;
         }
         change_close(&lenient);
@@ -302,12 +302,12 @@ static bool is_more_serious(const struct compared_fault *one, const struct compa
 {
     if (one->gate != other->gate)
         return one->gate < other->gate;
-    if (one->worth != other->worth)
-        return worth_rank(one->worth) < worth_rank(other->worth);
+    if (one->rating != other->rating)
+        return rating_rank(one->rating) < rating_rank(other->rating);
     const struct harm_comparison *own = &one->report.variants[1].change.harms;
     const struct harm_comparison *others = &other->report.variants[1].change.harms;
-    return own->verdict == one->worth &&
-           (others->verdict != one->worth || harms_leading_row(own) < harms_leading_row(others));
+    return own->verdict == one->rating &&
+           (others->verdict != one->rating || harms_leading_row(own) < harms_leading_row(others));
 }
 
 static void combine_verdicts(struct fault_comparison *all)
@@ -322,7 +322,7 @@ static void combine_verdicts(struct fault_comparison *all)
         if (!fault->report.runs)
             continue;
         fault->gate = objectives_verdict(&fault->report.variants[1].objectives, fault->gate);
-        all->worth = worth_worst(all->worth, fault->worth);
+        all->rating = rating_worst(all->rating, fault->rating);
         if (!all->leading || is_more_serious(fault, all->leading))
             all->leading = fault;
     }
@@ -332,11 +332,11 @@ static void combine_verdicts(struct fault_comparison *all)
         add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
     all->complete = !interrupt_signal() && !all->crashed;
     if (all->unexercised.count || all->lost_reserve.count || !all->complete) {
-        all->worth = worth_worst(all->worth, WORTH_UNSURE);
+        all->rating = rating_worst(all->rating, RATING_UNSURE);
         all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
     }
     if (!all->complete || (all->leading && all->leading->gate == VERDICT_PASS &&
-                           (all->gate != VERDICT_PASS || all->worth == WORTH_SAME)))
+                           (all->gate != VERDICT_PASS || all->rating == RATING_SAME)))
         all->leading = NULL;
 }
 

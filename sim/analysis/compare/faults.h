@@ -19,7 +19,7 @@ struct compared_fault {
     struct starter_row row;
     struct compare_report report; /* `runs` is NULL if the row was not run */
     enum fault_excuse excuse;
-    enum worth worth;
+    enum rating rating;
     enum verdict gate;
 };
 
@@ -38,7 +38,7 @@ struct fault_comparison {
     struct text lost_reserve;       /* a warning if B tolerates fewer failures than A, else empty */
     /* The row that the headline is about, or NULL if there is none. */
     const struct compared_fault *leading;
-    enum worth worth;
+    enum rating rating;
     enum verdict gate;
     bool complete, crashed;
 };

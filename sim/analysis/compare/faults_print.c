@@ -17,14 +17,14 @@ static const char *result_label(const struct compared_fault *fault)
     if (fault->gate == VERDICT_SAFETY)
         return "unsafe";
     if (fault->gate == VERDICT_EXPECTATION)
-        return fault->worth == WORTH_WORSE ? "worse" : "missed";
+        return fault->rating == RATING_WORSE ? "worse" : "missed";
     if (fault->gate == VERDICT_UNDECIDED)
-        return fault->worth == WORTH_MIXED ? "mixed" : "unsure";
+        return fault->rating == RATING_MIXED ? "mixed" : "unsure";
     if (fault->excuse == EXCUSE_GROWTH || fault->excuse == EXCUSE_FIX)
         return "cost";
-    if (fault->worth == WORTH_SAME && b->change.harms.harms[0] & b->change.harms.harms[1])
+    if (fault->rating == RATING_SAME && b->change.harms.harms[0] & b->change.harms.harms[1])
         return "weakness";
-    return fault->excuse ? "similar" : worth_name(fault->worth);
+    return fault->excuse ? "similar" : rating_name(fault->rating);
 }
 
 static enum light fault_light(const struct compared_fault *fault)
@@ -45,7 +45,7 @@ static struct pair_figure figure_of_fault(const struct compared_fault *fault)
                                                  change->harms.outweighed));
     if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
         return figure_of_comparison(change->comparisons);
-    if (fault->excuse && change->harms.verdict != WORTH_WORSE)
+    if (fault->excuse && change->harms.verdict != RATING_WORSE)
         return figure_of_comparison(change->deciding);
     return figure_of_headline(&fault->report);
 }
@@ -60,7 +60,7 @@ static uint64_t seed_to_explain(const struct compared_fault *fault)
         return side_failure(harms->runs, 1, VERDICT_SAFETY).seed;
     if (missed && missed->has_seed)
         return missed->seed;
-    if (row != HARM_ROWS && harms->rows[row].runs[1] && harms->verdict == fault->worth)
+    if (row != HARM_ROWS && harms->rows[row].runs[1] && harms->verdict == fault->rating)
         return harms->rows[row].seed;
     uint64_t seed = b->change.deciding->rose.seed;
     return seed == UINT64_MAX ? harms->runs->first : seed;
@@ -320,7 +320,7 @@ cJSON *fault_comparison_tree(const struct fault_comparison *all)
     add_headline(all, &text);
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
     cJSON_AddStringToObject(object, "preset", all->clusters[0]->preset->name);
-    cJSON_AddStringToObject(object, "verdict", worth_name(all->worth));
+    cJSON_AddStringToObject(object, "verdict", rating_name(all->rating));
     cJSON_AddStringToObject(object, "light", light_name(overall_light(all)));
     cJSON_AddStringToObject(object, "headline", text_of(&text));
     cJSON_AddBoolToObject(object, "complete", all->complete);

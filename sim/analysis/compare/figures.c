@@ -17,9 +17,9 @@ static void set_count(struct pair_figure *figure, int side, uint64_t count, uint
 struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t row)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
-                                 .result = worth_name(harms->rows[row].worth)};
+                                 .result = rating_name(harms->rows[row].rating)};
     const struct harm_change *change = &harms->rows[row];
-    if (change->worth == WORTH_SAME && change->runs[0] != change->runs[1])
+    if (change->rating == RATING_SAME && change->runs[0] != change->runs[1])
         figure.result = change->against[0] + change->against[1] ? "not significant" : "not counted";
     snprintf(figure.title, sizeof figure.title, "%s (runs)", harm_row_title(row));
     for (int side = 0; side < 2; side++)
@@ -30,7 +30,7 @@ struct pair_figure figure_of_harm(const struct harm_comparison *harms, uint32_t 
 struct pair_figure figure_of_acks(const struct harm_comparison *harms)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
-                                 .result = worth_name(harms->acks.worth)};
+                                 .result = rating_name(harms->acks.rating)};
     for (int side = 0; side < 2; side++)
         set_count(&figure, side, harms->acks.against[side], harms->seeds);
     return figure;
@@ -41,7 +41,7 @@ struct pair_figure figure_of_acks(const struct harm_comparison *harms)
 static struct pair_figure figure_of_needless(const struct change_verdict *change)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, "needless elections per month", "elections",
-                                 .result = worth_name(change->worth)};
+                                 .result = rating_name(change->rating)};
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
         struct text words = {0};
@@ -59,7 +59,7 @@ static struct pair_figure figure_of_needless(const struct change_verdict *change
 static struct pair_figure figure_of_rate(const struct rate *rate)
 {
     struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
-                                 .result = worth_name(rate->sure)};
+                                 .result = rating_name(rate->sure)};
     snprintf(figure.title, sizeof figure.title, "%s (%s)", rate_title(rate->name), rate->of);
     for (int side = 0; side < 2; side++)
         set_count(&figure, side, rate->sides[side].hits, rate->sides[side].count);
@@ -73,7 +73,7 @@ static struct pair_figure figure_of_change(const struct comparison *c, const str
     bool is_time = metric->unit == UNIT_MS;
     struct pair_figure figure = {
         is_time && !c->by_outages ? FIGURE_OF_TIMES : FIGURE_OF_AMOUNT, .unit = "value",
-        .is_time = is_time, .values = {change->a, change->b}, .result = worth_name(c->verdict)};
+        .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
     if (c->by_outages)
         snprintf(figure.title, sizeof figure.title, "time without a leader per run");
     else
@@ -96,14 +96,14 @@ struct pair_figure figure_of_comparison(const struct comparison *c)
         return figure_of_rate(&c->rates[RATE_BROKEN]);
     if (c->by_outages)
         return figure_of_change(c, &c->outage);
-    if (c->rates[RATE_UNENDED].sure != WORTH_SAME)
+    if (c->rates[RATE_UNENDED].sure != RATING_SAME)
         return figure_of_rate(&c->rates[RATE_UNENDED]);
-    bool has_moved = c->verdict != WORTH_SAME && c->verdict != WORTH_UNSURE;
+    bool has_moved = c->verdict != RATING_SAME && c->verdict != RATING_UNSURE;
     for (size_t i = 0; has_moved && i < countof(statistics); i++)
-        if (c->changes[statistics[i]].judged != WORTH_SAME)
+        if (c->changes[statistics[i]].judged != RATING_SAME)
             return figure_of_change(c, &c->changes[statistics[i]]);
     for (size_t i = 0; has_moved && i < countof(rates); i++)
-        if (c->rates[rates[i]].judged != WORTH_SAME)
+        if (c->rates[rates[i]].judged != RATING_SAME)
             return figure_of_rate(&c->rates[rates[i]]);
     return figure_of_change(c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled
                                                                         : &c->changes[CHANGE_P50]);
@@ -172,7 +172,7 @@ struct pair_figure figure_of_headline(const struct compare_report *report)
             return figure_of_objective(report, &answers->items[i]);
     }
     if (change->reason == REASON_TRADED_HARMS)
-        return figure_of_harm(&change->harms, harms_gravest(change->avoided));
+        return figure_of_harm(&change->harms, harms_first_in_table(change->avoided));
     if (change->reason == REASON_COPIES)
         return figure_of_acks(&change->harms);
     if (change->reason == REASON_NEEDLESS && !change->too_short.count)

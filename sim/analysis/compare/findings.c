@@ -6,11 +6,11 @@
 
 /* ---- their order ---- */
 
-enum worth compare_verdict(const struct compare_report *report)
+enum rating compare_verdict(const struct compare_report *report)
 {
-    enum worth verdict = WORTH_SAME;
+    enum rating verdict = RATING_SAME;
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        verdict = worth_worst(verdict, report->variants[side].change.worth);
+        verdict = rating_worst(verdict, report->variants[side].change.rating);
     return verdict;
 }
 
@@ -29,7 +29,7 @@ enum light compare_light(const struct compare_report *report)
             continue;
         const struct variant *variant = &report->variants[side];
         const struct change_verdict *change = &variant->change;
-        passed = passed && side_gate(variant) == VERDICT_PASS && change->worth != WORTH_UNSAFE;
+        passed = passed && side_gate(variant) == VERDICT_PASS && change->rating != RATING_UNSAFE;
         harmed = harmed || change_has_caveat(change) || *variant->missed.name ||
                  objectives_caution(&variant->objectives);
     }
@@ -38,12 +38,12 @@ enum light compare_light(const struct compare_report *report)
 
 /* Returns the verdict by which a metric is sorted, so that it never precedes the deciding metric or
  * a harm that outweighs it. */
-static enum worth metric_sort_verdict(const struct change_verdict *change,
-                                      const struct comparison *c)
+static enum rating metric_sort_verdict(const struct change_verdict *change,
+                                       const struct comparison *c)
 {
-    enum worth worth =
-        c == change->deciding || c->verdict != WORTH_SAME ? change->of_criteria : WORTH_SAME;
-    return worth_rank(worth) < worth_rank(change->worth) ? change->worth : worth;
+    enum rating rating =
+        c == change->deciding || c->verdict != RATING_SAME ? change->of_criteria : RATING_SAME;
+    return rating_rank(rating) < rating_rank(change->rating) ? change->rating : rating;
 }
 
 /* Returns the sort key of a finding; lower comes first. A harm that B has comes before all
@@ -54,15 +54,15 @@ static int finding_sort_key(const struct compare_report *report,
     const struct change_verdict *change = &report->variants[finding->side].change;
     const struct harm_comparison *harms = &change->harms;
     if (change->reason) /* the deciding criterion's sentence gives the reason */
-        return 2 * worth_rank(change->worth) - (finding->comparison == change->deciding);
+        return 2 * rating_rank(change->rating) - (finding->comparison == change->deciding);
     if (finding->kind == FOUND_METRIC)
-        return 2 * worth_rank(metric_sort_verdict(change, finding->comparison));
+        return 2 * rating_rank(metric_sort_verdict(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
-        return 2 * worth_rank(WORTH_UNSURE);
-    bool only_checks = change->worth == WORTH_BETTER && !harms->harms[1];
-    if (harms->verdict == WORTH_SAME && (only_checks || !harms_remain(harms)))
-        return 2 * worth_rank(WORTH_SAME) + 1;
-    return 2 * worth_rank(worth_worst(harms->verdict, WORTH_BETTER)) - 1;
+        return 2 * rating_rank(RATING_UNSURE);
+    bool only_checks = change->rating == RATING_BETTER && !harms->harms[1];
+    if (harms->verdict == RATING_SAME && (only_checks || !harms_remain(harms)))
+        return 2 * rating_rank(RATING_SAME) + 1;
+    return 2 * rating_rank(rating_worst(harms->verdict, RATING_BETTER)) - 1;
 }
 
 static void insert_sorted(const struct compare_report *report, struct compare_findings *findings,
@@ -157,11 +157,11 @@ void veto_sentence(const struct compare_report *report, uint32_t side, struct te
 static const char *harms_headline(const struct variant *variant, uint32_t row)
 {
     const struct harm_comparison *harms = &variant->change.harms;
-    if (harms->verdict == WORTH_WORSE)
+    if (harms->verdict == RATING_WORSE)
         return "B IS WORSE";
-    if (harms->verdict == WORTH_UNSURE)
+    if (harms->verdict == RATING_UNSURE)
         return "CANNOT TELL";
-    if (harms->verdict == WORTH_BETTER)
+    if (harms->verdict == RATING_BETTER)
         return variant->change.veto.count ? VETOED_HEADLINE : "B IS BETTER";
     if (row == ROW_MISSED)
         return "CHECK FAILED";
@@ -208,16 +208,16 @@ static void add_harms(const struct variant *variant, struct text *text)
     }
     /* If the overall verdict is already certain, an unsure harm gets no headline of its own. */
     if (variant->change.reason ||
-        (harms->verdict == WORTH_UNSURE && variant->change.worth == WORTH_WORSE))
+        (harms->verdict == RATING_UNSURE && variant->change.rating == RATING_WORSE))
         text_add(text, "Also, ");
     else
         text_add(text, "%s: ", harms_headline(variant, row));
     harm_change_text(harms, row, "under A", text);
-    if (harms->verdict == WORTH_UNSURE)
+    if (harms->verdict == RATING_UNSURE)
         add_why_unsure(&harms->rows[row], text);
     uint32_t other = harms_most_serious(harms->harms[1] & ~(1U << row), harms->outweighed);
     bool comes_first = harms_most_serious(1U << other | 1U << row, harms->outweighed) == other;
-    bool contrasts = harms->verdict == WORTH_BETTER;
+    bool contrasts = harms->verdict == RATING_BETTER;
     if (other != HARM_COUNT && (comes_first || contrasts)) {
         text_add(text, contrasts ? ". However, " : ". Also, ");
         harm_change_text(harms, other, "under A", text);
@@ -234,9 +234,9 @@ static void add_harms(const struct variant *variant, struct text *text)
 static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
 {
     const struct comparison *loss =
-        change->deciding->verdict == WORTH_BETTER ? change->against : change->deciding;
-    if (change->worth != WORTH_BETTER || change->reason || !loss ||
-        (loss->verdict != WORTH_WORSE && loss->verdict != WORTH_MIXED))
+        change->deciding->verdict == RATING_BETTER ? change->against : change->deciding;
+    if (change->rating != RATING_BETTER || change->reason || !loss ||
+        (loss->verdict != RATING_WORSE && loss->verdict != RATING_MIXED))
         return;
     text_add(text, " However, ");
     compare_text(loss, text);
@@ -249,9 +249,10 @@ void finding_sentence(const struct compare_report *report, const struct compare_
     const struct variant *variant = &report->variants[finding->side];
     if (finding->kind == FOUND_METRIC) {
         change_sentence(&variant->change, finding->comparison, text);
-        if (finding->comparison->verdict == WORTH_BETTER)
+        if (finding->comparison->verdict == RATING_BETTER)
             add_failed_checks(report, finding->side, text);
-        if (finding->comparison == variant->change.deciding && variant->change.worth != WORTH_WORSE)
+        if (finding->comparison == variant->change.deciding &&
+            variant->change.rating != RATING_WORSE)
             harms_gone_text(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
         add_harms(variant, text);
@@ -279,7 +280,7 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
         doc_row(doc, harm_row_title(row));
         doc_cell(doc, short_count(change->runs[0]).text);
         doc_cell(doc, short_count(change->runs[1]).text);
-        doc_cell(doc, change->worth == WORTH_SAME ? "" : worth_name(change->worth));
+        doc_cell(doc, change->rating == RATING_SAME ? "" : rating_name(change->rating));
     }
 }
 
@@ -287,7 +288,7 @@ bool add_harm_command(const struct compare_report *report, uint32_t side, struct
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;
     uint32_t row = harms_leading_row(harms);
-    if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == WORTH_BETTER))
+    if (row == HARM_ROWS || (!harms->rows[row].runs[1] && harms->verdict == RATING_BETTER))
         return false;
     add_seed_command(report, side, harms->rows[row].seed, text);
     return true;

@@ -55,8 +55,8 @@ static cJSON *tree_of_changes(const struct comparison *c)
         add_bounds(one, "", change->bounded, change->paired);
         if (row != CHANGE_SEED)
             add_bounds(one, "unpaired_", change->bounded, change->apart);
-        cJSON_AddStringToObject(one, "worth", worth_name(change->worth));
-        cJSON_AddStringToObject(one, "worth_99", worth_name(change->sure));
+        cJSON_AddStringToObject(one, "worth", rating_name(change->rating));
+        cJSON_AddStringToObject(one, "worth_99", rating_name(change->sure));
     }
     return object;
 }
@@ -92,7 +92,7 @@ static cJSON *tree_of_rates(const struct comparison *c)
             add_bounds(side, "", true, share_by_run(&rate->sides[which]));
             tree_add_count(side, "alone", rate->only[which]);
         }
-        cJSON_AddStringToObject(one, "worth_99", worth_name(rate->sure));
+        cJSON_AddStringToObject(one, "worth_99", rating_name(rate->sure));
     }
     return object;
 }
@@ -122,7 +122,7 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
     cJSON_AddStringToObject(object, "a", side_id(report, c->sides[0]).text);
     cJSON_AddStringToObject(object, "b", side_id(report, c->sides[1]).text);
     cJSON_AddStringToObject(object, "metric", c->runs->metrics[c->metric].name);
-    cJSON_AddStringToObject(object, "verdict", worth_name(c->verdict));
+    cJSON_AddStringToObject(object, "verdict", rating_name(c->verdict));
     change_sentence(&report->variants[c->sides[1]].change, c, &sentence);
     cJSON_AddStringToObject(object, "sentence", text_of(&sentence));
     tree_add_count(object, "seeds", c->seeds);
@@ -140,7 +140,7 @@ static cJSON *tree_of_comparison(const struct compare_report *report, const stru
         tree_add_value(outages, "a", c->outage.a);
         tree_add_value(outages, "b", c->outage.b);
         tree_add_value(outages, "change", c->outage.gap);
-        cJSON_AddStringToObject(outages, "worth_99", worth_name(c->outage.sure));
+        cJSON_AddStringToObject(outages, "worth_99", rating_name(c->outage.sure));
     }
     cJSON_AddItemToObject(object, "moved", tree_of_movers(c, &c->all));
     cJSON_AddItemToObject(object, "gained", tree_of_movers(c, &c->gained));
@@ -228,7 +228,7 @@ static void add_criteria(cJSON *list, const struct compare_report *report, uint3
         cJSON *one = cJSON_CreateObject();
         cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddStringToObject(one, "metric", c->runs->metrics[c->metric].name);
-        cJSON_AddStringToObject(one, "verdict", worth_name(c->verdict));
+        cJSON_AddStringToObject(one, "verdict", rating_name(c->verdict));
         cJSON *results = cJSON_AddArrayToObject(one, "results");
         for (size_t at = 0; row && at < countof(row->results) && row->results[at]; at++)
             cJSON_AddItemToArray(results, cJSON_CreateString(row->results[at]));
@@ -238,7 +238,7 @@ static void add_criteria(cJSON *list, const struct compare_report *report, uint3
 
 static void add_verdict(cJSON *object, const struct compare_report *report)
 {
-    cJSON_AddStringToObject(object, "verdict", worth_name(compare_verdict(report)));
+    cJSON_AddStringToObject(object, "verdict", rating_name(compare_verdict(report)));
     cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
     add_vetoes(object, report);
     cJSON *criteria = cJSON_AddArrayToObject(object, "criteria");

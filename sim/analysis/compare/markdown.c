@@ -30,7 +30,7 @@ static void add_side(const struct compare_report *report, uint32_t side, struct 
 static void add_comparison(const struct compare_report *report, const struct comparison *c,
                            struct doc *doc)
 {
-    bool fell = c->verdict == worth_of_move(c, false);
+    bool fell = c->verdict == rating_of_move(c, false);
     const struct extreme *most = fell && c->fell.seed != UINT64_MAX ? &c->fell : &c->rose;
     struct text words = {0};
     text_add(&words, "%s%s", plain_name(c),
@@ -62,7 +62,7 @@ static void add_finding(const struct compare_report *report, const struct compar
         add_bold(text_of(&words), doc);
     text_clear(&words);
     if (finding->kind == FOUND_METRIC &&
-        (finding->comparison->verdict != WORTH_SAME || compare_has_changed(finding->comparison)))
+        (finding->comparison->verdict != RATING_SAME || compare_has_changed(finding->comparison)))
         add_comparison(report, finding->comparison, doc);
     if (finding->kind == FOUND_HARMS)
         compare_harms_table(report, finding->side, doc);
@@ -123,7 +123,7 @@ static void add_table(const struct compare_report *report, struct doc *doc)
     doc_table(doc, columns);
     if (lead.kind != FIGURE_OF_OBJECTIVE)
         add_row(lead, &titles, doc);
-    if (change->harms.acks.worth != WORTH_SAME)
+    if (change->harms.acks.rating != RATING_SAME)
         add_row(figure_of_acks(&change->harms), &titles, doc);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_at(&change->harms, place);
@@ -132,7 +132,7 @@ static void add_table(const struct compare_report *report, struct doc *doc)
     }
     add_row(figure_of_comparison(change->deciding), &titles, doc);
     for (uint32_t i = 0; i < report->metric_count; i++)
-        if (report_comparison(report, 1, i)->verdict != WORTH_SAME)
+        if (report_comparison(report, 1, i)->verdict != RATING_SAME)
             add_row(figure_of_comparison(report_comparison(report, 1, i)), &titles, doc);
     text_close(&titles);
 }

@@ -171,7 +171,7 @@ static void print_change(const struct comparison *c, const struct change *change
         metric_interval(metric, change->paired, doc);
         bool unsafe =
             c->rates[RATE_BROKEN].sides[1].hits > 0; /* such a run ends early: it is not faster */
-        doc_cell(doc, unsafe || change->sure == WORTH_SAME ? "" : worth_name(change->sure));
+        doc_cell(doc, unsafe || change->sure == RATING_SAME ? "" : rating_name(change->sure));
     } else {
         doc_cell(doc, c->unended[0] + c->unended[1] ? "too few finished" : "too few");
         if (doc->format != DOC_HTML)
@@ -339,7 +339,7 @@ static void print_rates(const struct comparison *c, bool with_runs, struct doc *
         doc_row(doc, rate_title(rate->name));
         rate_cell(rate, 0, doc);
         rate_cell(rate, 1, doc);
-        doc_cell(doc, rate->sure == WORTH_SAME ? "" : worth_name(rate->sure));
+        doc_cell(doc, rate->sure == RATING_SAME ? "" : rating_name(rate->sure));
     }
 }
 
@@ -386,8 +386,8 @@ static void print_extremes(const struct compare_report *report, const struct com
     if (most->seed == UINT64_MAX)
         return;
     bool brief = is_brief(report, doc);
-    const struct extreme *agreeing = both[c->verdict == worth_of_move(c, true)];
-    if (brief && (c->verdict == WORTH_BETTER || c->verdict == WORTH_WORSE) &&
+    const struct extreme *agreeing = both[c->verdict == rating_of_move(c, true)];
+    if (brief && (c->verdict == RATING_BETTER || c->verdict == RATING_WORSE) &&
         agreeing->seed != UINT64_MAX)
         most = agreeing;
     doc_print(doc, "\n");
@@ -504,8 +504,8 @@ static enum paint paint_of(const struct compare_report *report,
     const struct harm_comparison *harms = &report->variants[finding->side].change.harms;
     if (finding->kind == FOUND_METRIC)
         return PAINT_NONE;
-    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == WORTH_WORSE ||
-        harms->verdict == WORTH_UNSURE)
+    if (finding->kind == FOUND_UNEXERCISED || harms->verdict == RATING_WORSE ||
+        harms->verdict == RATING_UNSURE)
         return PAINT_BAD;
     return harms_remain(harms) ? PAINT_WARN : PAINT_NONE;
 }
@@ -542,7 +542,7 @@ void compare_headline(const struct compare_report *report, struct text *text)
          at++)
         *at = (char)tolower((unsigned char)*at);
     const struct change_verdict *change = &report->variants[1].change;
-    bool states_rate = change->reason == REASON_NEEDLESS && change->worth == WORTH_WORSE;
+    bool states_rate = change->reason == REASON_NEEDLESS && change->rating == RATING_WORSE;
     if (change->veto.count && !states_rate) {
         text_add(text, " ");
         veto_sentence(report, 1, text);
@@ -574,27 +574,27 @@ static bool is_only_named(const struct change_verdict *change, const struct comp
 {
     bool by_rate = c->by_outages;
     for (int row = 0; row < RATES; row++)
-        by_rate |= row != RATE_BROKEN && c->rates[row].judged == WORTH_WORSE;
+        by_rate |= row != RATE_BROKEN && c->rates[row].judged == RATING_WORSE;
     return c != change->deciding && c->tolerance.title && (!by_rate || c->tolerance.without_churn);
 }
 
 static void add_other_metrics(const struct compare_report *report, struct text *text)
 {
-    static const char *const words[] = {[WORTH_BETTER] = "B improves",
-                                        [WORTH_WORSE] = "B worsens",
-                                        [WORTH_MIXED] = "Results are mixed for",
-                                        [WORTH_UNSURE] = "Results are inconclusive for"};
+    static const char *const words[] = {[RATING_BETTER] = "B improves",
+                                        [RATING_WORSE] = "B worsens",
+                                        [RATING_MIXED] = "Results are mixed for",
+                                        [RATING_UNSURE] = "Results are inconclusive for"};
     const struct change_verdict *change = &report->variants[1].change;
-    for (enum worth worth = 0; worth < countof(words); worth++) {
+    for (enum rating rating = 0; rating < countof(words); rating++) {
         const char *titles[CRITERIA_MAX];
         uint32_t count = 0;
-        for (uint32_t i = 0; words[worth] && i < report->metric_count; i++) {
+        for (uint32_t i = 0; words[rating] && i < report->metric_count; i++) {
             const struct comparison *c = report_comparison(report, 1, i);
-            if (c->verdict == worth && is_only_named(change, c))
+            if (c->verdict == rating && is_only_named(change, c))
                 titles[count++] = c->tolerance.title;
         }
         if (count)
-            text_add(text, "%s%s", text->count ? " " : "", words[worth]);
+            text_add(text, "%s%s", text->count ? " " : "", words[rating]);
         for (uint32_t i = 0; i < count; i++)
             text_add(text, " %s%s", titles[i],
                      i + 1 == count   ? "."

@@ -126,7 +126,7 @@ enum verdict side_gate(const struct variant *variant);
 /* Adds a sentence if the side misses an objective or a check, or an objective is undecided. */
 void side_limit_sentence(const struct variant *variant, struct text *text);
 /* The worst of all sides. */
-enum worth compare_verdict(const struct compare_report *report);
+enum rating compare_verdict(const struct compare_report *report);
 enum light compare_light(const struct compare_report *report);
 /* Adds the sentences that say why this side is vetoed. */
 void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text);

@@ -4,26 +4,26 @@
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/observe/judge/holdup.h"
 #include "sim/scenario/epochs.h"
 
-static struct explain make_explain(const struct told *told)
+static struct explain make_explain(const struct explained_run *told)
 {
     struct explain explain = explain_of(told->report, told->watch, NULL);
     explain_episodes(&explain);
     return explain;
 }
 
-void describe_run(const struct told *told, struct text *text)
+void describe_run(const struct explained_run *told, struct text *text)
 {
     struct explain explain = make_explain(told);
     summary_text(&explain, text);
 }
 
-void describe_episode_cause(const struct told *told, uint32_t episode, struct text *text)
+void describe_episode_cause(const struct explained_run *told, uint32_t episode, struct text *text)
 {
     struct explain explain = make_explain(told);
     if (!episode)
@@ -37,13 +37,13 @@ void describe_episode_cause(const struct told *told, uint32_t episode, struct te
                        name_of(&explain, first->node), first->term);
 }
 
-void describe_campaign(const struct told *told, uint32_t campaign, struct text *text)
+void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text)
 {
     struct explain explain = make_explain(told);
     campaign_text(&explain, campaign, text);
 }
 
-uint64_t last_leader_contact_ns(const struct told *told, uint32_t campaign)
+uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campaign)
 {
     const struct campaign *campaigns;
     const struct campaign_start *start = &told->watch->starts[campaign];
@@ -58,7 +58,8 @@ uint64_t last_leader_contact_ns(const struct told *told, uint32_t campaign)
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
-void describe_delayed_heartbeat(const struct told *told, uint32_t campaign, struct text *text)
+void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campaign,
+                                struct text *text)
 {
     struct explain explain = make_explain(told);
     const struct message_wait *wait = wait_before_campaign(&explain, campaign);
@@ -68,19 +69,20 @@ void describe_delayed_heartbeat(const struct told *told, uint32_t campaign, stru
     wait_predicate(&explain, wait, text);
 }
 
-void describe_run_record(const struct told *told, const struct record *record, struct text *text)
+void describe_run_record(const struct explained_run *told, const struct record *record,
+                         struct text *text)
 {
     struct explain explain = make_explain(told);
     record_sentence_text(&explain, record, text);
 }
 
-size_t find_violation_evidence(const struct told *told, struct record found[EVIDENCE_MAX])
+size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX])
 {
     const struct judge *judge = &told->report->run->cluster->stream->judge;
     return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
 }
 
-cJSON *episode_paragraphs(const struct told *told, uint32_t episode)
+cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -88,7 +90,7 @@ cJSON *episode_paragraphs(const struct told *told, uint32_t episode)
     return tree_of_lines(&lines);
 }
 
-cJSON *violation_paragraphs(const struct told *told)
+cJSON *violation_paragraphs(const struct explained_run *told)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -96,7 +98,7 @@ cJSON *violation_paragraphs(const struct told *told)
     return tree_of_lines(&lines);
 }
 
-cJSON *partition_paragraphs(const struct told *told)
+cJSON *partition_paragraphs(const struct explained_run *told)
 {
     struct explain explain = make_explain(told);
     struct lines lines = {0};
@@ -110,7 +112,7 @@ static void add_outage(void *list, const char *title, struct lines *lines)
     cJSON_AddItemToArray(list, tree_of_lines(lines));
 }
 
-cJSON *partition_outage_paragraphs(const struct told *told)
+cJSON *partition_outage_paragraphs(const struct explained_run *told)
 {
     struct explain explain = make_explain(told);
     cJSON *list = cJSON_CreateArray();

@@ -39,31 +39,33 @@ void explain_json(const struct report *report, struct watch *watch,
 
 /* ---- parts of the page, for pictures: `report->run` was watched to its end ---- */
 
-struct told {
+struct explained_run {
     const struct report *report;
     const struct watch *watch;
 };
 
 /* The run in a few sentences. */
-void describe_run(const struct told *told, struct text *text);
+void describe_run(const struct explained_run *told, struct text *text);
 /* What took the leader away: "n1 crashed", and whose campaign, if nothing else did. Episode 0:
  * nothing. */
-void describe_episode_cause(const struct told *told, uint32_t episode, struct text *text);
+void describe_episode_cause(const struct explained_run *told, uint32_t episode, struct text *text);
 /* A campaign with its votes, and what came of it. */
-void describe_campaign(const struct told *told, uint32_t campaign, struct text *text);
+void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text);
 /* When the node of a campaign last heard from a leader, or started; UINT64_MAX: it campaigned
  * because its last campaign had failed, or was told to. */
-uint64_t last_leader_contact_ns(const struct told *told, uint32_t campaign);
+uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campaign);
 /* "the heartbeat waited 1.5 s behind ..", if a connection kept the leader from that node. */
-void describe_delayed_heartbeat(const struct told *told, uint32_t campaign, struct text *text);
-void describe_run_record(const struct told *told, const struct record *record, struct text *text);
+void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campaign,
+                                struct text *text);
+void describe_run_record(const struct explained_run *told, const struct record *record,
+                         struct text *text);
 /* The records that contradict a broken rule; how many. */
-size_t find_violation_evidence(const struct told *told, struct record found[EVIDENCE_MAX]);
+size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX]);
 /* Paragraphs, as [{what, text}, ..]; the caller owns them. */
-cJSON *episode_paragraphs(const struct told *told, uint32_t episode);
-cJSON *violation_paragraphs(const struct told *told);
-cJSON *partition_paragraphs(const struct told *told);
+cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode);
+cJSON *violation_paragraphs(const struct explained_run *told);
+cJSON *partition_paragraphs(const struct explained_run *told);
 /* A list of paragraphs for each of the first run_partition_outages. */
-cJSON *partition_outage_paragraphs(const struct told *told);
+cJSON *partition_outage_paragraphs(const struct explained_run *told);
 
 #endif

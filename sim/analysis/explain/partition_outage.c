@@ -4,8 +4,8 @@
 
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/connections.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"

@@ -4,9 +4,9 @@
 
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/cause.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/service.h"

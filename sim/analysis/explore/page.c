@@ -284,7 +284,7 @@ static void add_harms(const struct explore_report *report, cJSON *object)
     cJSON_AddStringToObject(object, "light", light_name(search_light(explore)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = explore->counts.harms; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         cJSON *item = tree_of_harm(id, !harms_have(explore->counts.unexpected, id));
         tree_add_count(item, "schedules", explore->counts.by_harm[id]);
         for (size_t i = 0; i < explore->found_count; i++)

@@ -4,10 +4,10 @@
 /* If each row is worse than the other in some way, neither wins. */
 static bool beats(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
-    enum worth there = matrix_change(matrix, other, row)->worth;
-    if (there == WORTH_SAME || there == WORTH_UNSURE || there == WORTH_UNSAFE)
-        return matrix_change(matrix, row, other)->worth == WORTH_WORSE;
-    return there == WORTH_BETTER;
+    enum rating there = matrix_change(matrix, other, row)->rating;
+    if (there == RATING_SAME || there == RATING_UNSURE || there == RATING_UNSAFE)
+        return matrix_change(matrix, row, other)->rating == RATING_WORSE;
+    return there == RATING_BETTER;
 }
 
 /* A failed check may only describe a symptom, so it is no obstacle by itself; the comparison of the
@@ -48,8 +48,8 @@ static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool a
 
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
-    enum worth worth = matrix_change(matrix, row, other)->worth;
-    return worth == WORTH_MIXED || worth == WORTH_WORSE;
+    enum rating rating = matrix_change(matrix, row, other)->rating;
+    return rating == RATING_MIXED || rating == RATING_WORSE;
 }
 
 /* Among rows that the runs cannot tell apart, those without any harm or failure are preferred. */
@@ -64,10 +64,10 @@ static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
 
 /* Removes the rows with this verdict against A: the best row must not be worse than A, and the
  * worst must not be better. */
-static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum worth worth)
+static uint64_t without_verdict(const struct matrix *matrix, uint64_t rows, enum rating rating)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix_variant(matrix, row)->change.worth == worth)
+        if (matrix_variant(matrix, row)->change.rating == rating)
             rows &= ~row_bit(row);
     return rows;
 }
@@ -99,8 +99,8 @@ struct extremes matrix_extremes(const struct matrix *matrix)
     if (!(measured & best) && measured != all)
         extremes.measured = measured;
     if (!extremes.traded && measured != all)
-        extremes.best = without_verdict(matrix, prefer_harmless_rows(matrix, best), WORTH_WORSE);
+        extremes.best = without_verdict(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE);
     if (best && !(worst & best))
-        extremes.worst = without_verdict(matrix, worst, WORTH_BETTER);
+        extremes.worst = without_verdict(matrix, worst, RATING_BETTER);
     return extremes;
 }

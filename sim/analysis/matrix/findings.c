@@ -162,17 +162,17 @@ static void add_step_endpoints(const struct matrix *matrix, const struct row_ste
 static const struct row_step *opposing_step(const struct matrix *matrix,
                                             const struct row_step *step)
 {
-    if (!step || step->worth == WORTH_DIFFERS)
+    if (!step || step->rating == RATING_DIFFERS)
         return NULL;
     return matrix_step(matrix, step->rows[0], step->rows[1],
-                       step->worth == WORTH_BETTER ? WORTH_WORSE : WORTH_BETTER);
+                       step->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
 /* A row with the better figure may still have a harm, which the text must not hide. */
 static void add_side_effects(const struct matrix *matrix, const struct row_step *step,
                              uint32_t axis, struct text *text)
 {
-    uint32_t better = step->rows[step->worth == WORTH_BETTER];
+    uint32_t better = step->rows[step->rating == RATING_BETTER];
     const struct row_step *larger = matrix_larger_step(matrix, step);
     if (larger) {
         text_add(text, ", and ");
@@ -251,16 +251,16 @@ static bool changes_no_run(const struct matrix *matrix, uint32_t axis)
 static void add_no_trend(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const char *title = text_of(&matrix->report->axes[axis].title);
-    enum worth worth = matrix->trends[axis].worth;
-    if ((worth == WORTH_SAME || worth == WORTH_UNSURE) && changes_no_run(matrix, axis))
+    enum rating rating = matrix->trends[axis].rating;
+    if ((rating == RATING_SAME || rating == RATING_UNSURE) && changes_no_run(matrix, axis))
         text_add(text, "Every value of %s gives the same runs, so they may not test it.", title);
-    else if (worth == WORTH_UNSAFE)
+    else if (rating == RATING_UNSAFE)
         text_add(text, "The effect of %s is not judged, because runs failed.", title);
-    else if (worth == WORTH_UNSURE)
+    else if (rating == RATING_UNSURE)
         text_add(text, "There are too few samples to show a trend with %s.", title);
     else if (matrix->has_named)
         text_add(text, "%s shows no clear change with %s.", matrix->lead->title, title);
-    else if (worth == WORTH_SAME)
+    else if (rating == RATING_SAME)
         text_add(text, "No result changes clearly with %s.", title);
     else
         text_add(text, "No time changes clearly with %s, but the verdict does.", title);
@@ -385,8 +385,8 @@ static void add_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32
                                                          "runs end undecided or without a leader",
                                                      [OBSTACLE_UNSAFE] = "runs fail"};
     const struct row_change *change = matrix_change(matrix, from, to);
-    const struct row_step *gain = matrix_step(matrix, from, to, WORTH_BETTER);
-    const struct row_step *loss = matrix_step(matrix, from, to, WORTH_WORSE);
+    const struct row_step *gain = matrix_step(matrix, from, to, RATING_BETTER);
+    const struct row_step *loss = matrix_step(matrix, from, to, RATING_WORSE);
     const char *reason = obstacles[matrix_obstacle(matrix, to)];
     for (uint32_t axis = 0; !reason && axis < matrix->report->axis_count; axis++) {
         const struct row_step *reported = matrix->trends[axis].step;

@@ -39,7 +39,7 @@ static struct row_outcome outcome_of(const struct runs *runs, uint32_t side)
         outcome.outweighed |= facts->account.outweighed;
         outcome.harmed += harms != 0;
         for (harms = facts->account.harms; harms; harms &= harms - 1)
-            count_run(&outcome.with_harm[harms_gravest(harms)], seed);
+            count_run(&outcome.with_harm[harms_first_in_table(harms)], seed);
     }
     return outcome;
 }
@@ -109,10 +109,12 @@ static void describe_limits(struct table_row *row, const struct row_outcome *out
 
 static const char *change_label(const struct change_verdict *change)
 {
-    if (change->veto.count && change->worth != WORTH_UNSAFE && change_gate(change) == VERDICT_PASS)
+    if (change->veto.count && change->rating != RATING_UNSAFE &&
+        change_gate(change) == VERDICT_PASS)
         return "vetoed";
-    return change->worth == WORTH_UNSURE && change->unexercised.count ? "not judged"
-                                                                      : worth_name(change->worth);
+    return change->rating == RATING_UNSURE && change->unexercised.count
+               ? "not judged"
+               : rating_name(change->rating);
 }
 
 /* ---- rows ---- */

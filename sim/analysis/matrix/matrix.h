@@ -54,7 +54,7 @@ enum { RESULT_SERIES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
 struct row_step {
     const struct result_series *result; /* NULL if there is no such change */
     const char *statistic;
-    enum worth worth;
+    enum rating rating;
     uint32_t rows[2];
     struct table_figure figures[2];
 };
@@ -67,7 +67,7 @@ static inline bool step_rises(const struct row_step *step)
 
 /* The parts of a change_verdict that a study needs. */
 struct row_change {
-    enum worth worth;
+    enum rating rating;
     bool weaker_acks, fails_checks;
     struct row_step steps[][STEPS]; /* indexed like matrix->results */
 };
@@ -76,7 +76,7 @@ struct row_change {
 struct trend {
     const struct row_step *step;    /* its largest change, or NULL if no result changes */
     const struct row_step *reverse; /* its largest change in the other direction, or NULL */
-    enum worth worth;               /* the worst verdict between two values */
+    enum rating rating;             /* the worst verdict between two values */
 };
 
 /* A set of rows has one bit per row. */
@@ -161,7 +161,7 @@ void matrix_add_series(struct matrix *matrix);
 const struct row_change *matrix_change(const struct matrix *matrix, uint32_t from, uint32_t to);
 /* Returns the most important result that gets better, or worse, between two rows; or NULL. */
 const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                   enum worth worth);
+                                   enum rating rating);
 /* Returns a time that changes the same way between the step's rows, but by far more; or NULL. A
  * client's own timeout, for example, can hide a much slower failover. */
 const struct row_step *matrix_larger_step(const struct matrix *matrix, const struct row_step *step);

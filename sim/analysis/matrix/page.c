@@ -73,8 +73,8 @@ static void print_comparison_with_a(const struct compare_report *report, struct 
     enum result_kind kind = results_main_failover(results) ? RESULT_FAILOVER : RESULT_CONVERGENCE;
     uint32_t worse = 0, unsure = 0;
     for (uint32_t side = 1; side < report->side_count; side++) {
-        worse += report->variants[side].change.worth == WORTH_WORSE;
-        unsure += report->variants[side].change.worth == WORTH_UNSURE;
+        worse += report->variants[side].change.rating == RATING_WORSE;
+        unsure += report->variants[side].change.rating == RATING_UNSURE;
     }
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Rows are compared with A, %s, which has a median %s of %s. ",

@@ -14,19 +14,19 @@ static void store_step_if_visible(struct row_step *steps, struct row_step step)
     const struct result_series *result = step.result;
     const struct table_figure *ends = step.figures;
     bool rises = step_rises(&step);
-    enum worth seen = result->worse == WORSE_NEITHER             ? WORTH_DIFFERS
-                      : rises == (result->worse == WORSE_HIGHER) ? WORTH_WORSE
-                                                                 : WORTH_BETTER;
-    if (ends[0].known && ends[1].known && step.worth == seen &&
+    enum rating seen = result->worse == WORSE_NEITHER             ? RATING_DIFFERS
+                       : rises == (result->worse == WORSE_HIGHER) ? RATING_WORSE
+                                                                  : RATING_BETTER;
+    if (ends[0].known && ends[1].known && step.rating == seen &&
         strcmp(figure_text(ends[0], result->is_time).text,
                figure_text(ends[1], result->is_time).text) != 0)
         *steps = step;
 }
 
 static void store_figure_step(struct row_step *steps, struct row_step step, int figure,
-                              enum worth worth)
+                              enum rating rating)
 {
-    step.worth = worth;
+    step.rating = rating;
     step.statistic = step.result->names[figure];
     for (int end = 0; end < 2; end++)
         step.figures[end] = step.result->figures[step.rows[end]][figure];
@@ -36,7 +36,7 @@ static void store_figure_step(struct row_step *steps, struct row_step step, int 
 static void store_statistic_step(struct row_step *kept, struct row_step step,
                                  const struct change *change)
 {
-    step.worth = change->judged;
+    step.rating = change->judged;
     step.statistic = change->name;
     step.figures[0] = (struct table_figure){change->a.known, .value = change->a.number};
     step.figures[1] = (struct table_figure){change->b.known, .value = change->b.number};
@@ -47,10 +47,10 @@ static void store_criterion_steps(struct row_step *steps, struct row_step step,
                                   const struct comparison *c)
 {
     const struct change *changes = c->changes;
-    enum worth typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
+    enum rating typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
     bool is_open = step.result->figures[step.rows[0]][FIGURE_TYPICAL].at_least !=
                    step.result->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
-    if (c->verdict == WORTH_UNSAFE || (c->by_outages && !is_open))
+    if (c->verdict == RATING_UNSAFE || (c->by_outages && !is_open))
         return;
     store_figure_step(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
     store_figure_step(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
@@ -75,7 +75,7 @@ static void store_steps(struct row_step *steps, struct row_step step,
                               verdict->comparisons[at].rates[rate].judged);
         break;
     case JUDGED_BY_HARM:
-        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].worth);
+        store_figure_step(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
         break;
     case JUDGED_BY_NOTHING:
         break;
@@ -97,9 +97,9 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
         report->judged ? report->variants[1].change.deciding->tolerance.share : 0);
     change_weigh_objectives(&verdict, &matrix_variant(matrix, from)->objectives,
                             &matrix_variant(matrix, to)->objectives);
-    change->worth = verdict.worth;
-    change->weaker_acks = verdict.harms.acks.worth == WORTH_WORSE;
-    change->fails_checks = verdict.harms.rows[ROW_MISSED].worth == WORTH_WORSE;
+    change->rating = verdict.rating;
+    change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
+    change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;
     for (uint32_t i = 0; i < matrix->result_count; i++)
         store_steps(change->steps[i], (struct row_step){&matrix->results[i], .rows = {from, to}},
                     &verdict);
@@ -108,13 +108,13 @@ const struct row_change *matrix_change(const struct matrix *matrix, uint32_t fro
 }
 
 const struct row_step *matrix_step(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                   enum worth worth)
+                                   enum rating rating)
 {
     const struct row_change *change = matrix_change(matrix, from, to);
     for (uint32_t i = 0; i < matrix->result_count; i++)
         for (const struct row_step *step = change->steps[i]; step < change->steps[i] + STEPS;
              step++)
-            if (step->worth == worth)
+            if (step->rating == rating)
                 return step;
     return NULL;
 }
@@ -153,7 +153,7 @@ const struct row_step *matrix_larger_step(const struct matrix *matrix, const str
     const struct row_change *change = matrix_change(matrix, step->rows[0], step->rows[1]);
     for (uint32_t i = 0; step->result->is_time && i < matrix->result_count; i++) {
         const struct row_step *median = change->steps[i];
-        if (median->result && median->result->is_time && median->worth == step->worth &&
+        if (median->result && median->result->is_time && median->rating == step->rating &&
             step_size(median) > FAR_LARGER * step_size(step))
             return median;
     }
@@ -165,14 +165,14 @@ static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axi
 {
     /* [0] is the largest fall, [1] the largest rise. */
     const struct row_step *largest[2] = {NULL, NULL};
-    struct trend trend = {.worth = WORTH_SAME};
+    struct trend trend = {.rating = RATING_SAME};
     for (uint32_t from = 0; from < matrix->table.count; from++)
         for (uint32_t to = 0; to < matrix->table.count; to++) {
             if (!is_compared(matrix, from, to, axis))
                 continue;
             const struct row_change *change = matrix_change(matrix, from, to);
             const struct row_step *step = &change->steps[result][statistic];
-            trend.worth = worth_worst(trend.worth, change->worth);
+            trend.rating = rating_worst(trend.rating, change->rating);
             if (step->result && step_size(step) > step_size(largest[step_rises(step)]))
                 largest[step_rises(step)] = step;
         }
@@ -184,7 +184,7 @@ static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axi
 
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis)
 {
-    struct trend trend = {.worth = WORTH_SAME};
+    struct trend trend = {.rating = RATING_SAME};
     for (uint32_t i = 0; i < matrix->result_count && matrix->results[i].named == matrix->has_named;
          i++)
         for (int statistic = 0; !trend.step && statistic < STEPS; statistic++)

@@ -13,35 +13,35 @@ static void add_setting(void *doc, const char *path, const char *value)
 }
 
 /* In small print, to leave room for the first chart. */
-void part_cluster(const struct leaf *leaf, struct doc *doc)
+void part_cluster(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
-    settings_words(&leaf->study->own.scenario, &words);
+    settings_words(&report_page->study->own.scenario, &words);
     doc_print(doc, "<p class=\"lead\" style=\"font-size: .82rem\">");
     html_words(doc_text(doc), text_of(&words));
     doc_print(doc, "</p>\n");
     text_close(&words);
 }
 
-void part_plan(const struct leaf *leaf, struct doc *doc)
+void part_plan(const struct report_page *report_page, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
-    settings_words(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
-    until_caveat(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
-    protocol_caveat(&leaf->study->own.scenario, doc_paragraph(doc, "", 0));
-    transport_caveat(&leaf->study->own.scenario, "--set", doc_paragraph(doc, "", 0));
+    settings_words(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
+    until_caveat(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
+    protocol_caveat(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
+    transport_caveat(&report_page->study->own.scenario, "--set", doc_paragraph(doc, "", 0));
     doc_print(doc,
               "<details class=\"settings\">\n<summary>All settings of the scenario</summary>\n");
     doc_table(doc, columns);
-    plan_settings(&leaf->study->own.scenario, add_setting, doc);
+    plan_settings(&report_page->study->own.scenario, add_setting, doc);
     doc_print(doc, "</details>");
 }
 
 /* ---- again ---- */
 
-void part_again(const struct leaf *leaf, struct doc *doc)
+void part_again(const struct report_page *report_page, struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     doc_print(doc,
               "<p>The same scenario and seeds give the same runs and the same page on every "
               "machine. The combined hash of all runs is <code>%016" PRIx64

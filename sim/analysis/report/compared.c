@@ -23,9 +23,9 @@ static void add_source(const struct study *study, const struct source *source, s
     doc_paint(doc, harmless ? PAINT_GOOD : PAINT_WARN);
 }
 
-void part_compared(const struct leaf *leaf, struct doc *doc)
+void part_compared(const struct report_page *report_page, struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     if (!study->compared.text[0])
         return;
     static const struct doc_column columns[] = {
@@ -38,5 +38,5 @@ void part_compared(const struct leaf *leaf, struct doc *doc)
     add_source(study, &study->own, doc);
     for (uint32_t i = 0; i < study->other_count; i++)
         add_source(study, &study->others[i], doc);
-    add_pictures(leaf, PLACE_COMPARED, doc);
+    add_pictures(report_page, PLACE_COMPARED, doc);
 }

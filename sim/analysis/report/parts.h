@@ -27,7 +27,7 @@ struct run_pages {
 };
 
 /* What the parts of the page are about. */
-struct leaf {
+struct report_page {
     const struct study *study;
     const struct pictures *pictures;
     const struct run_pages *runs;
@@ -36,30 +36,30 @@ struct leaf {
 enum drawn pictures_draw(struct pictures *pictures, const struct study *study, struct error *error);
 void pictures_close(struct pictures *pictures);
 /* The charts of that place, one after the other; or side by side. */
-void add_figures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
-void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc);
+void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
+void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 
 /* Draws the runs that the study keeps. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
                      struct error *error);
 void run_pages_close(struct run_pages *pages);
 /* "seed 7", as a link if that run has a page. */
-void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc);
+void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc);
 
 /* Parts of the page; report.c has their order. */
-void part_cluster(const struct leaf *leaf, struct doc *doc);
-void part_verdict(const struct leaf *leaf, struct doc *doc);
-void part_limit(const struct leaf *leaf, struct doc *doc);
-void part_lead(const struct leaf *leaf, struct doc *doc);
-void part_harms(const struct leaf *leaf, struct doc *doc);
-void part_tiles(const struct leaf *leaf, struct doc *doc);
-void part_plan(const struct leaf *leaf, struct doc *doc);
-void part_expected(const struct leaf *leaf, struct doc *doc);
-void part_times(const struct leaf *leaf, struct doc *doc);
-void part_compared(const struct leaf *leaf, struct doc *doc);
-void part_terms(const struct leaf *leaf, struct doc *doc);
-void part_failures(const struct leaf *leaf, struct doc *doc);
-void part_runs(const struct leaf *leaf, struct doc *doc);
-void part_again(const struct leaf *leaf, struct doc *doc);
+void part_cluster(const struct report_page *report_page, struct doc *doc);
+void part_verdict(const struct report_page *report_page, struct doc *doc);
+void part_limit(const struct report_page *report_page, struct doc *doc);
+void part_lead(const struct report_page *report_page, struct doc *doc);
+void part_harms(const struct report_page *report_page, struct doc *doc);
+void part_tiles(const struct report_page *report_page, struct doc *doc);
+void part_plan(const struct report_page *report_page, struct doc *doc);
+void part_expected(const struct report_page *report_page, struct doc *doc);
+void part_times(const struct report_page *report_page, struct doc *doc);
+void part_compared(const struct report_page *report_page, struct doc *doc);
+void part_terms(const struct report_page *report_page, struct doc *doc);
+void part_failures(const struct report_page *report_page, struct doc *doc);
+void part_runs(const struct report_page *report_page, struct doc *doc);
+void part_again(const struct report_page *report_page, struct doc *doc);
 
 #endif

@@ -46,28 +46,28 @@ void pictures_close(struct pictures *pictures)
     free(pictures->items);
 }
 
-void add_figures(const struct leaf *leaf, enum chart_place place, struct doc *doc)
+void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
 {
-    for (size_t i = 0; i < chart_count() && leaf->pictures->drawn; i++) {
-        const struct picture *picture = &leaf->pictures->items[i];
+    for (size_t i = 0; i < chart_count() && report_page->pictures->drawn; i++) {
+        const struct picture *picture = &report_page->pictures->items[i];
         if (picture->words.count && picture->chart->place == place)
             web_figure(doc,
-                       &(struct web_figure){leaf->pictures->folder, picture->chart->name,
+                       &(struct web_figure){report_page->pictures->folder, picture->chart->name,
                                             text_of(&picture->words), picture->chart->caption});
     }
 }
 
-void add_pictures(const struct leaf *leaf, enum chart_place place, struct doc *doc)
+void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc)
 {
     doc_print(doc, "<div class=\"figures\">\n");
-    add_figures(leaf, place, doc);
+    add_figures(report_page, place, doc);
     doc_print(doc, "</div>\n");
 }
 
-void part_lead(const struct leaf *leaf, struct doc *doc)
+void part_lead(const struct report_page *report_page, struct doc *doc)
 {
-    if (leaf->pictures->drawn)
-        add_pictures(leaf, PLACE_LEAD, doc);
+    if (report_page->pictures->drawn)
+        add_pictures(report_page, PLACE_LEAD, doc);
     else
         doc_print(doc,
                   "<p class=\"missed\">The charts are missing: gnuplot is not installed. Install "

@@ -3,7 +3,7 @@
 #include "sim/analysis/report/parts.h"
 
 static const struct part {
-    void (*add)(const struct leaf *leaf, struct doc *doc);
+    void (*add)(const struct report_page *report_page, struct doc *doc);
     const char *id, *title; /* the section that this part begins, or NULL */
 } parts[] = {
     {.add = part_cluster},
@@ -22,17 +22,17 @@ static const struct part {
     {part_again, "again", "How to reproduce this page"},
 };
 
-static bool write_page(const struct leaf *leaf, struct error *error)
+static bool write_page(const struct report_page *report_page, struct error *error)
 {
-    const struct scenario *scenario = &leaf->study->own.scenario;
+    const struct scenario *scenario = &report_page->study->own.scenario;
     struct text path = {0};
     struct doc doc = {.format = DOC_HTML};
     for (size_t i = 0; i < countof(parts); i++) {
         if (parts[i].id)
             web_section(&doc, parts[i].id, parts[i].title);
-        parts[i].add(leaf, &doc);
+        parts[i].add(report_page, &doc);
     }
-    text_add(&path, "%s/index.html", leaf->pictures->folder);
+    text_add(&path, "%s/index.html", report_page->pictures->folder);
     struct web_page page = {text_of(&path), "report", scenario->name, scenario->description};
     bool ok = web_write(&page, &doc, error);
     text_close(&path);
@@ -68,8 +68,9 @@ enum drawn report_write(const void *of, const char *folder, const char *name, st
     struct pictures pictures = {.folder = folder};
     struct run_pages runs = {.count = 0};
     enum drawn drawn = pictures_draw(&pictures, study, error);
-    if (drawn != DRAWN_FAILED && (!run_pages_write(&runs, study, folder, error) ||
-                                  !write_page(&(struct leaf){study, &pictures, &runs}, error)))
+    if (drawn != DRAWN_FAILED &&
+        (!run_pages_write(&runs, study, folder, error) ||
+         !write_page(&(struct report_page){study, &pictures, &runs}, error)))
         drawn = DRAWN_FAILED;
     if (drawn != DRAWN_FAILED && !check_store_errors(study, error))
         drawn = DRAWN_FAILED;

@@ -42,9 +42,9 @@ void run_pages_close(struct run_pages *pages)
         text_close(&pages->items[i].name);
 }
 
-void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc)
+void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
 {
-    const struct run_page *page = find_page(leaf->runs, seed);
+    const struct run_page *page = find_page(report_page->runs, seed);
     if (page)
         doc_print(doc, "<a href=\"runs/%s\">seed %" PRIu64 "</a>", text_of(&page->name), seed);
     else
@@ -53,7 +53,7 @@ void add_seed(const struct leaf *leaf, uint64_t seed, struct doc *doc)
 
 /* ---- the scatter ---- */
 
-/* Appends the JSON that reports/page.js needs to locate the dots. */
+/* Appends the JSON that reports/pages/report/page.js needs to locate the dots. */
 static void add_scatter_json(const struct scatter *scatter, struct text *html)
 {
     text_add(html, "{\"panels\":[");
@@ -70,15 +70,16 @@ static void add_scatter_json(const struct scatter *scatter, struct text *html)
     text_add(html, "]}");
 }
 
-static void add_run_picker(const struct leaf *leaf, const struct scatter *scatter, struct doc *doc)
+static void add_run_picker(const struct report_page *report_page, const struct scatter *scatter,
+                           struct doc *doc)
 {
     doc_print(doc, "<div class=\"scatter\" data-chart='");
     add_scatter_json(scatter, doc_text(doc));
     doc_print(doc, "'>\n");
-    add_figures(leaf, PLACE_SCATTER, doc);
+    add_figures(report_page, PLACE_SCATTER, doc);
     doc_print(doc, "<div class=\"cursor\" hidden></div>\n<div>\n"
                    "<p role=\"status\">This command plots any seed:</p>\n");
-    sweep_seed_command(&leaf->study->report, "plot", leaf->study->worst->seed,
+    sweep_seed_command(&report_page->study->report, "plot", report_page->study->worst->seed,
                        doc_command(doc, "", 0));
 }
 
@@ -89,17 +90,17 @@ static void add_outage_length(const struct worst *worst, struct doc *doc)
               worst->of_partition ? "an acknowledgement" : "a working leader");
 }
 
-void part_runs(const struct leaf *leaf, struct doc *doc)
+void part_runs(const struct report_page *report_page, struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     struct scatter scatter = scatter_read(study);
-    bool drawn = leaf->pictures->drawn && scatter.count;
+    bool drawn = report_page->pictures->drawn && scatter.count;
     if (drawn)
-        add_run_picker(leaf, &scatter, doc);
+        add_run_picker(report_page, &scatter, doc);
     doc_print(doc, "<h3>Runs with a timeline</h3>\n<ul>\n");
     for (uint32_t i = 0; i < study->kept_count; i++) {
         doc_print(doc, "<li>");
-        add_seed(leaf, study->kept[i], doc);
+        add_seed(report_page, study->kept[i], doc);
         for (uint32_t k = 0; k < study->sweep.worst_count; k++)
             if (study->sweep.worst[k].seed == study->kept[i])
                 add_outage_length(&study->sweep.worst[k], doc);
@@ -108,6 +109,6 @@ void part_runs(const struct leaf *leaf, struct doc *doc)
     doc_print(doc, "</ul>\n<p>This command explains the %s:</p>\n", study->worst_name);
     sweep_seed_command(&study->report, "explain", study->worst->seed, doc_command(doc, "", 0));
     doc_print(doc, "%s", drawn ? "</div>\n</div>\n" : "");
-    add_pictures(leaf, PLACE_WORST, doc);
+    add_pictures(report_page, PLACE_WORST, doc);
     free(scatter.dots);
 }

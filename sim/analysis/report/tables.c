@@ -7,9 +7,9 @@
 
 /* ---- the three results ---- */
 
-void part_tiles(const struct leaf *leaf, struct doc *doc)
+void part_tiles(const struct report_page *report_page, struct doc *doc)
 {
-    const struct results *results = &leaf->study->sweep.results;
+    const struct results *results = &report_page->study->sweep.results;
     doc_print(doc, "<div class=\"tiles\">\n");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
         struct short_text figure = results_figure(results, kind);
@@ -81,9 +81,9 @@ static void add_sentence(const struct group *group, struct doc *doc)
                   short_span_ms(total->min.number).text);
 }
 
-void part_times(const struct leaf *leaf, struct doc *doc)
+void part_times(const struct report_page *report_page, struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     add_result(study, RESULT_FAILOVER, doc);
     add_result(study, RESULT_CONVERGENCE, doc);
     add_outage_lines(study, doc);
@@ -99,7 +99,7 @@ void part_times(const struct leaf *leaf, struct doc *doc)
         if (!has_table(study, &study->groups[i]))
             add_sentence(&study->groups[i], doc);
     doc_print(doc, "</div>\n<div class=\"beside\">\n");
-    add_figures(leaf, PLACE_TIMES, doc);
+    add_figures(report_page, PLACE_TIMES, doc);
     doc_print(doc, "</div>\n</div>\n");
 }
 
@@ -139,7 +139,7 @@ static void add_terms(const struct study *study, const struct group *group, stru
     text_close(&sql);
 }
 
-void part_terms(const struct leaf *leaf, struct doc *doc)
+void part_terms(const struct report_page *report_page, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "elections"},
                                                 {"n", .right = true},
@@ -147,9 +147,9 @@ void part_terms(const struct leaf *leaf, struct doc *doc)
                                                 {"a split vote", .right = true},
                                                 {"most terms", .right = true},
                                                 {0}};
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     add_result(study, RESULT_CHURN, doc);
-    add_pictures(leaf, PLACE_TERMS, doc);
+    add_pictures(report_page, PLACE_TERMS, doc);
     doc_table(doc, columns);
     for (uint32_t i = 0; i < study->group_count; i++)
         if (!study->groups[i].partitions)

@@ -114,9 +114,10 @@ enum light report_verdict(const struct study *study, struct text *words)
 
 /* The store has only the harm's name; the run itself has its size. A run of an older store may be
  * another run today, and then gets no words. */
-static void add_harm(const struct leaf *leaf, enum harm_id id, struct run *run, struct doc *doc)
+static void add_harm(const struct report_page *report_page, enum harm_id id, struct run *run,
+                     struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     uint64_t seed = study->sweep.news[id].seed;
     struct text words = {0};
     if (run->scenario == NULL || run->seed != seed)
@@ -126,7 +127,7 @@ static void add_harm(const struct leaf *leaf, enum harm_id id, struct run *run, 
     else
         text_add(&words, "%s", harm_at(id)->title);
     doc_print(doc, "<li>");
-    add_seed(leaf, seed, doc);
+    add_seed(report_page, seed, doc);
     doc_print(doc, ": ");
     html_words(doc_text(doc), text_of(&words));
     sweep_seed_command(&study->report, "run", seed, doc_command(doc, "", 0));
@@ -134,45 +135,46 @@ static void add_harm(const struct leaf *leaf, enum harm_id id, struct run *run, 
     text_close(&words);
 }
 
-void part_harms(const struct leaf *leaf, struct doc *doc)
+void part_harms(const struct report_page *report_page, struct doc *doc)
 {
-    const struct sweep *sweep = &leaf->study->sweep;
+    const struct sweep *sweep = &report_page->study->sweep;
     if (!sweep_harms(sweep))
         return;
     struct run *run = run_new();
     web_section(doc, "harms", "Harms");
     doc_print(doc, "<ul class=\"harms\">\n");
     for (uint32_t left = sweep_news(sweep); left;)
-        add_harm(leaf, harms_take(&left, sweep->outweighed), run, doc);
+        add_harm(report_page, harms_take(&left, sweep->outweighed), run, doc);
     doc_print(doc, "</ul>\n");
     run_free(run);
 }
 
-void part_verdict(const struct leaf *leaf, struct doc *doc)
+void part_verdict(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
-    enum light light = add_headline(leaf->study, &words);
+    enum light light = add_headline(report_page->study, &words);
     char *blank = strchr(words.data, ' ');
     must(blank != NULL);
     *blank = '\0';
     web_verdict(doc, light, words.data, blank + 1);
-    objectives_write(&leaf->study->sweep.objectives, NULL, doc);
-    notes_print(&leaf->study->own.scenario, NULL, doc);
+    objectives_write(&report_page->study->sweep.objectives, NULL, doc);
+    notes_print(&report_page->study->own.scenario, NULL, doc);
     text_close(&words);
 }
 
-void part_limit(const struct leaf *leaf, struct doc *doc)
+void part_limit(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
-    default_limit_print(&leaf->study->own.scenario, add_headline(leaf->study, &words), doc);
+    default_limit_print(&report_page->study->own.scenario, add_headline(report_page->study, &words),
+                        doc);
     text_close(&words);
 }
 
 /* ---- expectations ---- */
 
-void part_expected(const struct leaf *leaf, struct doc *doc)
+void part_expected(const struct report_page *report_page, struct doc *doc)
 {
-    const struct study *study = leaf->study;
+    const struct study *study = report_page->study;
     const struct sweep *sweep = &study->sweep;
     doc_print(doc, "<p>%s of %s passed their checks.</p>\n",
               short_count(sweep->verdicts[VERDICT_PASS]).text,
@@ -197,7 +199,8 @@ static void add_missed(const struct study *study, uint64_t seed, struct doc *doc
     run_free(run);
 }
 
-static void add_failure(const struct leaf *leaf, const struct failure_group *group, struct doc *doc)
+static void add_failure(const struct report_page *report_page, const struct failure_group *group,
+                        struct doc *doc)
 {
     static const char *const kinds[] = {[VERDICT_NONDETERMINISTIC] = "Nondeterminism",
                                         [VERDICT_SAFETY] = "Safety broken",
@@ -212,30 +215,31 @@ static void add_failure(const struct leaf *leaf, const struct failure_group *gro
     sweep_group_text(group, &words);
     html_element(doc_text(doc), "h3", text_of(&words));
     if (group->verdict == VERDICT_EXPECTATION)
-        add_missed(leaf->study, group->seed, doc);
+        add_missed(report_page->study, group->seed, doc);
     else
         html_element(doc_text(doc), "p", group->detail);
     last_output_print(group->last_output.text, doc);
     doc_print(doc, "<p>The first such run: ");
-    add_seed(leaf, group->seed, doc);
+    add_seed(report_page, group->seed, doc);
     doc_print(doc, "</p>\n");
-    sweep_seed_command(&leaf->study->report, "run", group->seed, doc_command(doc, "", 0));
+    sweep_seed_command(&report_page->study->report, "run", group->seed, doc_command(doc, "", 0));
     text_close(&words);
 }
 
-static void add_later_rule(const struct leaf *leaf, const struct later_rule *later, struct doc *doc)
+static void add_later_rule(const struct report_page *report_page, const struct later_rule *later,
+                           struct doc *doc)
 {
     struct text words = {0};
     text_add(&words, "Also violated later in %s run%s: %s", short_count(later->runs).text,
              later->runs == 1 ? "" : "s", later->rule);
     html_element(doc_text(doc), "h3", text_of(&words));
-    sweep_seed_command(&leaf->study->report, "run", later->seed, doc_command(doc, "", 0));
+    sweep_seed_command(&report_page->study->report, "run", later->seed, doc_command(doc, "", 0));
     text_close(&words);
 }
 
-void part_failures(const struct leaf *leaf, struct doc *doc)
+void part_failures(const struct report_page *report_page, struct doc *doc)
 {
-    const struct sweep *sweep = &leaf->study->sweep;
+    const struct sweep *sweep = &report_page->study->sweep;
     if (sweep->group_count == 0)
         return;
     doc_print(doc,
@@ -243,8 +247,8 @@ void part_failures(const struct leaf *leaf, struct doc *doc)
               "<h2>What failed</h2>\n"
               "<p>Runs that failed in the same way are listed once, by their lowest seed.</p>\n");
     for (size_t i = 0; i < sweep->group_count; i++)
-        add_failure(leaf, &sweep->groups[i], doc);
+        add_failure(report_page, &sweep->groups[i], doc);
     for (size_t i = 0; i < sweep->later_count; i++)
-        add_later_rule(leaf, &sweep->later[i], doc);
+        add_later_rule(report_page, &sweep->later[i], doc);
     doc_print(doc, "</section>");
 }

@@ -53,7 +53,7 @@ bool goal_met(const struct shrink *shrink, const struct shrink_trial *outcome)
         return outcome->verdict == VERDICT_UNDECIDED && outcome->end == first->end &&
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||
-                harms_gravest(outcome->harms) == harms_gravest(first->harms));
+                harms_first_in_table(outcome->harms) == harms_first_in_table(first->harms));
     /* A run can show the failure and still be undecided: it never elects a leader, no fault fires,
      * or max_events stops it. That is accepted only until a run that passes has been found. */
     return outcome->verdict == VERDICT_PASS ||

@@ -104,9 +104,9 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
     outcome->late_harms = account->from_sequel;
     outcome->ran_on_ns = account->ran_on_ns;
     for (uint32_t left = account->harms & account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
         if (sign->length_ns <= max_u64(sign->limit_ns, sign->ordinary_ns))
-            outcome->late_harms |= 1U << harms_gravest(left);
+            outcome->late_harms |= 1U << harms_first_in_table(left);
     }
     if (account->harms)
         account_harm_text(run, shrink_harm_of(outcome), &words);

@@ -32,7 +32,7 @@ static uint64_t runs_with(const struct suite_case *one, enum harm_id id)
 static bool is_weakness(const struct suite_case *one, const struct suite_case *reference)
 {
     for (uint32_t left = standard_harms(one); left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         uint64_t usual = runs_with(reference, id);
         if (!usual || rate_interval((double)one->harm_runs[id], (double)one->seeds).low >
                           rate_interval((double)usual, (double)reference->seeds).high)

@@ -106,7 +106,7 @@ static uint64_t reference_seeds(const struct suite_case *one)
     enum { WANTED_HITS = 10 };
     uint64_t hits = WANTED_HITS;
     for (uint32_t left = standard_harms(one); left; left &= left - 1)
-        hits = min_u64(hits, max_u64(one->harm_runs[harms_gravest(left)], 1));
+        hits = min_u64(hits, max_u64(one->harm_runs[harms_first_in_table(left)], 1));
     return one->seeds * WANTED_HITS / hits;
 }
 

@@ -63,7 +63,7 @@ static uint64_t worst_seed(const struct baseline_check *check)
             seed++;
         return seed;
     }
-    if (harms->verdict == WORTH_WORSE || harms->verdict == WORTH_UNSURE)
+    if (harms->verdict == RATING_WORSE || harms->verdict == RATING_UNSURE)
         return harms->rows[harms_leading_row(harms)].seed;
     const struct comparison *deciding = check->change.deciding;
     return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
@@ -74,13 +74,13 @@ static void note_change(struct suite_case *one)
     const struct baseline_check *check = one->baseline;
     const struct change_verdict *change = &check->change;
     bool identical = check->same_runs && check->verdict == VERDICT_PASS;
-    bool is_open = check->verdict == VERDICT_UNDECIDED && change->worth != WORTH_MIXED;
-    one->change = identical ? "identical" : worth_name(is_open ? WORTH_UNSURE : change->worth);
-    if (identical || change->worth == WORTH_UNSAFE)
+    bool is_open = check->verdict == VERDICT_UNDECIDED && change->rating != RATING_MIXED;
+    one->change = identical ? "identical" : rating_name(is_open ? RATING_UNSURE : change->rating);
+    if (identical || change->rating == RATING_UNSAFE)
         return;
     if (change->reason)
         change_reason_text(change, "in the baseline", &one->change_words);
-    else if (change->harms.verdict != WORTH_SAME)
+    else if (change->harms.verdict != RATING_SAME)
         harm_change_text(&change->harms, harms_leading_row(&change->harms), "in the baseline",
                          &one->change_words);
     else

@@ -140,10 +140,11 @@ bool suite_loses(const struct suite_case *one)
 static uint32_t rank_of(const struct suite_case *one)
 {
     uint32_t kind = suite_loses(one) ? 0 : 1U + one->kind;
-    return kind * (HARM_COUNT + 1U) + harms_gravest(one->unexpected ? one->unexpected : one->harms);
+    return kind * (HARM_COUNT + 1U) +
+           harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }
 
-uint32_t *suite_gravest_first(const struct suite *suite)
+uint32_t *suite_most_serious_first(const struct suite *suite)
 {
     uint32_t *order = allocate(suite->count + 1U, sizeof *order);
     uint32_t count = 0;
@@ -154,7 +155,7 @@ uint32_t *suite_gravest_first(const struct suite *suite)
     return order;
 }
 
-enum suite_kind suite_gravest(const struct suite *suite)
+enum suite_kind suite_most_serious(const struct suite *suite)
 {
     for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)
         if (suite_count(suite, kind) > 0)

@@ -167,8 +167,8 @@ uint32_t suite_passed(const struct suite *suite);
 bool suite_loses(const struct suite_case *one);
 /* The positions of all cases: those that lose data, then by kind, then by their gravest harm. The
  * caller frees them. */
-uint32_t *suite_gravest_first(const struct suite *suite);
+uint32_t *suite_most_serious_first(const struct suite *suite);
 /* The gravest kind of all cases. */
-enum suite_kind suite_gravest(const struct suite *suite);
+enum suite_kind suite_most_serious(const struct suite *suite);
 
 #endif

@@ -137,7 +137,7 @@ void suite_junit_properties(const struct suite *suite, struct junit *junit)
 
 static void add_output(const struct suite *suite, struct text *lines)
 {
-    uint32_t *order = suite_gravest_first(suite);
+    uint32_t *order = suite_most_serious_first(suite);
     suite_scope(suite, "", lines);
     text_add(lines, "%s", lines->count ? "\n" : "");
     for (size_t i = 0; i < suite->accepted_count; i++)

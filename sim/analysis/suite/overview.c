@@ -70,7 +70,7 @@ struct overview overview_open(const struct suite *suite)
 {
     struct overview overview = {
         .suite = suite,
-        .order = suite_gravest_first(suite),
+        .order = suite_most_serious_first(suite),
         .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
     for (uint32_t i = 0; i < suite->count; i++) {
         add_row(&overview, &suite->cases[overview.order[i]]);

@@ -84,7 +84,7 @@ static void print_kind(const struct suite *suite, enum suite_kind kind, int stat
     doc_row(doc, suite_kind_name(kind));
     text_add(doc_cell(doc, ""), "%u", count);
     text_add(doc_cell(doc, ""), "%d", status);
-    if (kind == suite_gravest(suite) && kind != SUITE_PASSED)
+    if (kind == suite_most_serious(suite) && kind != SUITE_PASSED)
         doc_cell(doc, doc_is_narrow(doc) ? "<- most serious" : "<- the most serious");
     else if (kind == SUITE_AS_EXPECTED)
         doc_cell(doc, "counts as passed");

@@ -58,7 +58,7 @@ static void add_run(struct suite_failure *failure, uint64_t seed, bool own, cons
     failure->detail = copy_text(detail);
 }
 
-static int graver_first(const void *a, const void *b)
+static int more_serious_first(const void *a, const void *b)
 {
     const struct suite_failure *x = a, *y = b;
     if (x->kind != y->kind)
@@ -78,7 +78,7 @@ static int graver_first(const void *a, const void *b)
 
 static void conclude(struct suite_case *one)
 {
-    stable_sort(one->failures, one->failure_count, sizeof *one->failures, graver_first);
+    stable_sort(one->failures, one->failure_count, sizeof *one->failures, more_serious_first);
     one->kind = one->failure_count > 0                 ? one->failures[0].kind
                 : one->unexpected                      ? SUITE_AMBER
                 : objectives_caution(&one->objectives) ? SUITE_UNCONFIRMED
@@ -238,7 +238,7 @@ static void add_result(struct running *running, uint64_t job, const struct bytes
     at += head.own ? sizeof one->objectives : 0;
     for (uint32_t left = head.harms; left; left &= left - 1) {
         const char *words = (const char *)result->data + at;
-        suite_set_harm(one, harms_gravest(left), words, one->scenario.seed);
+        suite_set_harm(one, harms_first_in_table(left), words, one->scenario.seed);
         at += strlen(words) + 1;
     }
     for (size_t i = 0; i < SUITE_ACCEPTED_MAX && head.accepted[i]; i++)

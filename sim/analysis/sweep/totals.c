@@ -216,8 +216,8 @@ static void add_episode(struct totals *totals, const struct result *run, uint32_
 static void count_harms(struct harm_runs *counts, uint32_t harms, const struct result *run)
 {
     for (; harms; harms &= harms - 1) {
-        struct harm_runs *harm = &counts[harms_gravest(harms)];
-        bool unexpected = !harms_have(run->expected, harms_gravest(harms));
+        struct harm_runs *harm = &counts[harms_first_in_table(harms)];
+        bool unexpected = !harms_have(run->expected, harms_first_in_table(harms));
         bool first = unexpected ? harm->unexpected == 0 : harm->runs == 0;
         if (first || (run->seed < harm->seed && (unexpected || harm->unexpected == 0)))
             harm->seed = run->seed;
@@ -230,7 +230,7 @@ static void count_harms(struct harm_runs *counts, uint32_t harms, const struct r
 static bool has_lasting_harm(uint32_t harms)
 {
     for (uint32_t left = harms; left; left &= left - 1)
-        if (harm_at(harms_gravest(left))->kind == HARM_STATE)
+        if (harm_at(harms_first_in_table(left))->kind == HARM_STATE)
             return true;
     return false;
 }

@@ -81,7 +81,7 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
         tree_add_text(object, "misses", candidate->missed.name);
     cJSON *adds = cJSON_AddArrayToObject(object, "adds_harms");
     for (uint32_t left = candidate->adds; left; left &= left - 1)
-        cJSON_AddItemToArray(adds, cJSON_CreateString(harm_at(harms_gravest(left))->name));
+        cJSON_AddItemToArray(adds, cJSON_CreateString(harm_at(harms_first_in_table(left))->name));
     cJSON_AddBoolToObject(object, "dominated", candidate->dominated);
     cJSON *failover = cJSON_AddObjectToObject(object, "failover_ms");
     tree_add_count(failover, "count", candidate->crashes);

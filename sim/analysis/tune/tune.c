@@ -216,7 +216,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs.lost;
     candidate->adds = harms_added(harms);
-    candidate->undecides = harms->undecided.worth == WORTH_UNSURE ||
+    candidate->undecides = harms->undecided.rating == RATING_UNSURE ||
                            (harms->undecided.runs[1] && !harms->undecided.runs[0]);
     if (candidate->present) {
         tune->whole_runs = harms->seeds;
@@ -225,7 +225,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     } else if (shortens_timeouts(tune->scenario, &plan) && !candidate->adds) {
         veto_deposing(&trial->runs, candidate);
     }
-    if (trial->verdict.worth == WORTH_WORSE) {
+    if (trial->verdict.rating == RATING_WORSE) {
         struct text loss = {0};
         change_loss_text(&trial->verdict, "now", &loss);
         snprintf(candidate->loss, sizeof candidate->loss, "%s", text_of(&loss));

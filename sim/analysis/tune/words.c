@@ -80,9 +80,10 @@ void add_flaw(const struct tune *tune, const struct candidate *one, struct text 
                        "first leader is elected or the run ends too soon");
     } else if (one->flaw == FLAW_HARM) {
         text_add(text, "%s: %s",
-                 tune->harms[harms_gravest(one->adds)].runs[1] ? "an existing harm gets worse"
-                                                               : "a new harm appears",
-                 harm_at(harms_gravest(one->adds))->title);
+                 tune->harms[harms_first_in_table(one->adds)].runs[1]
+                     ? "an existing harm gets worse"
+                     : "a new harm appears",
+                 harm_at(harms_first_in_table(one->adds))->title);
     } else if (one->flaw == FLAW_OBJECTIVE || one->flaw == FLAW_CHECK) {
         text_add(text, "the scenario misses %s (%s)", one->missed.name, one->missed.value);
     } else if (one->flaw == FLAW_UNDECIDED) {

@@ -263,10 +263,10 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     else if (check->same_runs)
         printf("%s %s  identical to the baseline, %s\n", ok, name,
                short_counted(check->runs->done, "seed").text);
-    else if (change->worth == WORTH_BETTER)
+    else if (change->rating == RATING_BETTER)
         printf("%s %s  better than the baseline, %s\n", ok, name,
                short_counted(check->runs->done, "seed").text);
-    else if (change->worth == WORTH_UNSAFE)
+    else if (change->rating == RATING_UNSAFE)
         printf("%s %s  safety violations did not increase; times are not compared\n", ok, name);
     else
         printf("%s %s  no significant regression above %s %%, %s\n", ok, name,
@@ -284,7 +284,7 @@ static void print_check(const struct job *job, const struct baseline_check *chec
         baseline_write_changes(check, &doc);
     doc_write(&doc, stdout);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
-        (check->verdict != VERDICT_PASS || change->worth == WORTH_BETTER)) {
+        (check->verdict != VERDICT_PASS || change->rating == RATING_BETTER)) {
         struct text command = {0};
         settings_add_command(&job->given->settings.settings, job->program, "baseline save",
                              job->file, &command);

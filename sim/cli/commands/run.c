@@ -71,7 +71,7 @@ struct watch {
     struct recording recording;
     struct file_out out, trace;
     FILE *lines; /* each record is written there when it happens; or NULL */
-    bool films;
+    bool records_events;
 };
 
 static void write_line(void *state, const struct cluster_state *cluster,
@@ -89,7 +89,7 @@ static void subscribe(void *context, const struct cluster_state *cluster)
     struct watch *watch = context;
     strip_open(watch->strip, cluster);
     evidence_open(watch->evidence, cluster);
-    if (watch->films)
+    if (watch->records_events)
         recording_open(&watch->recording, cluster);
     if (watch->trace.stream || watch->lines)
         cluster_subscribe(cluster, record_all_kinds,
@@ -116,11 +116,11 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
         return fault(error.text, STATUS_OUTPUT);
     FILE *out = given->out ? watch->out.stream : stdout;
     watch->lines = output->record ? out : NULL;
-    watch->films = output->needs_film;
+    watch->records_events = output->needs_recording;
     (given->verify ? run_verify : run_execute)(run, watch->scenario, seed, &options);
     run_complete(run);
     report->verified = given->verify;
-    if (output->needs_film)
+    if (output->needs_recording)
         recording_finish(&watch->recording, NULL, 0);
     if (output->write)
         output->write(report, out);

@@ -164,7 +164,7 @@ static void show_case(void *context, const struct suite *suite, uint32_t number)
 
 static void show_waiting(const struct session *session, const struct suite *suite)
 {
-    uint32_t *order = suite_gravest_first(suite);
+    uint32_t *order = suite_most_serious_first(suite);
     bool skipped = false;
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
@@ -301,7 +301,7 @@ static int exit_status(const struct suite *suite, int signal, bool written, stru
 {
     if (written && suite->store_error[0])
         written = refuse(error, "%s", suite->store_error);
-    int status = signal ? STATUS_SIGNAL + signal : suite_kind_status(suite_gravest(suite));
+    int status = signal ? STATUS_SIGNAL + signal : suite_kind_status(suite_most_serious(suite));
     return written ? status : fault(error, status_with_files(status, false));
 }
 

@@ -17,7 +17,7 @@
 
 enum { PATH_SIZE = 4096 };
 
-/* The text of kafka_client.java, which scripts/embed compiles in. */
+/* The text of kafka_client.java, which scripts/compile/embed compiles in. */
 extern const char kafka_client_source[];
 
 struct kafka {

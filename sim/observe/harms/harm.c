@@ -93,7 +93,7 @@ uint32_t harms_outweighed(uint32_t set, const struct harm_sign *signs)
 
 enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
 {
-    return harms_gravest(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
+    return harms_first_in_table(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
 }
 
 enum harm_id harms_take(uint32_t *set, uint32_t outweighed)
@@ -108,7 +108,7 @@ uint32_t harms_implied(uint32_t set)
 {
     uint32_t implied = 0;
     for (; set; set &= set - 1)
-        implied |= harm_at(harms_gravest(set))->implies;
+        implied |= harm_at(harms_first_in_table(set))->implies;
     return implied;
 }
 
@@ -133,7 +133,7 @@ uint32_t harms_read(const char *names)
 uint32_t harms_read_outweighed(const char *names)
 {
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
-    return outage ? from_there_to_long_outage(harms_gravest(harms_read(outage))) : 0;
+    return outage ? from_there_to_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
 
 static uint64_t failover_ns(const struct scenario *scenario, uint64_t timeout_ns, bool of_partition)

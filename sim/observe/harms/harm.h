@@ -101,7 +101,7 @@ static inline bool harms_have(uint32_t harms, enum harm_id id)
 }
 
 /* The first in the table; HARM_COUNT: the set is empty. To rank harms, use harms_most_serious. */
-static inline enum harm_id harms_gravest(uint32_t harms)
+static inline enum harm_id harms_first_in_table(uint32_t harms)
 {
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }

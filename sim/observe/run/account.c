@@ -151,7 +151,7 @@ static uint32_t expected_of(const struct run *run, uint32_t harms)
 {
     uint32_t expected = harms & named_harms(run->scenario);
     for (uint32_t left = harms; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         for (uint32_t i = 0; i < run->finding_count; i++) {
             const struct expectation_result *finding = &run->findings[i];
             if (finding->held && (demands(run, id, finding) || tolerates(run, id, finding)))
@@ -233,16 +233,16 @@ static void defer_to_objectives(struct run *run)
         return;
     for (uint32_t left = account->harms & timed; left; left &= left - 1)
         for (uint32_t i = 0; i < objectives->count; i++)
-            if (objective_covers(run, harms_gravest(left), &objectives->items[i]))
-                account->harms &= ~(1U << harms_gravest(left));
+            if (objective_covers(run, harms_first_in_table(left), &objectives->items[i]))
+                account->harms &= ~(1U << harms_first_in_table(left));
 }
 
 void account_close(struct run *run)
 {
     struct account *account = &run->account;
     for (uint32_t left = account->open_at_end; left; left &= left - 1)
-        if (state_is_harm(run, harms_gravest(left)))
-            account->harms |= 1U << harms_gravest(left);
+        if (state_is_harm(run, harms_first_in_table(left)))
+            account->harms |= 1U << harms_first_in_table(left);
     defer_to_objectives(run);
     if (account->lasted_on_ns[HARM_clients_unserved]) /* the sequel has shown that it was long */
         account->signs[HARM_clients_unserved].cost_ns = 0;
@@ -333,9 +333,9 @@ uint32_t account_open_states(const struct account *account)
 {
     uint32_t states = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
+        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
         if (sign->length_ns > 0 && sign->length_ns >= sign->ordinary_ns)
-            states |= 1U << harms_gravest(left);
+            states |= 1U << harms_first_in_table(left);
     }
     return states;
 }

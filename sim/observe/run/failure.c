@@ -103,7 +103,7 @@ static const char *key_of_undecided(const struct run *run)
         return run->doubt->expectation->text;
     if (run_metric(run, "leaders.count") < 1)
         return "no leader was elected";
-    return harms ? harm_at(harms_gravest(harms))->name : "";
+    return harms ? harm_at(harms_first_in_table(harms))->name : "";
 }
 
 struct run_failure run_failure(const struct run *run)

@@ -28,7 +28,7 @@ static bool is_awaited(const struct run *run, const struct question *question, e
 static bool awaits_any(const struct run *run, const struct question *question, uint32_t states)
 {
     for (; states; states &= states - 1)
-        if (is_awaited(run, question, harms_gravest(states)))
+        if (is_awaited(run, question, harms_first_in_table(states)))
             return true;
     return false;
 }
@@ -53,7 +53,7 @@ static struct question question_of(const struct run *run)
     struct question question = {0};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
     for (uint32_t left = run->account.open; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         uint64_t bound_ns = account_largest_bound_ns(run, id);
         question.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
@@ -92,7 +92,7 @@ static void look(struct run *run, const struct harm_view *view)
     uint64_t after_ns = account->ran_on_ns = view->cluster->now_ns - run->simulated_ns;
     account->open = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        enum harm_id id = harms_gravest(left);
+        enum harm_id id = harms_first_in_table(left);
         struct harm_sign sign = harm_look(id, view);
         bool is_back = may_come_back(account, id) && sign.ordinary_ns == 0;
         if (!sign.count || (sign.length_ns < after_ns && !is_back))

@@ -163,8 +163,8 @@ static uint32_t states_bounded_by(const struct run *run, const struct expectatio
     uint32_t states = 0;
     for (uint32_t left = run->account.open_at_end; left; left &= left - 1)
         for (uint32_t i = 0; i < expectation->bound_count; i++)
-            if (account_bounds(harms_gravest(left), expectation, &expectation->bounds[i]))
-                states |= 1U << harms_gravest(left);
+            if (account_bounds(harms_first_in_table(left), expectation, &expectation->bounds[i]))
+                states |= 1U << harms_first_in_table(left);
     return states;
 }
 
@@ -258,8 +258,8 @@ bool run_was_cut_short(const struct run *run, const struct expectation *expectat
     if (account->ran_on_ns || expectation->window > 0 || metric_is_completed(ref))
         return false;
     for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_gravest(left)];
-        if (harm_lists(harm_at(harms_gravest(left))->counts_in, ref->metric->name) &&
+        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
+        if (harm_lists(harm_at(harms_first_in_table(left))->counts_in, ref->metric->name) &&
             ref->metric->unit == UNIT_MS && sign->length_ns > 0)
             return true;
     }

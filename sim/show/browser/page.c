@@ -1,4 +1,4 @@
-/* Fills the template from reports/picture/ with a run's data, and writes the page. */
+/* Fills the template from reports/pages/picture/ with a run's data, and writes the page. */
 #include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
@@ -7,8 +7,8 @@
 #include "sim/base/html.h"
 #include "sim/show/browser/picture.h"
 
-/* scripts/embed generates these from reports/picture/. The hashes allow a browser to run only this
- * script and apply only this style. */
+/* scripts/compile/embed generates these from reports/pages/picture/. The hashes allow a browser to
+ * run only this script and apply only this style. */
 extern const char picture_template[], picture_style[], picture_script[];
 extern const char picture_style_hash[], picture_script_hash[];
 
@@ -71,7 +71,8 @@ static void flush_columns(struct text columns[COLUMNS], struct text *bytes)
     }
 }
 
-/* Encodes the records as columns of numbers, in the format that reports/picture/data.js reads. */
+/* Encodes the records as columns of numbers, in the format that reports/pages/picture/data.js
+ * reads. */
 static void add_records(const struct picture_page *page, struct text *bytes)
 {
     struct text columns[COLUMNS] = {{0}};

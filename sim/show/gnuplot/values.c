@@ -1,5 +1,5 @@
-/* Generates a tooltip for each point of a diagram's curves. reports/page.js shows the one nearest
- * the pointer. */
+/* Generates a tooltip for each point of a diagram's curves. reports/pages/report/page.js shows the
+ * one nearest the pointer. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>

@@ -14,7 +14,7 @@ void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "harms_not_checked");
     for (; harms; harms &= harms - 1)
-        cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_gravest(harms))->name));
+        cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_first_in_table(harms))->name));
 }
 
 void tree_add_live_changes(cJSON *object, const struct settings *changes)

@@ -130,7 +130,7 @@ void tree_expect_harms(cJSON *plan, uint32_t harms)
     cJSON_DeleteItemFromObjectCaseSensitive(plan, "expected_harms");
     cJSON *names = cJSON_AddArrayToObject(plan, "expected_harms");
     for (harms &= ~harms_implied(harms); harms; harms &= harms - 1)
-        cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(harms_gravest(harms))->name));
+        cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(harms_first_in_table(harms))->name));
 }
 
 void tree_print(const cJSON *tree, FILE *out)

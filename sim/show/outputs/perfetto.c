@@ -524,6 +524,6 @@ static void write_trace(const struct report *report, FILE *out)
 const struct output output_perfetto = {
     .name = "perfetto",
     .help = "a trace for https://ui.perfetto.dev: roles, votes, outages and faults over time",
-    .needs_film = true,
+    .needs_recording = true,
     .write = write_trace,
 };

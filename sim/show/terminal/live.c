@@ -27,7 +27,7 @@ void unchecked_harms_words(uint32_t harms, struct text *text)
 {
     const char *gap = " A live run cannot fully check for these harms: ";
     for (uint32_t left = harms; left; left &= left - 1, gap = "; ")
-        text_add(text, "%s%s", gap, harm_at(harms_gravest(left))->title);
+        text_add(text, "%s%s", gap, harm_at(harms_first_in_table(left))->title);
     text_add(text, "%s", harms ? "." : "");
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sim/analysis/explain/advice/fix.h"
-#include "sim/analysis/explain/gist.h"
+#include "sim/analysis/explain/summary.h"
 
 /* The members of a cluster. New nodes get the next free ids. */
 struct shape {

@@ -375,7 +375,7 @@ static bool is_worse(const struct advice *advice, struct fix *fix)
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
     struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
-    if (trial->verdict.worth == WORTH_WORSE)
+    if (trial->verdict.rating == RATING_WORSE)
         change_loss_text(&trial->verdict, "without it", &loss);
     fix_format(fix, loss, "%s", text_of(&loss));
     text_close(&loss);

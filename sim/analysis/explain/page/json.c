@@ -5,10 +5,10 @@
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/connections.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/transport.h"
@@ -134,7 +134,7 @@ static void add_amount(cJSON *tree, const char *name, const struct goal *goal, u
     text_close(&key);
 }
 
-static cJSON *tree_of_cure(const struct advice *advice, const struct fix *fix)
+static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct judgement *judgement = &fix->judgement;
@@ -181,7 +181,7 @@ static void add_advice(const struct explain *explain, cJSON *tree)
     add_sets(tree, "advice_about", &advice->staging);
     list = cJSON_AddArrayToObject(tree, "advice");
     for (size_t i = 0; i < advice->fixes.count; i++)
-        cJSON_AddItemToArray(list, tree_of_cure(advice, &advice->fixes.items[i]));
+        cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
     advice_lines(explain, advice, &lines);
     add_lines(tree, "advice_words", &lines);
     advice_close(advice);

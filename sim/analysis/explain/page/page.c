@@ -3,11 +3,11 @@
 
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/analysis/explain/connections.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/transport.h"

@@ -1,9 +1,9 @@
 /* Scores a run by the quantities that advice is judged by: harms, outages, waits and terms. */
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/long_wait.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/analysis/explain/trials/trial.h"
 #include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"

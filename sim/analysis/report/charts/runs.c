@@ -1,4 +1,4 @@
-/* Charts one dot per run. reports/page.js lets the reader select a dot. */
+/* Charts one dot per run. reports/pages/report/page.js lets the reader select a dot. */
 #include <stdlib.h>
 
 #include "sim/analysis/report/chart.h"

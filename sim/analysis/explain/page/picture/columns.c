@@ -64,7 +64,7 @@ static uint32_t sentence_index(const struct facts *facts, struct pool *pool,
     if (*known)
         return (uint32_t)*known;
     struct text text = {0};
-    struct told told = {facts->report, facts->watch};
+    struct explained_run told = {facts->report, facts->watch};
     const char *node = facts->report->run->scenario->nodes[record->node].name;
     if (record->kind == RECORD_USER_LOG)
         text_add(&text, "%s logs: %s", node,

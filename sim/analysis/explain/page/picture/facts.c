@@ -14,9 +14,9 @@ static const struct scenario *scenario_of(const struct facts *facts)
     return facts->report->run->scenario;
 }
 
-static struct told told_of(const struct facts *facts)
+static struct explained_run told_of(const struct facts *facts)
 {
-    return (struct told){facts->report, facts->watch};
+    return (struct explained_run){facts->report, facts->watch};
 }
 
 /* ---- JSON helpers ---- */
@@ -137,7 +137,7 @@ static void add_faults(const struct facts *facts, cJSON *tree)
 static cJSON *tree_of_campaign(const struct facts *facts, uint32_t at)
 {
     const struct campaign *campaigns;
-    struct told told = told_of(facts);
+    struct explained_run told = told_of(facts);
     struct text words = {0};
     measures_campaigns(facts->report->run->measures, &campaigns);
     const struct campaign *campaign = &campaigns[at];
@@ -207,7 +207,7 @@ static void add_phases(cJSON *item, const struct episode *episode)
 static cJSON *tree_of_episode(const struct facts *facts, uint32_t at)
 {
     const struct episode *episodes;
-    struct told told = told_of(facts);
+    struct explained_run told = told_of(facts);
     struct text cause = {0};
     measures_episodes(facts->report->run->measures, &episodes);
     const struct episode *episode = &episodes[at];
@@ -238,7 +238,7 @@ static void add_outages(const struct facts *facts, cJSON *tree)
 static void add_broken_rule(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
-    struct told told = told_of(facts);
+    struct explained_run told = told_of(facts);
     if (!run->cluster->stream->judge.broken)
         return;
     cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
@@ -251,7 +251,7 @@ static void add_run(const struct facts *facts, cJSON *tree)
 {
     const struct run *run = facts->report->run;
     struct text settings = {0}, verdict = {0}, summary = {0}, replay = {0};
-    struct told told = told_of(facts);
+    struct explained_run told = told_of(facts);
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     settings_words(run->scenario, &settings);
     text_add(&settings, ", seed %" PRIu64, run->seed);

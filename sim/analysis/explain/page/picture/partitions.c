@@ -191,7 +191,7 @@ static void add_groups(const struct facts *facts, cJSON *outages)
 {
     const struct partition_episode *items;
     uint32_t count = measures_partitions(facts->report->run->measures, &items);
-    cJSON *told = partition_outage_paragraphs(&(struct told){facts->report, facts->watch});
+    cJSON *told = partition_outage_paragraphs(&(struct explained_run){facts->report, facts->watch});
     for (uint32_t first = 0, end; first < count; first = end) {
         end = first + 1;
         while (end < count && items[end].begin_ns == items[first].begin_ns &&
@@ -292,7 +292,7 @@ static cJSON *tree_of_row(const struct facts *facts, uint32_t partition)
 void partitions_add(const struct facts *facts, cJSON *tree, cJSON *outages)
 {
     uint32_t count = facts->report->run->scenario->layout.partition_count;
-    struct told told = {facts->report, facts->watch};
+    struct explained_run told = {facts->report, facts->watch};
     if (!count)
         return;
     add_groups(facts, outages);

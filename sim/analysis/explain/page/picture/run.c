@@ -58,7 +58,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
         goes_on = watch_step(watch);
     run_complete(run);
     recording_finish(&recording, evidence,
-                     find_violation_evidence(&(struct told){&report, watch}, evidence));
+                     find_violation_evidence(&(struct explained_run){&report, watch}, evidence));
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));

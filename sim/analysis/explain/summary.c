@@ -6,10 +6,10 @@
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/connections.h"
 #include "sim/analysis/explain/consumers.h"
-#include "sim/analysis/explain/gist.h"
 #include "sim/analysis/explain/harms.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/snapshots.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/observe/measure/silent_node.h"
 #include "sim/observe/run/account.h"
 #include "sim/scenario/epochs.h"
@@ -56,7 +56,7 @@ static uint64_t raft_harm_ns(const struct explain *explain)
 
 bool partitions_are_worst(const struct explain *explain)
 {
-    enum harm_id gravest = harms_gravest(explain->run->account.harms);
+    enum harm_id gravest = harms_first_in_table(explain->run->account.harms);
     if (gravest == HARM_partitions_down)
         return true;
     return gravest != HARM_safety && gravest != HARM_no_leader &&

@@ -1,7 +1,7 @@
 /* Writes the summary that opens an explanation, and picks the worst part of the run, which the
  * summary and the advice are about. */
-#ifndef SIM_ANALYSIS_EXPLAIN_GIST_H
-#define SIM_ANALYSIS_EXPLAIN_GIST_H
+#ifndef SIM_ANALYSIS_EXPLAIN_SUMMARY_H
+#define SIM_ANALYSIS_EXPLAIN_SUMMARY_H
 
 #include "sim/analysis/explain/words.h"
 
