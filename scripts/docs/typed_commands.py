@@ -6,7 +6,8 @@ import subprocess
 # What depends on the machine: times taken and speeds.
 MACHINE = re.compile(
     r"(?<=events, )[\d.]+ m?s"
-    r"|[\d.]+ m?s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ m?s|slowest \S+ [\d.]+ m?s"
+    r"|[\d.]+ m?s, (?=[\d,]+ runs)|[\d,]+ runs/s|(?<=seeds, )[\d.]+ m?s"
+    r"|(?<=runs in )[\d.]+ m?s$|(?<=runs in )[\d.]+ m?s \(slowest scenario: .*"
     r"|(?<=in )[\d.]+ m?s\b(?= on)"
 )
 PROGRESS = re.compile(r"raftsim: [\d,]+ (of [\d,]+ |schedules|runs)")  # printed only if the machine is slow

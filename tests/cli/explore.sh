@@ -11,7 +11,7 @@ done
 expect "pre-vote alone is found out without a hint, and exits 4" 4 \
     "$program" explore "$hole" --seeds "$seeds" --out "$folder/found"
 holds "the page fits 80 columns, but for the paths of files" fits <(grep -v "^ *$folder/found/" "$folder/out")
-holds "it counts the runs that failed" said "^$(awk '/^  LIVENESS/ { n += $(NF - 1) } END { print n }' "$folder/out") of [0-9]* runs did not pass"
+holds "it counts the runs that failed" said "^FOUND: $(awk '/^  LIVENESS/ { n += $(NF - 1) } END { print n }' "$folder/out") of [0-9]* runs did not pass"
 holds "a file was written" sh -c "ls '$folder'/found/liveness-*.json >/dev/null"
 expect "that fails as it is expected to" 0 "$program" run "$(ls "$folder"/found/*.json | head -n 1)"
 expect "with both extensions the same schedules hold" 0 \
@@ -53,9 +53,9 @@ expect "so can pairs of them" 0 \
 expect "a budget ends it" 0 "$program" explore --swarm --budget 300ms
 tells "and the page says so" "The search used up its budget of 300 ms"
 fitted=$(tr '\n' ' ' <"$folder/out" | sed -nE 's/.*use +--seeds +(1\.\.[0-9]+).*/\1/p')
-sed '/schedules\/s$/,$d' "$folder/out" >"$folder/timed"
+sed '/schedules\/s\.$/,$d' "$folder/out" >"$folder/timed"
 expect "the schedules that fitted can be run again" 0 "$program" explore --swarm --seeds "$fitted"
-holds "with the same result" diff "$folder/timed" <(sed '/schedules\/s$/,$d' "$folder/out")
+holds "with the same result" diff "$folder/timed" <(sed '/schedules\/s\.$/,$d' "$folder/out")
 "$program" explore --swarm --hosts --seeds 1..150 --format json >"$folder/half" 2>"$folder/err"
 holds "what the later half added is what a search of half the length lacks" python3 -c "
 import json, sys
@@ -90,7 +90,7 @@ expect "a search that could never judge liveness is undecided" 6 \
 tells "and says so" UNDECIDED "Recovery could not be checked in 10 of 10 schedules"
 expect "a harm that outlasts the repair passes, though the file is strict" 0 \
     "$program" explore "$folder/lossy.json" --runs 40 --out "$folder/harms"
-tells "and is reported" "PASS, but harm found: searched 40 schedules" "runs had a harm." "HARM clients not served"
+tells "and is reported" "PASS, but harm found in" "Searched 40 schedules" "HARM clients not served"
 expect "its scenario expects it" 0 "$program" run "$folder"/harms/clients-unserved-*.json --strict
 tells "and has it" "with expected harm: the client was n"
 expect "--strict fails it" 1 "$program" explore "$folder/lossy.json" --runs 40 --strict --format json

@@ -6,7 +6,7 @@ program=$(realpath "$program")
 swarm() { "$program" test swarm --backend "$folder/lib$1.so" --runs "${@:2}"; } # library, runs, flags
 inside() { (cd "$folder" && "$@"); }
 command_of() { sed -z 's/\\\n *//g' "$folder/page" | sed -n "s/^    $1  *//p" | head -n 1; } # label
-failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \| runs, '; } # time may end the shrinking
+failures() { sed '/^SHRUNK/,/^EOF$/d' "$1" | grep -v ' workers\?, \|^[0-9,]* runs in '; } # time may end the shrinking
 
 limits='s/^    size_t size = sizeof\(struct body\) \+ count/    if (node->start.max_entries \&\& count > node->start.max_entries)\n        count = node->start.max_entries;\n&/
 s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'

@@ -35,7 +35,7 @@ absent=$top/scenarios/incidents/i1-no-transport.json
 
 expect "what holds passes" 0 "$program" test held.json
 holds "and the last line counts it" sh -c '[ "$(tail -n 1 out)" = "1 passed, 0 failed" ]'
-holds "with all runs of its sweep" grep -q ' 41 runs' out
+holds "with all runs of its sweep" grep -q '^41 runs' out
 holds "what passed is listed only when asked for" sh -c "! grep -q '^ok' out &&
     '$program' test -v held.json | grep -x 'ok 1 - held  *40 seeds, .*s'"
 expect "an expectation missed exits 1" 1 "$program" test missed.json
@@ -96,7 +96,7 @@ holds "folders are walked in the order of names" sh -c "grep '^not ok' out | cut
 holds "the page fits 80 columns" fits <(grep -v "$folder" out | grep -v refused.json)
 for jobs in 1 3; do
     "$program" test many --jobs $jobs --junit $jobs.xml --summary $jobs.md |
-        sed -E 's/^[0-9.]+ ms,/,/; s/[0-9.]+ s|[0-9]+ workers?|[0-9].(xml|md)//g; s/, slowest.*//' >$jobs.out
+        sed -E 's/ runs in .*//; s/[0-9.]+ s|[0-9]+ workers?|[0-9].(xml|md)//g' >$jobs.out
     sed -i -E 's/(time|timestamp)="[^"]*"//g' $jobs.xml
     sed -i -E 's/in [0-9.]+ m?s//' $jobs.md
 done

@@ -3,7 +3,7 @@
 
 # What a quick look takes.
 expect "a quick test" 0 "$program" test --quick scenarios/split-vote.json
-holds "runs each scenario's own seed" said ", 1 run,"
+holds "runs each scenario's own seed" said "^1 run in"
 refused "a quick test of many seeds" "expected --quick or --runs, got both" \
     test --quick --runs 5 scenarios/split-vote.json
 expect "scenarios are listed" 0 "$program" list scenarios

@@ -99,16 +99,19 @@ static void print_headline(const struct explore *explore, struct doc *doc)
                         : light == LIGHT_AMBER                  ? "PASS, but harm found"
                                                                 : "NOTHING FOUND";
     uint64_t harmed = counts->by_end[EXPLORE_HARMED];
-    doc_print(doc, "%s%s%s%s %s", doc_colour(doc, light_paint(light)), words,
-              doc_colour(doc, PAINT_NONE), light == LIGHT_GREEN ? " in" : ": searched",
+    doc_print(doc, "%s%s%s", doc_colour(doc, light_paint(light)), words,
+              doc_colour(doc, PAINT_NONE));
+    bool undecided = light == LIGHT_RED && !(explore->strict && counts->unexpected);
+    if (failed || (harmed && undecided))
+        doc_print(doc, ": %s of %s %s", short_count(failed ? failed : harmed).text,
+                  short_counted(runs, "run").text, failed ? "did not pass" : "had a harm");
+    else if (harmed)
+        doc_print(doc, " in %s of %s", short_count(harmed).text, short_counted(runs, "run").text);
+    doc_print(doc, "%s %s", light == LIGHT_GREEN ? " in" : "\nSearched",
               short_counted(counts->schedules, "schedule").text);
     if (counts->storms)
-        doc_print(doc, " and %s%s", short_counted(counts->storms, "storm").text,
-                  light == LIGHT_GREEN ? " of repeated faults" : "");
-    doc_print(doc, "\n");
-    if (failed || harmed)
-        doc_print(doc, "%s of %s %s.\n", short_count(failed ? failed : harmed).text,
-                  short_counted(runs, "run").text, failed ? "did not pass" : "had a harm");
+        doc_print(doc, " and %s of repeated faults", short_counted(counts->storms, "storm").text);
+    doc_print(doc, "%s\n", light == LIGHT_GREEN ? "" : ".");
     if (counts->accepted)
         doc_print(doc, "An accepted rule was violated in %s.\n",
                   short_counted(counts->accepted, "run").text);
@@ -151,9 +154,10 @@ static void print_coverage(const struct explore *explore, struct doc *doc)
     for (size_t i = 0; i < action_count(); i++)
         all += coverage_of_fault(coverage, i);
     text_add(doc_paragraph(doc, "\nCOVERAGE", INDENT),
-             "%s states were reached (a state combines a node's role, an incoming message and an "
-             "active fault).%s",
-             short_count(all).text, all ? " States per fault and message type:" : "");
+             "The search reached %s. A state is a combination of a node's role, an incoming "
+             "message and an active fault.%s",
+             short_counted(all, "state").text,
+             all ? " These lists count the states by fault and by message:" : "");
     if (all == 0)
         return;
     doc_print(doc, "  fault");
@@ -170,12 +174,11 @@ static void print_work(const struct explore_report *report, struct doc *doc)
     const struct explore *explore = report->explore;
     const struct explore_counts *counts = &explore->counts;
     double per_s = report->elapsed_s > 0 ? (double)counts->schedules / report->elapsed_s : 0;
-    doc_print(doc, "\n%s schedule%s", short_count(counts->schedules).text,
-              counts->schedules == 1 ? "" : "s");
+    doc_print(doc, "\nRan %s", short_counted(counts->schedules, "schedule").text);
     if (counts->changed)
-        doc_print(doc, "; %s were mutations of the %s that found new states",
-                  short_count(counts->changed).text, short_count(explore->corpus_count).text);
-    doc_print(doc, "\n%s simulated (%s events) in %s, %s schedules/s\n",
+        doc_print(doc, ", including %s of earlier ones",
+                  short_counted(counts->changed, "mutation").text);
+    doc_print(doc, ".\nSimulated %s (%s events) in %s, %s schedules/s.\n",
               short_span(counts->simulated_ns).text, short_count(counts->events).text,
               short_span_ms(report->elapsed_s * 1e3).text, short_count((uint64_t)per_s).text);
     if (report->signal)
@@ -206,13 +209,12 @@ static void print_outlook(const struct explore *explore, struct doc *doc)
         text_add(words, "Too few schedules ran to estimate what a longer search would find.");
         return;
     }
-    text_add(words, "The last %s schedules added %s state%s and %s finding%s. ",
-             short_count(later.schedules).text, short_count(later.states).text,
-             later.states == 1 ? "" : "s", short_count(later.findings).text,
-             later.findings == 1 ? "" : "s");
-    text_add(words, "%s ",
-             later.states || later.findings ? "Searching twice as long may add about as many more."
-                                            : "Searching twice as long will probably add little.");
+    text_add(words, "The last %s schedules added %s and %s. ", short_count(later.schedules).text,
+             short_counted(later.states, "state").text,
+             short_counted(later.findings, "finding").text);
+    text_add(words, "Doubling the search %s. ",
+             later.states || later.findings ? "may add similar numbers"
+                                            : "will probably add little");
     text_add(words,
              "The search may have missed failures that occur in fewer than 1 in %s schedules.",
              short_count(round_down(independent / 3, 2)).text);

@@ -46,7 +46,11 @@ void suite_write_finding(const struct expectation_result *finding, struct doc *d
 {
     const char *wanted = finding->bound ? finding->bound->text : finding->expectation->word;
     struct text text = {0};
-    text_add(&text, "wanted %s   got %s", wanted, finding->got_text);
+    if (finding->runs_needed)
+        text_add(&text, "needs %s to check %s", short_counted(finding->runs_needed, "run").text,
+                 wanted);
+    else
+        text_add(&text, "wanted %s, got %s", wanted, finding->got_text);
     doc_print(doc, "    %s", finding->expectation->text);
     doc_item(doc, 8, 3, text_of(&text));
     doc_print(doc, "\n");
@@ -96,14 +100,15 @@ static void write_slowest(const struct page *page, const struct expectation_resu
     const struct episode *episode = slowest(page->report->run, &ref);
     if (!episode)
         return;
-    text_add(text, "slowest (at %s, %s):", short_at(episode->begin_ns).text,
-             cause_name(episode->cause));
+    text_add(text, "The slowest outage began at %s (cause: %s). Time per phase:",
+             short_at(episode->begin_ns).text, cause_name(episode->cause));
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++)
         if (phase != PHASE_NO_QUORUM || episode->quorum_ns > episode->begin_ns)
             add_phase(text, phase_words(phase), phase_begins_ns(episode, phase),
                       phase_begins_ns(episode, phase + 1));
     if (episode->outcome == OUTCOME_OPEN)
-        text_add(text, ", unfinished");
+        text_add(text, ". It had not ended when the run did");
+    text_add(text, ".");
 }
 
 static void write_all_missed(const struct suite_case *one, const struct page *page)
@@ -125,13 +130,24 @@ static void write_all_missed(const struct suite_case *one, const struct page *pa
 
 /* ---- a harm under "strict" ---- */
 
+/* Prints each clause of the run's account on its own line. */
+static void write_account(const struct page *page)
+{
+    struct text account = {0};
+    account_text(page->report->run, &account);
+    doc_print(page->doc, "    On seed %" PRIu64 ":\n", page->report->run->seed);
+    for (const char *at = text_of(&account), *end; *at; at = *end ? end + 2 : end) {
+        end = strstr(at, "; ") ? strstr(at, "; ") : strchr(at, '\0');
+        text_add(doc_paragraph(page->doc, "    -", 6), "%.*s", (int)(end - at), at);
+    }
+    text_close(&account);
+}
+
 static void write_harms(const struct page *page)
 {
     const struct run *run = page->report->run;
+    write_account(page);
     struct text *text = doc_paragraph(page->doc, "", 4);
-    text_add(text, "seed %" PRIu64 ": ", run->seed);
-    account_text(run, text);
-    text = doc_paragraph(page->doc, "", 4);
     text_add(text, "If that is intended, add");
     uint32_t unexpected = run->account.harms & account_unexpected(&run->account);
     for (uint32_t left = unexpected & ~harms_implied(unexpected); left;) {
@@ -157,17 +173,18 @@ static void add_roles(const struct page *page, struct text *text)
         else if (role == RAFT_CANDIDATE || role == RAFT_PRE_CANDIDATE)
             raft_set_add(&candidates, id);
     }
-    text_add(text, "; ");
+    text_add(text, ". At that time, ");
     page_set(page, &leaders, 30, text);
-    text_add(text, "%s was leader at that time", raft_set_count(&leaders) ? "" : "nobody");
+    text_add(text, "%s was leader", raft_set_count(&leaders) ? "" : "no node");
     if (raft_set_count(&candidates)) {
-        text_add(text, "; candidates: ");
+        text_add(text, ". Candidates: ");
         page_set(page, &candidates, 30, text);
     }
     if (raft_set_count(&stopped)) {
-        text_add(text, "; down or blocked: ");
+        text_add(text, ". Down or blocked: ");
         page_set(page, &stopped, 30, text);
     }
+    text_add(text, ".");
 }
 
 static void write_undecided(const struct page *page)
@@ -240,7 +257,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
     switch (run->verdict) {
     case VERDICT_SAFETY:
         if (loss)
-            text_add(doc_paragraph(doc, "", 4), "DATA LOST: %s", loss->detail);
+            text_add(doc_paragraph(doc, "", 4), "DATA LOST: see rule %s below.", loss->rule);
         page_broken_rules(&page);
         break;
     case VERDICT_EXPECTATION:

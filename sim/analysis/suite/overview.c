@@ -132,10 +132,11 @@ void overview_title(const struct suite *suite, struct text *text)
     else if (expected && !failed)
         text_add(text, ", %u with expected harm", expected);
     if (suite_count(suite, SUITE_UNCONFIRMED))
-        text_add(text, "; an objective needs a full sweep in %u",
-                 suite_count(suite, SUITE_UNCONFIRMED));
+        text_add(text, ". In %s, an objective needs a full sweep",
+                 short_counted(suite_count(suite, SUITE_UNCONFIRMED), "scenario").text);
     if (vetoed)
-        text_add(text, "; a shorter timeout is not advised in %u", vetoed);
+        text_add(text, ". In %s, a shorter timeout is not advised",
+                 short_counted(vetoed, "scenario").text);
 }
 
 void overview_limits(const struct suite *suite, struct text *text)

@@ -106,7 +106,7 @@ static void print_library_passed(const struct suite *suite, struct doc *doc)
 static void print_kinds(const struct suite *suite, const struct suite_end *end, FILE *out)
 {
     struct doc doc = doc_terminal();
-    static const struct doc_column columns[] = {{"kind", .at = 2},
+    static const struct doc_column columns[] = {{"result", .at = 2},
                                                 {"scenarios", .at = 35, .right = true},
                                                 {"exit", .at = 42, .right = true},
                                                 {"", .at = 45},
@@ -214,14 +214,12 @@ void suite_page_end(const struct suite *suite, const struct suite_end *end, FILE
     struct doc limits = doc_terminal();
     suite_default_limits(suite, &limits);
     doc_write(&limits, out);
-    text_add(&text, "%s", short_span((uint64_t)(end->elapsed_s * 1e9)).text);
-    text_add(&text, ", %s run%s", short_count(suite->ended).text, suite->ended == 1 ? "" : "s");
-    if (slow && slow->work_ns > 0) {
-        text_add(&text, ", slowest ");
+    text_add(&text, "%s in %s", short_counted(suite->ended, "run").text,
+             short_span((uint64_t)(end->elapsed_s * 1e9)).text);
+    if (suite->count > 1 && slow && slow->work_ns > 0) {
+        text_add(&text, " (slowest scenario: ");
         text_escape(&text, suite_name(slow));
-        text_add(&text, " ");
-        text_add(&text, "%s", short_span(slow->work_ns).text);
-        text_add(&text, " of work");
+        text_add(&text, ")");
     }
     text_add(&text, "\n");
     for (size_t i = 0; i < countof(end->files); i++)

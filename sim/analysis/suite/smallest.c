@@ -58,16 +58,15 @@ static void print(const struct suite *suite, const struct suite_case *one,
     char *scenario = shrink_failing_text(shrink);
     doc_print(&doc, "\n");
     struct text *words = doc_paragraph(&doc, "SHRUNK", 11);
-    text_add(words, "%s, from seed %" PRIu64 " of ",
+    text_add(words, "The failure on seed %" PRIu64 " of ", shrink->seed);
+    text_escape(words, suite_name(one));
+    text_add(words, " (%s) was reduced to %s and %s.%s This command replays it:",
              *first->rule    ? first->rule
              : first->absent ? "liveness"
                              : first->key,
-             shrink->seed);
-    text_escape(words, suite_name(one));
-    text_add(words, ", reduced to %s and %s%s. This command replays it:",
              short_counted(shrink->outcome.nodes, "node").text,
              short_counted(shrink->outcome.faults, "action").text,
-             shrink->ended_early ? " (`raftsim shrink` may reduce it further)" : "");
+             shrink->ended_early ? " `raftsim shrink` may reduce it further." : "");
     doc_write(&doc, out);
     text_shell(&command, suite->program);
     text_add(&command, " run -");

@@ -234,6 +234,14 @@ static void write_replays(const struct suite *suite, const struct suite_case *on
     }
 }
 
+static void write_harm_list(const struct suite_case *one, struct doc *doc)
+{
+    const char *label = "    harms";
+    for (uint32_t left = one->harms; left; label = "")
+        text_add(doc_paragraph(doc, label, 11), "%s",
+                 one->harm[harms_take(&left, one->outweighed)].words);
+}
+
 /* A failure has commands of its own. That of a single strict run also names its harms. */
 static void add_harms(const struct suite *suite, const struct suite_case *one, struct text *text)
 {
@@ -241,7 +249,7 @@ static void add_harms(const struct suite *suite, const struct suite_case *one, s
     if (one->failure_count == 0)
         write_replays(suite, one, &doc);
     else if (one->kind != SUITE_HARM || one->seeds > 0)
-        suite_harms(one, doc_paragraph(&doc, "    harms", 11));
+        write_harm_list(one, &doc);
     char *lines = doc_take(&doc);
     text_add(text, "%s", lines);
     free(lines);
@@ -313,7 +321,7 @@ void suite_detail(const struct suite *suite, const struct suite_case *one, struc
             add_schedules(failure, text);
     }
     if (runs > shown)
-        text_add(text, "    and %u other kinds of failure\n", runs - shown);
+        text_add(text, "    and %s of failure\n", short_counted(runs - shown, "other kind").text);
 }
 
 char *suite_words_of_death(const struct suite *suite, const struct suite_case *one, uint64_t seed,

@@ -88,11 +88,11 @@ static const struct usage usage = {
     .operands = "[FILE]",
     .help =
         "Injects random faults into the cluster in FILE, or into random clusters. The file's "
-        "own faults, checks and objectives are ignored. Each seed produces one sequence of faults, "
-        "called a schedule. At its end, raftsim restores a majority of the nodes. The output lists "
-        "the faults that broke a safety rule, kept that majority from electing a leader, or "
-        "caused a lasting problem. Each seed also produces a second run, called a storm, in "
-        "which faults repeat many times.",
+        "own faults, checks and objectives are ignored. "
+        "Each seed produces two runs: a schedule, which is a short sequence of faults, and a "
+        "storm, in which faults repeat many times. After the faults, raftsim restores a majority "
+        "of the nodes. It reports the faults that broke a safety rule, kept that majority from "
+        "electing a leader, or caused lasting harm.",
     .examples = "example: raftsim explore mine.json --budget 5m --out found\n",
     .exits = exits,
     .flags = flags,

@@ -103,17 +103,16 @@ static const struct exit_row exits[] = {
 static const struct usage usage = {
     .command = "test",
     .operands = "[FILE|DIR]...",
-    .help = "Runs scenarios as tests (by default, those in scenarios/). Each scenario must meet "
-            "its expectations, and match its baseline and trace hash if you saved them. It runs "
-            "once with its own seed, and once for each seed in its sweep.seeds. For each failure, "
-            "the output gives the reason and a command to replay it. It also lists scenarios that "
-            "pass despite a problem such as a long outage (see raftsim list harms). To test your "
-            "own Raft implementation on built-in and random scenarios, use `raftsim test library "
-            "--backend FILE`. This is also the default with --backend if there is no scenarios/ "
-            "folder. "
-            "Scenarios are skipped if they need a feature that your library lacks. "
-            "With --preset, no scenario is needed: --settings and the flags of `raftsim new` "
-            "describe a cluster, which must survive each standard fault.",
+    .help = "Runs scenarios as tests (by default, those in scenarios/). Each scenario runs with "
+            "its own seed and with each of its sweep.seeds. It must meet its expectations, and "
+            "match its baseline and trace hash if you saved them. The output gives the reason for "
+            "each failure and a command to replay it. It also lists scenarios that pass despite a "
+            "harm, such as a long outage (see raftsim list harms). "
+            "With --preset, you need no scenario. Describe your cluster with --settings and the "
+            "flags of `raftsim new`, and raftsim checks that it survives each standard fault. "
+            "`raftsim test library --backend FILE` tests your own Raft implementation on built-in "
+            "and random scenarios, and skips those that need a feature it lacks. You can omit "
+            "`library` if there is no scenarios/ folder.",
     .examples = "example: raftsim test scenarios/ --strict --junit build/junit.xml\n"
                 "         raftsim test --preset kubeadm --settings etcd.yaml\n"
                 "         raftsim test library --backend ./libmine.so\n\n"
