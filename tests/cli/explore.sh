@@ -112,6 +112,7 @@ plan unneeded '{"seed": 6338220380193253, "duration": "1060s", "network": {"late
   {"at": "56.5s", "do": "campaign", "node": "n2", "id": "f5"}]}'
 expect "a snapshot that its follower did not need is no harm" 0 "$program" run "$folder/unneeded.json" --strict
 
-"$program" explore --swarm --schedule 7001827 >"$folder/out" 2>"$folder/err"
-holds "a fault that begins after the heal, and so never ends, is no finding" \
-    sh -c "grep -q ' 1 schedule' '$folder/out' && ! grep HARM '$folder/out'"
+# tests/unit/test_schedules.c checks that `explore` excuses the harms of this run.
+expect "a fault that waits for a record can miss the heal" 0 \
+    "$program" run tests/cli/schedules/fault-after-heal.json --format json
+holds "  and leaves no leader" jq -e '.metrics["leaders.count"] == 1 and any(.harms[]; .name == "no-leader")' "$folder/out"

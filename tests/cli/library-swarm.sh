@@ -13,13 +13,14 @@ s/1 << RAFTSIM_SNAPSHOTS/& | 1 << RAFTSIM_APPEND_LIMITS/'
 library limited "$limits"
 expect "a sound library passes the swarm" 0 swarm limited 100
 expect "  also with a change that fits only some clusters" 0 swarm limited 10 --set cluster.nodes=3 --strict
-expect "  and with a preset whose timeouts are shorter than the drawn ones" 0 \
-    inside "$program" test --schedule 67 --backend "$folder/liblimited.so" --set cluster.raft.preset=paper
-expect "  and where a spare node believes an addition that was never committed" 0 \
-    inside "$program" test --schedule 17 --backend "$folder/liblimited.so" --set disk.fsync=50ms
+expect "  and with timeouts that are shorter than the drawn ones" 0 \
+    swarm limited 30 --set cluster.raft.tick=10ms
+expect "  and with a slow disk" 0 swarm limited 30 --set disk.fsync=50ms
+saved_schedule "a spare node may believe an addition that was never committed" uncommitted-addition \
+    '.["members.changed"] == 0 and .["leaders.disrupted"] > 5' --backend "$folder/liblimited.so"
 expect "a program is swarmed too" 0 "$program" test swarm --backend $example/minimal.py --runs 2 --set cluster.nodes=2
-expect "  and leads as the only voter" 0 \
-    env -C "$folder" "$(realpath "$program")" test --schedule 6 --set cluster.nodes=1 --backend "$PWD/$example/minimal.py"
+saved_schedule "  and leads as the only voter" only-voter \
+    '.["leaders.count"] == 2 and .["messages.vote.sent"] == 0' --backend $example/minimal.py
 mkdir -p "$folder/own/scenarios/library"
 cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
 ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library" # so the folder gets no swarm
@@ -35,8 +36,9 @@ s/^    if \(!message->reject\) \{/    node->heard_ns[message->peer] = node->now_
 s/^    if \(!has_voter\(&next\)\)/    for (uint32_t id = 1; id <= NODES_MAX; id++)\
         if (id != node->start.id \&\& node->members.part[id] \& VOTER \&\& input->changes[0].kind != RAFTSIM_REMOVE \&\&\
             node->heard_ns[id] + node->start.election_min_ns < node->now_ns)\n            return 0;\n&/'
-expect "a library may refuse a new member while a voter is down" 0 \
-    inside "$program" test --schedule 343 --backend "$folder/libcautious.so"
+saved_schedule "a library may refuse a new member while a voter is down" join-with-voter-down \
+    '.["members.changed"] == 0' --backend "$folder/libcautious.so"
+saved_schedule "  or accept it" join-with-voter-down '.["members.changed"] == 1' --backend "$folder/liblimited.so"
 
 library alone 's/^    node->last = node->stored = node->base \+ start->entry_count;/    node->last = node->stored = node->base + (start->voter_count == 1 ? 0 : start->entry_count);/
 s/i < start->entry_count/i < node->last - node->base/'

@@ -12,8 +12,10 @@ replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; } # library
 for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
     expect "storms raise no alarm with $change" 0 storms 60 --strict --set $change
 done
-expect "a follower that is cut off for good is not behind" 0 inside "$program" test --schedule 1379 --set cluster.backend=raft
-expect "  nor is one whose last leader is lost" 0 inside "$program" test --schedule 8370 --set cluster.backend=raft
+saved_schedule "a follower that is cut off for good is not behind" cut-off-follower \
+    '.["snapshots.behind"] == 1 and .["followers.behind"] == 0'
+saved_schedule "a snapshot may stay unfinished if the last leader is lost" last-leader-lost \
+    '.["snapshots.behind"] == 1 and .["followers.behind"] == 1'
 expect "an elector without epochs fails its storms" 3 storms 10 --set elector.rules=chronik-2.2.3
 keep_shrunk
 expect "  and so does the shrunk scenario" 3 sh "$folder/shrunk"

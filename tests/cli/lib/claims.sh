@@ -109,3 +109,9 @@ interrupted_by() { python3 "$interrupter" "$@"; } # ctrl-c, timeout or kill-work
 at_full_speed() { [ -z "${SANITIZED-}" ]; }
 
 plan() { printf '%s' "$2" >"$folder/$1.json"; } # name, JSON
+
+saved_schedule() # name, file in tests/cli/schedules, jq condition on its metrics, flags: it passes
+{
+    expect "$1" 0 "$program" run "tests/cli/schedules/$2.json" --format json "${@:4}"
+    holds "  and that situation occurs" jq -e ".metrics | $3" "$folder/out"
+}
