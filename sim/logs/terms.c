@@ -245,8 +245,8 @@ static void resolve_announcements(struct logs *logs)
             const uint64_t *at_ns = map_find(&elections, slots[i], 0);
             is_duplicate |= at_ns && *at_ns >= since_ns;
         }
-        map_put(&heard, fact->source, 0, fact->at_ns);
-        map_put(&heard, fact->source, 1, fact->peer);
+        *map_put(&heard, fact->source, 0, 0) = fact->at_ns;
+        *map_put(&heard, fact->source, 1, 0) = fact->peer;
         if (is_duplicate)
             fact_drop(fact);
     }

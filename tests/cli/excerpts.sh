@@ -192,6 +192,12 @@ hclog 00.200 'agent.server: New leader elected: payload=two'
 hclog 07.500 'agent.server: New leader elected: payload=one'
 claim "a second name is announced for a second election, however soon" "one" "no other leader|10.0.0.2 is the leader|10.0.0.2 leader since"
 afresh
+hclog 00.200 'agent.server: New leader elected: payload=one'
+hclog 20.100 'agent.server.raft: entering leader state: leader="Node at 10.0.0.2:1 [Leader]"'
+hclog 20.200 'agent.server: New leader elected: payload=two'
+hclog 27.500 'agent.server: New leader elected: payload=one'
+claim "  also if it was the first name in the log" "one is the leader" "10.0.0.2 is the leader|10.0.0.2 leader since"
+afresh
 echo '[2026-12-17 09:20:01,000] INFO [SocketServer listenerType=BROKER, nodeId=1] Failed authentication with /10.9.9.9 (Authentication failed: Invalid username or password)' >>"$log"
 kafka 02,000 "Completed transition to CandidateState(localId=1, epoch=2) from Unattached(epoch=1)"
 claim "a client's wrong password is no cause" "has no leader" "credentials are rejected"
