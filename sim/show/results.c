@@ -281,7 +281,10 @@ static void add_failover_lines(const struct results *results, struct lines *line
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
     add_cause_lines(results, first, results->topics ? 1 : 2, lines);
-    if (!first->cause_count)
+    if (results->stuck.known)
+        text_add(add_line(lines, leader_prefix(results, first)), "%sa leader was stuck for %s",
+                 first->cause_count ? "" : "none, but ", result_time_text(results->stuck).text);
+    else if (!first->cause_count)
         text_add(add_line(lines, leader_prefix(results, first)), "none (%s)",
                  why_no_failover(results));
     struct text *text = NULL;

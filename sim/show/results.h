@@ -84,6 +84,8 @@ struct results {
      * total_ms. That check ignores them. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
+    struct result_time
+        stuck; /* the longest that a partition's leader was stuck; only for one run */
     struct result_count terms, failed_terms;
     /* These are known only if every run lasted its whole duration, and that is at least a
      * minute. */

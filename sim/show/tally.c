@@ -7,6 +7,7 @@
 
 #include "sim/base/spool.h"
 #include "sim/base/statistics.h"
+#include "sim/observe/measure/stuck_leader.h"
 #include "sim/show/ending.h"
 
 /* The shortest run for which a rate or a share of time is meaningful. */
@@ -289,6 +290,22 @@ static void set_crash_label(struct leader_results *leaders, struct short_text wo
             leaders->failover[i].words = words;
 }
 
+/* Objectives count this time as a failover. The sequel shows how the last such times end. */
+static struct result_time longest_stuck_leader(const struct run *run)
+{
+    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
+    struct result_time longest = {0};
+    struct interval *stuck;
+    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
+        uint64_t to_ns = min_u64(stuck[i].to_ns, measures_end_ns(measures));
+        double ms = value_ms(to_ns - stuck[i].from_ns).number;
+        if (stuck[i].from_ns < run->simulated_ns && ms > longest.ms)
+            longest = (struct result_time){true, stuck[i].to_ns == NS_MAX, ms};
+    }
+    free(stuck);
+    return longest;
+}
+
 struct results results_of_run(const struct run *run)
 {
     struct results_tally *tally = results_tally_new(run->scenario);
@@ -296,6 +313,7 @@ struct results results_of_run(const struct run *run)
     struct results results = results_finish(tally);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* a live run is no simulation */
+    results.stuck = longest_stuck_leader(run);
     set_crash_label(&results.raft, endings_name(leader_endings(run)));
     set_crash_label(&results.partitions, broker_endings_name(run));
     return results;

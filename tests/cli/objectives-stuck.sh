@@ -16,6 +16,7 @@ sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 
 expect "run misses the objective" 1 "$program" run hung.json
 tells "  by the time for which the leader was stuck" "missed failover_ms: 25 s"
+tells "  which the results show" "none, but a leader was stuck for 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
 tells "  on that time" "missed failover_ms: 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
@@ -61,3 +62,22 @@ for fault in crash isolate pause; do
 done
 variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
 expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
+
+# ---- results that were stored without the objective ----
+
+variant hung-crash '.timeline += [{"at": "45s", "do": "crash", "node": "b2"}]'
+variant stuck-crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
+variant stop '.timeline[0].do = "stop"'
+stored() # name, exit status
+{
+    jq 'del(.objectives)' "$1.json" >plain.json
+    sweep plain --store "$1-plain.db" >/dev/null 2>&1
+    expect "merge of the stored $1 scenario exits $2" "$2" "$program" merge "$1-plain.db" --objective 'failover_ms<=20s'
+}
+for name in hung hung-crash stuck-crash forever; do stored $name 6; done
+for name in healthy brief isolate pause stop; do stored $name 0; done
+variant killed '.timeline[0].do = "crash"'
+stored killed 0
+expect "report is undecided too" 6 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
+expect "so is a partition's metric" 6 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
+expect "but not one that ignores stuck leaders" 0 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'

@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/observe/measure/stuck_leader.h"
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 
@@ -55,6 +56,8 @@ struct sampling {
     bool from_column, cut_off;
     uint32_t column;
     bool never_led, any_open; /* the first episode, or any episode, did not end */
+    bool partition_open;      /* a partition's failover did not end */
+    double failovers_ms;      /* the sum over all partitions */
 };
 
 static void add(const struct sampling *at, uint32_t kind, double value)
@@ -93,6 +96,40 @@ static bool find_column(struct sampling *at)
     return false;
 }
 
+/* Returns NaN if the row has no such value. */
+static double value_named(const struct column *columns, uint32_t count, const double *values,
+                          const char *name)
+{
+    for (uint32_t i = 0; values && i < count; i++)
+        if (strcmp(columns[i].name, name) == 0)
+            return values[i];
+    return (double)NAN;
+}
+
+static void count_failover(struct sampling *at, const struct episode_result *row)
+{
+    const struct columns *all = at->unpacking.columns;
+    double ms = value_named(all->partition, all->partition_count, row->values, "failover_ms");
+    if (row->outcome == PARTITION_OPEN) {
+        at->partition_open = true;
+        ms = value_ms(at->run.simulated_ns - row->begin_ns).number;
+    }
+    if (row->cause != PARTITION_LOST_START && !isnan(ms))
+        at->failovers_ms += ms;
+}
+
+/* No column has the time of a stuck leader. It shows only as unavailability that no failover
+ * explains, or as a partition that is down at the end without a failover under way. */
+static bool may_have_stuck_leader(const struct sampling *at, double longest_ms,
+                                  double unavailable_ms)
+{
+    const double stall_ms = value_ms(STALL_MAX_NS).number;
+    if (harms_have(at->run.open, HARM_partitions_down) && !at->partition_open)
+        return true;
+    return longest_ms > stall_ms &&
+           (isnan(unavailable_ms) || unavailable_ms - at->failovers_ms > stall_ms);
+}
+
 static void read_episodes(struct sampling *at)
 {
     bool wanted = at->from_column && at->ref.metric->kind == METRIC_EPISODE;
@@ -113,6 +150,7 @@ static void read_partitions(struct sampling *at)
         struct episode_result row = unpack_partition(&at->unpacking);
         bool open = row.outcome == PARTITION_OPEN;
         at->any_open |= open;
+        count_failover(at, &row);
         if (!wanted ||
             !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
             continue;
@@ -138,9 +176,17 @@ static void read_columns(struct sampling *at)
 {
     bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
     double value = of_run ? at->run.values[at->column] : 0; /* the next row overwrites it */
+    const struct columns *all = at->unpacking.columns;
+    double longest_ms =
+        value_named(all->run, all->run_count, at->run.values, "partition.longest_outage_ms");
+    double unavailable_ms =
+        value_named(all->run, all->run_count, at->run.values, "partition.unavailable_ms");
     at->cut_off = at->run.broken || at->run.verdict == VERDICT_UNDECIDED;
     read_episodes(at);
     read_partitions(at);
+    if (at->from_column && objective_counts_stuck_leaders(&at->ref) &&
+        may_have_stuck_leader(at, longest_ms, unavailable_ms))
+        add(at, ASKED_NOT_STORED, 0);
     if (of_run)
         add_run_value(at, value);
     else if (at->from_column && at->never_led && !at->ref.startup)

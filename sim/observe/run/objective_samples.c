@@ -93,7 +93,7 @@ static bool lacks_failover(const struct run *run, const struct metric_ref *ref)
 
 /* These metrics time a partition's whole failover, whatever its cause, and also if the old leader
  * resumes. */
-static bool counts_stuck_leaders(const struct metric_ref *ref)
+bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)
         return !ref->one_cause && harm_lists("failover_ms total_ms acked_ms", ref->metric->name);
@@ -158,7 +158,7 @@ static void sample_objective(struct run *run, uint32_t position, const struct me
     size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
         add(run, position, at_least ? ASKED_AT_LEAST : ASKED_SAMPLE, samples.items[i]);
-    if (counts_stuck_leaders(ref))
+    if (objective_counts_stuck_leaders(ref))
         add_stuck_leaders(run, position);
     if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
         samples.unended = lacks_failover(run, ref);

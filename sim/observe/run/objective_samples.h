@@ -11,5 +11,7 @@ const char *objective_obstacle(const struct scenario *scenario, const struct exp
                                const struct metric_ref *ref);
 /* With --strict, or for a limit from a flag, a run that stops at its failover counts as cut off. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
+/* Does an objective on this metric count a stuck partition leader as a failover? */
+bool objective_counts_stuck_leaders(const struct metric_ref *ref);
 
 #endif
