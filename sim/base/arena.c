@@ -17,8 +17,8 @@ static unsigned char *align(void *address, size_t alignment)
     return (unsigned char *)address + -(uintptr_t)address % alignment;
 }
 
-/* Blocks double, for pages that are never touched cost nothing. AddressSanitizer gets a block for
- * each thing, so that it sees an access beyond one. */
+/* Each block is twice as large as the last, since untouched pages cost nothing. Under
+ * AddressSanitizer each object gets its own block, so that overruns are detected. */
 void arena_grow(struct arena *arena, size_t bytes)
 {
 #ifdef __SANITIZE_ADDRESS__

@@ -1,23 +1,24 @@
-/* Memory for many small things that end together, such as the state of each partition.
+/* An arena allocator for many small objects that are freed together, such as the state of each
+ * partition.
  *
- * Taking it costs a few instructions, neighbours stay side by side, and large blocks lie in huge
- * pages, so the processor need not look up an address for each partition. */
+ * An allocation costs a few instructions, consecutive objects are adjacent, and large blocks use
+ * huge pages, which avoids a TLB miss for each partition. */
 #ifndef SIM_BASE_ARENA_H
 #define SIM_BASE_ARENA_H
 
 #include "sim/base/base.h"
 
-/* {0} is empty. */
+/* A zeroed struct is an empty arena. */
 struct arena {
-    unsigned char *next; /* `left` bytes are free from here on */
+    unsigned char *next; /* start of the `left` free bytes */
     size_t left;
-    struct arena_block *blocks; /* the latest first */
+    struct arena_block *blocks; /* linked list, newest block first */
 };
 
-/* The slow path of arena_take: begins a block that has so many bytes. */
+/* Slow path of arena_alloc: starts a new block of at least `bytes` bytes. */
 void arena_grow(struct arena *arena, size_t bytes);
 
-/* Zeroed memory, as from allocate, which lasts until the arena is closed. */
+/* Returns zeroed memory that stays valid until the arena is closed. */
 static inline void *arena_take(struct arena *arena, size_t count, size_t size)
 {
     size_t bytes = (count * size + 7) / 8 * 8;
@@ -28,7 +29,7 @@ static inline void *arena_take(struct arena *arena, size_t count, size_t size)
     return arena->next - bytes;
 }
 
-/* As make_room. What an array has outgrown is not used again. */
+/* Grows an array like make_room, but in the arena. The old array's memory is not reused. */
 void *arena_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size);
 
 void arena_close(struct arena *arena);

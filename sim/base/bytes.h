@@ -1,4 +1,4 @@
-/* A byte buffer that grows. {0} is empty, and its owner frees `data`. */
+/* A growable byte buffer. A zeroed struct is empty, and the owner must free `data`. */
 #ifndef SIM_BASE_BYTES_H
 #define SIM_BASE_BYTES_H
 

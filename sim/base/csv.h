@@ -1,4 +1,4 @@
-/* Rows of comma-separated values (RFC 4180), for spreadsheets and data frames. */
+/* Writes comma-separated values (RFC 4180), for spreadsheets and data frames. */
 #ifndef SIM_BASE_CSV_H
 #define SIM_BASE_CSV_H
 
@@ -6,16 +6,17 @@
 
 #include "sim/base/text.h"
 
-/* Set `out`; the rest begins as zero. */
+/* To start writing, set `out` and leave the other fields zero. */
 struct csv {
     FILE *out;
-    size_t cells; /* of the open row */
+    size_t cells; /* cells written so far in the current row */
 };
 
-/* Text that anybody may have written. It gets a leading apostrophe if a spreadsheet would take it
- * for a formula, and quotes if it has a comma, a quote or a line break. */
+/* Writes a cell of untrusted text. Adds a leading apostrophe if a spreadsheet would read it as a
+ * formula, and quotes if it contains a comma, a quote or a line break. */
 void csv_text(struct csv *csv, const char *words);
-/* Plain decimals, at most six after the point, as in JSON. NaN and infinity are an empty cell. */
+/* Writes a number with at most six decimal places, as in JSON. NaN and infinity give an empty
+ * cell. */
 void csv_number(struct csv *csv, double number);
 void csv_count(struct csv *csv, uint64_t count);
 /* Ends the row with CR LF. */

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* NULL if the path is an ordinary one. */
+/* Returns the path after EMBEDDED_ROOT, or NULL if it does not begin with that prefix. */
 static const char *without_root(const char *path)
 {
     size_t length = strlen(EMBEDDED_ROOT);

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The path is not compared: YAML's aliases give one place several paths. */
-static bool is_same(const struct listed_error *a, const struct listed_error *b)
+/* Ignores the key's path, because YAML aliases give one position several paths. */
+static bool is_same_error(const struct listed_error *a, const struct listed_error *b)
 {
     return a->order == b->order && strcmp(a->sentence, b->sentence) == 0;
 }
@@ -21,7 +21,7 @@ void error_list_add(struct error_list *errors, const struct place *place, const 
     errors->failures++;
     bool wanted = errors->count < ERRORS_MAX;
     for (; wanted && at < errors->count && errors->items[at].order <= added.order; at++)
-        wanted = !is_same(&errors->items[at], &added);
+        wanted = !is_same_error(&errors->items[at], &added);
     if (!wanted) {
         free(added.text);
         return;

@@ -1,4 +1,4 @@
-/* Collects the errors of one file, in the order of their places and without duplicates. */
+/* Collects the errors of one file, sorted by position and without duplicates. */
 #ifndef SIM_BASE_ERROR_LIST_H
 #define SIM_BASE_ERROR_LIST_H
 
@@ -14,11 +14,11 @@ enum {
 
 struct listed_error {
     uint64_t order;       /* Errors sort by line and column, and those in flags come last. */
-    char *text;           /* This is the whole line. */
-    const char *sentence; /* This points into `text`, after the place. */
+    char *text;           /* the whole error line */
+    const char *sentence; /* the part of `text` after the position */
 };
 
-/* {0} is the empty list. */
+/* A zeroed struct is an empty list. */
 struct error_list {
     struct listed_error *items;
     size_t count, room;

@@ -11,7 +11,7 @@ size_t utf8_decode(const char *text, uint32_t *code)
 {
     static const struct {
         unsigned char mask, lead;
-        uint32_t least; /* a smaller one has a shorter form, which is the only valid one */
+        uint32_t least; /* smallest code point that may be encoded with this length */
     } forms[] = {{0xe0, 0xc0, 0x80}, {0xf0, 0xe0, 0x800}, {0xf8, 0xf0, 0x10000}};
     const unsigned char *at = (const unsigned char *)text;
     *code = *at;
@@ -35,8 +35,8 @@ size_t utf8_decode(const char *text, uint32_t *code)
     return 1;
 }
 
-/* C0, DEL, C1; line and paragraph separators; marks, embeddings, overrides and isolates of the
- * bidirectional algorithm; the two noncharacters that XML forbids; surrogates. */
+/* Returns true for control characters (C0, DEL, C1), line and paragraph separators, bidirectional
+ * formatting characters, the two noncharacters that XML forbids, and surrogates. */
 static bool is_unsafe(uint32_t code)
 {
     return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x61c || code == 0x200e ||

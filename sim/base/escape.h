@@ -1,8 +1,8 @@
-/* Text that anybody may have written, made safe to show: a control character could move the cursor
- * or change colours, and a bidirectional override reorders what stands beside it.
+/* Escapes untrusted text for display: a control character could move the cursor or change colours,
+ * and a bidirectional override reorders the text around it.
  *
- * An escape is what JSON has for the character, such as \u001b; for a byte that is not UTF-8,
- * \udcff. So escaping twice changes nothing more, and printed JSON can be escaped as a whole. */
+ * Escapes use JSON's notation, such as \u001b, or \udcff for a byte that is not UTF-8. So escaping
+ * twice changes nothing more, and printed JSON can be escaped as a whole. */
 #ifndef SIM_BASE_ESCAPE_H
 #define SIM_BASE_ESCAPE_H
 
@@ -11,16 +11,16 @@
 
 enum { ESCAPE_SIZE = 8 };
 
-/* Decodes one character and says how many bytes it has. A byte that begins none counts as the lone
- * surrogate of its value, as Python has it for names of files. */
+/* Decodes one character and returns its length in bytes. An invalid byte is decoded as a lone
+ * surrogate (0xdc00 + byte), as Python does for file names. */
 size_t utf8_decode(const char *text, uint32_t *code);
 
-/* How many bytes `text` has before the first character that must be escaped, or in all. */
+/* Returns the length in bytes of the longest prefix of `text` that needs no escaping. */
 size_t escape_none(const char *text);
-/* The escape of the character that `text` begins with; returns how many bytes it has. */
+/* Writes the escape of the first character of `text`. Returns that character's length in bytes. */
 size_t escape_one(const char *text, char escape[ESCAPE_SIZE]);
-/* Escapes all of `text` into `shown`, which ends after the last whole escape that it has room for.
- */
+/* Escapes `text` into `shown`. If `room` is too small, the result is cut, but never inside an
+ * escape. */
 void escape_into(char *shown, size_t room, const char *text);
 
 #endif

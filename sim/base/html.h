@@ -1,13 +1,13 @@
-/* HTML from words that anybody may have written: all of them are escaped. */
+/* Appends untrusted text to an HTML page. Every function escapes the text. */
 #ifndef SIM_BASE_HTML_H
 #define SIM_BASE_HTML_H
 
 #include "sim/base/text.h"
 
 void html_words(struct text *html, const char *words);
-/* The same for <pre>: newlines stay. */
+/* Appends escaped text for a <pre> element, keeping its newlines. */
 void html_lines(struct text *html, const char *lines);
-/* An element: "td", or with attributes: "td class=wide". */
+/* Appends an element that contains `words`. `tag` may include attributes, as in "td class=wide". */
 void html_element(struct text *html, const char *tag, const char *words);
 
 #endif

@@ -1,5 +1,5 @@
-/* Comments and trailing commas become spaces, one for each character, so the strict scanner reads
- * the rest and its lines and columns are those of the file. */
+/* Replaces each character of a comment, and each trailing comma, with a space. The strict scanner
+ * then reads the result, and its lines and columns still match the file. */
 #include "sim/base/json_comments.h"
 
 #include <stdlib.h>
@@ -15,7 +15,8 @@ static bool begins_pair(const char *at, const char *end, const char *pair)
     return end - at >= 2 && memcmp(at, pair, 2) == 0;
 }
 
-/* Where the comment that begins at `at` ends. `at`: none begins there; NULL: it is not closed. */
+/* Returns the end of the comment that begins at `at`. Returns `at` if no comment begins there, and
+ * NULL if it is not closed. */
 static const char *comment_end(const char *at, const char *end)
 {
     if (*at == '#' || begins_pair(at, end, "//")) {
@@ -31,7 +32,8 @@ static const char *comment_end(const char *at, const char *end)
     return NULL;
 }
 
-/* After the closing quote, or at the line's end, where the scanner refuses the string. */
+/* Returns the position after the closing quote. An unclosed string ends with its line, and the
+ * scanner refuses it later. */
 static const char *string_end(const char *at, const char *end)
 {
     for (at++; at < end && *at != '\n'; at++)
@@ -46,7 +48,9 @@ static const char *string_end(const char *at, const char *end)
  * comment that is not closed. */
 static const char *make_strict(const char *at, const char *end, char *strict, size_t *size)
 {
-    char *last = NULL, *comma = NULL; /* the last byte that counts; the same, if after a value */
+    /* `last` is the last byte outside comments and whitespace. `comma` is the same byte if it is a
+     * comma after a value, and otherwise NULL. */
+    char *last = NULL, *comma = NULL;
     while (at < end) {
         const char *next = comment_end(at, end);
         if (!next)

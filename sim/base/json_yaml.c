@@ -13,19 +13,19 @@ struct loader {
     size_t size;
     struct error *error;
     yaml_parser_t parser;
-    yaml_event_t event; /* the current one */
-    /* One for each value that was read. Until the tree is complete, `valueint` of a node is its
-     * index here; the copy that an alias makes keeps the indexes of what is in it. */
+    yaml_event_t event; /* the current event */
+    /* Holds a mark for each value that was read. Until the tree is complete, a node's `valueint` is
+     * its index here; the nodes inside an alias's copy keep the indexes of their originals. */
     struct json_mark *marks;
     size_t mark_count, mark_room;
-    size_t values, bytes; /* so far, with aliases expanded */
+    size_t values, bytes; /* totals so far, with aliases expanded */
     struct map anchors;   /* hash of a name -> index of `marks`, or OPEN_ANCHOR */
     cJSON *merged;        /* owns the values of merge keys and x- keys, for their anchors */
 };
 
-#define OPEN_ANCHOR UINT64_MAX /* its value has not ended yet */
+#define OPEN_ANCHOR UINT64_MAX /* the anchor's value is still being parsed */
 
-/* ---- events and refusals ---- */
+/* ---- events and errors ---- */
 
 static struct spot spot_of(yaml_mark_t mark)
 {
@@ -42,7 +42,7 @@ static bool refuse_event(const struct loader *loader, const char *why)
     return refuse_spot(loader, spot_of(loader->event.start_mark), why);
 }
 
-/* The byte at a mark, whose index counts characters. */
+/* Returns the byte at a libyaml mark, whose index counts characters rather than bytes. */
 static int byte_at(const struct loader *loader, yaml_mark_t mark)
 {
     for (size_t i = 0, index = 0; i < loader->size; i++)
@@ -57,8 +57,9 @@ bool yaml_lacks_blank(const char *text)
     return key > 0 && text[key] == ':' && text[key + 1] && !strchr(" \t\r\n", text[key + 1]);
 }
 
-/* To YAML, "nodes:3" is a text that may go on in the next line, so libyaml stumbles only later.
- * Returns where the last line with content before `end` has such a key; else line 0. */
+/* YAML reads "nodes:3" as a string that may continue on the next line, so libyaml reports the error
+ * late. Returns the position of such a key if it is on the last line with content before line
+ * `end`; otherwise the result's line is 0. */
 static struct spot key_without_blank(const struct loader *loader, size_t end)
 {
     struct spot spot = {0, 0};
@@ -79,8 +80,9 @@ static struct spot key_without_blank(const struct loader *loader, size_t end)
     return spot;
 }
 
-/* A line that should be a key and its value, and is not. False: the problem is another one. */
-static bool refused_key(const struct loader *loader)
+/* Reports a syntax error that a malformed "key: value" line caused. Returns false if the error has
+ * another cause. */
+static bool report_malformed_key(const struct loader *loader)
 {
     const yaml_parser_t *parser = &loader->parser;
     const char *problem = parser->problem ? parser->problem : "";
@@ -119,7 +121,7 @@ static bool next_event(struct loader *loader)
     yaml_event_delete(&loader->event);
     if (yaml_parser_parse(&loader->parser, &loader->event))
         return true;
-    if (refused_key(loader))
+    if (report_malformed_key(loader))
         return false;
     struct spot spot = parser->error == YAML_READER_ERROR
                            ? scan_spot(loader->text, min_u64(parser->problem_offset, loader->size))
@@ -133,7 +135,8 @@ static bool next_event(struct loader *loader)
 static const char no_tags[] =
     "YAML tags are not supported; a string that begins with ! needs quotes, such as \"!= 0\"";
 
-/* libyaml takes quadratic time for many %TAG lines, before it gives its first event. */
+/* Refuses %TAG directives before parsing, because libyaml takes quadratic time on many of them
+ * before its first event. */
 static bool has_no_tag_lines(const struct loader *loader)
 {
     static const char directive[] = "%TAG";
@@ -146,7 +149,7 @@ static bool has_no_tag_lines(const struct loader *loader)
     return true;
 }
 
-/* Counts one more value, of so many bytes, against the limits of the JSON scanner. */
+/* Counts one more value of `bytes` bytes against the limits of the JSON scanner. */
 static bool count_value(struct loader *loader, unsigned depth, size_t bytes)
 {
     loader->bytes += bytes;
@@ -161,7 +164,8 @@ static bool count_value(struct loader *loader, unsigned depth, size_t bytes)
 
 /* ---- scalars ---- */
 
-static bool is_any(const char *text, const char *lower, const char *capital, const char *upper)
+static bool matches_keyword(const char *text, const char *lower, const char *capital,
+                            const char *upper)
 {
     return strcmp(text, lower) == 0 || strcmp(text, capital) == 0 || strcmp(text, upper) == 0;
 }
@@ -171,8 +175,9 @@ static int count_digits(const char *at)
     return (int)strspn(at, "0123456789");
 }
 
-/* Adds a decimal number of YAML 1.2 as JSON writes it: +1 and 1. as 1, .5 as 0.5. False: it is no
- * number. Leading zeros stay for the scanner to refuse: 010 is 8 in YAML 1.1 and 10 in 1.2. */
+/* Appends a YAML 1.2 decimal number in JSON notation: +1 and 1. become 1, and .5 becomes 0.5.
+ * Returns false if the text is not a number. Leading zeros are kept so that the scanner refuses
+ * them, because 010 is 8 in YAML 1.1 and 10 in 1.2. */
 static bool add_number(const char *at, struct text *json)
 {
     const char *sign = *at == '-' ? "-" : "", *whole = at + (*at == '-' || *at == '+');
@@ -193,7 +198,7 @@ static bool add_number(const char *at, struct text *json)
     return true;
 }
 
-static cJSON *number_of(const struct loader *loader, const char *text)
+static cJSON *load_number(const struct loader *loader, const char *text)
 {
     struct scan scan;
     struct error why;
@@ -206,7 +211,7 @@ static cJSON *number_of(const struct loader *loader, const char *text)
     return ok ? cJSON_CreateRaw(text) : NULL;
 }
 
-/* The text of the current scalar. NULL: it was refused. */
+/* Returns the text of the current scalar, or NULL after reporting an error. */
 static const char *text_of_scalar(const struct loader *loader)
 {
     const char *text = (const char *)loader->event.data.scalar.value;
@@ -219,22 +224,22 @@ static const char *text_of_scalar(const struct loader *loader)
     return NULL;
 }
 
-static cJSON *scalar_of(const struct loader *loader)
+static cJSON *load_scalar(const struct loader *loader)
 {
     const char *text = text_of_scalar(loader);
     if (!text)
         return NULL;
     if (loader->event.data.scalar.style != YAML_PLAIN_SCALAR_STYLE)
         return cJSON_CreateString(text);
-    if (!*text || strcmp(text, "~") == 0 || is_any(text, "null", "Null", "NULL"))
+    if (!*text || strcmp(text, "~") == 0 || matches_keyword(text, "null", "Null", "NULL"))
         return cJSON_CreateNull();
-    if (is_any(text, "true", "True", "TRUE"))
+    if (matches_keyword(text, "true", "True", "TRUE"))
         return cJSON_CreateTrue();
-    if (is_any(text, "false", "False", "FALSE"))
+    if (matches_keyword(text, "false", "False", "FALSE"))
         return cJSON_CreateFalse();
     struct text number = {0};
-    cJSON *node =
-        add_number(text, &number) ? number_of(loader, text_of(&number)) : cJSON_CreateString(text);
+    cJSON *node = add_number(text, &number) ? load_number(loader, text_of(&number))
+                                            : cJSON_CreateString(text);
     text_close(&number);
     return node;
 }
@@ -251,7 +256,7 @@ static bool count_copy(struct loader *loader, const cJSON *node, unsigned depth)
     return ok;
 }
 
-static cJSON *alias_of(struct loader *loader, unsigned depth)
+static cJSON *load_alias(struct loader *loader, unsigned depth)
 {
     const char *name = (const char *)loader->event.data.alias.anchor;
     const uint64_t *index = map_find(&loader->anchors, name_hash(name), 0);
@@ -275,7 +280,8 @@ static bool merge_members(struct loader *loader, cJSON *object, const cJSON *fro
         return refuse_spot(loader, loader->marks[from->valueint].value,
                            "expected an object after <<, or a list of objects");
     for (const cJSON *member = from->child; member; member = member->next) {
-        /* A key that `from` has twice is copied twice, and refused with all duplicate keys. */
+        /* A key that occurs twice in `from` is copied twice, so that the check for duplicates
+         * refuses it later. */
         uint64_t source = (uint64_t)from->valueint + 1;
         if (*map_put(keys, name_hash(member->string), 0, source) != source)
             continue;
@@ -286,8 +292,9 @@ static bool merge_members(struct loader *loader, cJSON *object, const cJSON *fro
     return true;
 }
 
-/* "<<: *a" or "<<: [*a, *b]": the object's own keys win, then those that were merged first. */
-static bool merge(struct loader *loader, cJSON *object, const cJSON *value)
+/* Applies a merge key, "<<: *a" or "<<: [*a, *b]". The object's own keys take precedence, then
+ * those of earlier sources. */
+static bool apply_merge_key(struct loader *loader, cJSON *object, const cJSON *value)
 {
     struct map keys = {0};
     for (const cJSON *member = object->child; member; member = member->next)
@@ -301,9 +308,9 @@ static bool merge(struct loader *loader, cJSON *object, const cJSON *value)
 
 /* ---- values ---- */
 
-static cJSON *load(struct loader *loader, unsigned depth);
+static cJSON *load_value(struct loader *loader, unsigned depth);
 
-/* The current event is a key. `merges`: the value of the object's merge key, once it has one. */
+/* Loads the member whose key is the current event. Stores the value of a merge key in `*merges`. */
 static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJSON **merges)
 {
     const yaml_event_t *event = &loader->event;
@@ -318,7 +325,7 @@ static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJ
     struct spot spot = spot_of(event->start_mark);
     char *key = copy_text(text);
     loader->bytes += strlen(key);
-    cJSON *value = next_event(loader) ? load(loader, depth) : NULL;
+    cJSON *value = next_event(loader) ? load_value(loader, depth) : NULL;
     if (value) {
         loader->marks[value->valueint].key = spot;
         /* As in Compose files, a top-level x- key only holds anchors. */
@@ -335,7 +342,7 @@ static bool load_members(struct loader *loader, cJSON *object, unsigned depth)
     cJSON *merges = NULL;
     while (next_event(loader)) {
         if (loader->event.type == YAML_MAPPING_END_EVENT)
-            return !merges || merge(loader, object, merges);
+            return !merges || apply_merge_key(loader, object, merges);
         if (!load_member(loader, object, depth, &merges))
             return false;
     }
@@ -347,7 +354,7 @@ static bool load_items(struct loader *loader, cJSON *list, unsigned depth)
     while (next_event(loader)) {
         if (loader->event.type == YAML_SEQUENCE_END_EVENT)
             return true;
-        cJSON *item = load(loader, depth);
+        cJSON *item = load_value(loader, depth);
         if (!item)
             return false;
         cJSON_AddItemToArray(list, item);
@@ -355,7 +362,7 @@ static bool load_items(struct loader *loader, cJSON *list, unsigned depth)
     return false;
 }
 
-static cJSON *collection_of(struct loader *loader, unsigned depth)
+static cJSON *load_collection(struct loader *loader, unsigned depth)
 {
     const yaml_event_t *event = &loader->event;
     bool object = event->type == YAML_MAPPING_START_EVENT;
@@ -370,8 +377,8 @@ static cJSON *collection_of(struct loader *loader, unsigned depth)
     return NULL;
 }
 
-/* The value that begins with the current event. NULL: it was refused. */
-static cJSON *load(struct loader *loader, unsigned depth)
+/* Loads the value that begins with the current event. Returns NULL after reporting an error. */
+static cJSON *load_value(struct loader *loader, unsigned depth)
 {
     const yaml_event_t *event = &loader->event;
     bool alias = event->type == YAML_ALIAS_EVENT, scalar = event->type == YAML_SCALAR_EVENT;
@@ -387,12 +394,12 @@ static cJSON *load(struct loader *loader, unsigned depth)
         return NULL;
     if (anchored)
         *map_put(&loader->anchors, name, 0, 0) = OPEN_ANCHOR;
-    cJSON *node = alias    ? alias_of(loader, depth)
-                  : scalar ? scalar_of(loader)
-                           : collection_of(loader, depth);
+    cJSON *node = alias    ? load_alias(loader, depth)
+                  : scalar ? load_scalar(loader)
+                           : load_collection(loader, depth);
     if (!node)
         return NULL;
-    /* An anchor of the same name inside the value is the later one, and stays. */
+    /* If the value contains an anchor of the same name, that later definition wins. */
     uint64_t *index = anchored ? map_find(&loader->anchors, name, 0) : NULL;
     if (index && *index == OPEN_ANCHOR)
         *index = loader->mark_count;
@@ -405,13 +412,13 @@ static cJSON *load(struct loader *loader, unsigned depth)
 
 /* ---- the document ---- */
 
-/* The value of a document that has only its marks and comments. */
-static bool is_blank(const yaml_event_t *event)
+/* Returns true for the empty scalar of a document that has only markers and comments. */
+static bool is_empty_document(const yaml_event_t *event)
 {
     return event->type == YAML_SCALAR_EVENT && event->start_mark.index == event->end_mark.index;
 }
 
-/* The one document that is not empty. */
+/* Loads the file's only non-empty document. Fails if there is none, or more than one. */
 static bool load_document(struct loader *loader, cJSON **root)
 {
     const yaml_event_t *event = &loader->event;
@@ -423,12 +430,12 @@ static bool load_document(struct loader *loader, cJSON **root)
         struct spot spot = spot_of(event->start_mark);
         if (!next_event(loader))
             return false;
-        if (is_blank(event))
+        if (is_empty_document(event))
             continue;
         if (*root)
             return refuse_spot(loader, spot,
                                "a second YAML document begins here, but only one is allowed");
-        *root = load(loader, 0);
+        *root = load_value(loader, 0);
         if (!*root)
             return false;
     }
@@ -450,7 +457,8 @@ static void mark_tree(struct json *json, const struct loader *loader, cJSON *nod
         mark_tree(json, loader, child, inner);
 }
 
-/* Stores and baselines keep the document as JSON, so it must be within that limit too. */
+/* Checks the size limit again after conversion, because results files and baselines store the
+ * document as JSON. */
 static bool fits_as_json(struct json *json, struct error *error)
 {
     char *text = json_text(json->root);

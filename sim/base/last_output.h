@@ -1,8 +1,8 @@
-/* The last lines that a user's program wrote to standard error before it failed. */
+/* Keeps the last lines that a user's program wrote to standard error before it failed. */
 #ifndef SIM_BASE_LAST_OUTPUT_H
 #define SIM_BASE_LAST_OUTPUT_H
 
-/* Escaped lines, each with its newline; empty if there are none. */
+/* Holds the escaped lines, each ending in a newline. The text is empty if there are none. */
 struct last_output {
     char text[2048];
 };

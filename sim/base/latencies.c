@@ -4,7 +4,7 @@
 
 #include "sim/base/statistics.h"
 
-/* Latencies of one bucket agree in their highest 11 bits. */
+/* Latencies share a bucket if their 11 most significant bits are equal. */
 enum { FRACTION_BITS = 10, BUCKETS = (64 - FRACTION_BITS + 1) << FRACTION_BITS };
 
 struct latency_bucket {

@@ -1,5 +1,5 @@
-/* The latencies of a run, for their quantiles: exact up to a million, then counted in buckets so
- * that memory does not grow. */
+/* Collects the latencies of a run in order to compute quantiles. Up to a million are stored
+ * exactly; beyond that they are counted in buckets, so that memory does not grow. */
 #ifndef SIM_BASE_LATENCIES_H
 #define SIM_BASE_LATENCIES_H
 
@@ -7,19 +7,19 @@
 
 enum { LATENCIES_EXACT = 1000000 };
 
-/* {0} is empty. */
+/* A zeroed struct is empty. */
 struct latencies {
     uint64_t count;
-    double *items; /* each of them, while there are at most LATENCIES_EXACT */
+    double *items; /* every latency in ns, while count <= LATENCIES_EXACT */
     size_t room;
-    struct latency_bucket *buckets; /* after that */
+    struct latency_bucket *buckets; /* replaces `items` once count > LATENCIES_EXACT */
 };
 
 void latencies_add(struct latencies *latencies, uint64_t ns);
-/* The latency of this rank, from 1 to `count`. Beyond LATENCIES_EXACT it may be a latency that is
- * up to 0.1 % longer. Reorders the items. */
+/* Returns the latency with this rank, from 1 (shortest) to `count`. With more than LATENCIES_EXACT
+ * values, the result may be up to 0.1 % too long. Reorders `items`. */
 uint64_t latencies_at(const struct latencies *latencies, uint64_t rank);
-/* Forgets all and keeps the memory of the items. */
+/* Removes all latencies, but keeps the memory of `items` for reuse. */
 void latencies_clear(struct latencies *latencies);
 void latencies_close(struct latencies *latencies);
 

@@ -1,12 +1,13 @@
-/* Text of users in GitHub's and GitLab's Markdown, so that it stays text. */
+/* Escapes users' text for GitHub and GitLab Markdown, so that it is not read as markup. */
 #ifndef SIM_BASE_MARKDOWN_H
 #define SIM_BASE_MARKDOWN_H
 
 #include "sim/base/text.h"
 
-/* In a line or a cell of a table: what means something to Markdown becomes a reference. */
+/* Appends text to a line or table cell, replacing Markdown's special characters with HTML
+ * entities. */
 void markdown_cell(struct text *text, const char *words);
-/* In <pre>: lines stay lines. */
+/* Appends escaped text for a <pre> element, keeping its newlines. */
 void markdown_lines(struct text *text, const char *lines);
 
 #endif

@@ -5,35 +5,36 @@
 #include "raft/varint.h"
 
 enum {
-    OPEN_MIN = 4,       /* unpacked pages that are kept: see packed_at */
-    CANDIDATES_MAX = 16 /* earlier places that are tried for a repetition */
+    OPEN_MIN = 4,       /* minimum of cached unpacked pages; packed_at relies on it */
+    CANDIDATES_MAX = 16 /* most earlier positions that find_repetition tries */
 };
 
-/* An open page may have changed, so it is packed anew when it is closed. */
+/* An open (unpacked) page may have been modified, so it is packed again when it is closed. */
 struct page {
-    void *bytes; /* packed; or the rows themselves, if it is open */
+    void *bytes; /* the packed data, or the plain rows if the page is open */
     bool open;
 };
 
 struct packed_pages {
     struct page *items;
     size_t count, room;
-    size_t *open; /* numbers of the open pages, the longest open first */
+    size_t *open; /* indexes of the open pages, oldest first */
     size_t open_count, open_room, open_max;
     size_t opened; /* pages opened since open_max changed or a page was added */
 };
 
 /* ---- the format ----
  *
- * Rows are read as 32-bit words, a column at a time, and each word as its difference from the row
- * before. A column is a sequence of varints: an even one is a difference, an odd one is the length
- * of a repetition, and the next says how far back that begins. */
+ * Rows are read as 32-bit words, one column at a time, and each word is stored as its difference
+ * from the previous row. A column is a sequence of varints. An even one encodes a difference. An
+ * odd one encodes the length of a repetition, and the next varint says how far back that begins. */
 
-/* The differences of a column, and chains of the places whose differences hash alike. */
+/* Holds a column's differences, and hash chains for finding earlier positions with the same
+ * difference. */
 struct column {
     uint32_t steps[PACKED_PAGE];
-    uint16_t latest[256], earlier[PACKED_PAGE]; /* 1 + place; 0: none */
-    size_t chained;                             /* places before this one are in the chains */
+    uint16_t latest[256], earlier[PACKED_PAGE]; /* chain heads and links: position + 1, or 0 */
+    size_t chained;                             /* positions before this one are in the chains */
 };
 
 static uint16_t *chain_of(struct column *column, size_t place)
@@ -107,8 +108,8 @@ static void unpack_column(const unsigned char **at, unsigned char *words, size_t
     }
 }
 
-/* A word takes at most 5 bytes. */
-static void *pack(const struct row_type *type, void *rows)
+/* Packs one page into new memory. The buffer allows 5 bytes per word, which is the worst case. */
+static void *pack_page(const struct row_type *type, void *rows)
 {
     unsigned char *buffer = allocate(type->size / 4 * 5, PACKED_PAGE), *at = buffer;
     if (type->erase)
@@ -120,7 +121,7 @@ static void *pack(const struct row_type *type, void *rows)
     return bytes;
 }
 
-static void *unpack(const struct row_type *type, const unsigned char *bytes)
+static void *unpack_page(const struct row_type *type, const unsigned char *bytes)
 {
     unsigned char *rows = allocate(PACKED_PAGE, type->size);
     for (size_t offset = 0; offset < type->size; offset += 4)
@@ -141,15 +142,15 @@ static void close_pages(struct packed_pages *pages, const struct row_type *type,
     for (size_t i = 0; i < closed; i++) {
         struct page *page = &pages->items[pages->open[i]];
         void *rows = page->bytes;
-        *page = (struct page){.bytes = pack(type, rows)};
+        *page = (struct page){.bytes = pack_page(type, rows)};
         free(rows);
     }
     memmove(pages->open, pages->open + closed, count * sizeof *pages->open);
     pages->open_count = count;
 }
 
-/* A reader that goes through the same pages again and again, as through a long backlog, would spend
- * its time on packing: then more pages stay open. */
+/* Unpacks a page. If a reader keeps cycling through the same pages, as with a long backlog, the
+ * limit on open pages grows, so that repacking does not dominate the run time. */
 static void open_page(struct packed_pages *pages, const struct row_type *type, size_t number)
 {
     if (++pages->opened > 2 * pages->count) {
@@ -158,14 +159,14 @@ static void open_page(struct packed_pages *pages, const struct row_type *type, s
     }
     close_pages(pages, type, pages->open_max - 1);
     void *bytes = pages->items[number].bytes;
-    pages->items[number] = (struct page){.bytes = unpack(type, bytes), .open = true};
+    pages->items[number] = (struct page){.bytes = unpack_page(type, bytes), .open = true};
     free(bytes);
     pages->open =
         make_room(pages->open, &pages->open_room, pages->open_count + 1, sizeof *pages->open);
     pages->open[pages->open_count++] = number;
 }
 
-/* The page of a row that was just asked for must not be the next to be closed. */
+/* Moves a page that was just accessed to the end of the queue if it would soon be closed. */
 static void keep_open(struct packed_pages *pages, size_t number)
 {
     for (size_t i = 0; i < OPEN_MIN && i + 1 < pages->open_count; i++) {
@@ -201,7 +202,7 @@ static void pack_older_half(struct packed *array, const struct row_type *type)
                              sizeof *pages->items);
     for (size_t row = 0; row < half; row += PACKED_PAGE)
         pages->items[pages->count++] =
-            (struct page){.bytes = pack(type, array->recent + row * type->size)};
+            (struct page){.bytes = pack_page(type, array->recent + row * type->size)};
     memmove(array->recent, array->recent + half * type->size, half * type->size);
     array->first += half;
     if (pages->opened == 0 && pages->open_max > OPEN_MIN)
@@ -216,7 +217,7 @@ void packed_make_room(struct packed *array, const struct row_type *type)
         return;
     }
     array->room = array->room ? array->room * 2 : PACKED_FIRST;
-    size_t bytes = 0; /* make_room gives twice the need */
+    size_t bytes = 0; /* make_room allocates twice the requested size */
     void *rows =
         make_room(array->lent ? NULL : array->recent, &bytes, array->room * type->size / 2, 1);
     array->recent = array->lent ? memcpy(rows, array->recent, bytes / 2) : rows;

@@ -75,7 +75,7 @@ bool path_is_same_output(const char *one, const char *other)
            path_is_same(folder_of(one).text, folder_of(other).text);
 }
 
-static int by_bytes(const void *a, const void *b)
+static int compare_paths(const void *a, const void *b)
 {
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
@@ -107,7 +107,8 @@ bool paths_in(struct paths *paths, const char *folder, struct error *error)
     closedir(stream);
     text_close(&path);
     if (paths->count > before + 1)
-        stable_sort(paths->items + before, paths->count - before, sizeof *paths->items, by_bytes);
+        stable_sort(paths->items + before, paths->count - before, sizeof *paths->items,
+                    compare_paths);
     return true;
 }
 
@@ -122,8 +123,8 @@ bool starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-static void embedded_below(struct paths *paths, const char *folder,
-                           bool (*is_wanted)(const char *path))
+static void add_embedded_below(struct paths *paths, const char *folder,
+                               bool (*is_wanted)(const char *path))
 {
     struct text path = {0};
     for (const char *name = NULL; (name = embedded_next(folder, name)) != NULL;) {
@@ -135,12 +136,12 @@ static void embedded_below(struct paths *paths, const char *folder,
     text_close(&path);
 }
 
-/* A link to a folder is not followed: it may lead back. */
+/* Links to folders are not followed, because they may form a cycle. */
 bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
                  struct error *error)
 {
     if (embedded_next(folder, NULL)) {
-        embedded_below(paths, folder, is_wanted);
+        add_embedded_below(paths, folder, is_wanted);
         return true;
     }
     struct paths inside = {0};

@@ -1,4 +1,4 @@
-/* Lists of paths, and what is in a folder. */
+/* Provides lists of paths, tests on paths, and folder listings. */
 #ifndef SIM_BASE_PATHS_H
 #define SIM_BASE_PATHS_H
 
@@ -6,42 +6,43 @@
 
 #include "sim/base/base.h"
 
-/* {0} is the empty list. It owns the paths. */
+/* The list owns its paths. A zeroed struct is an empty list. */
 struct paths {
     char **items;
     size_t count, room;
 };
 
-/* Adds a copy. */
+/* Appends a copy of `path`. */
 void paths_add(struct paths *paths, const char *path);
 void paths_close(struct paths *paths);
-/* Is the path in the list, with the same spelling? */
+/* Returns true if the list contains exactly this string. */
 bool paths_have(const struct paths *paths, const char *path);
 
-/* "FOLDER/NAME", by value. A path that is too long for the system is empty, and names no file. */
+/* Holds "FOLDER/NAME" by value. If the path would exceed PATH_MAX, the text is empty. */
 struct joined_path {
     char text[PATH_MAX];
 };
 struct joined_path path_join(const char *folder, const char *name);
-/* The part after the last slash. */
+/* Returns the part after the last slash, or the whole path if it has no slash. */
 const char *path_last_name(const char *path);
 
-/* Do both paths lead to one existing file or folder? */
+/* Returns true if both paths lead to the same existing file or folder. */
 bool path_is_same(const char *one, const char *other);
-/* Are these one regular file, or will they be once it is created? */
+/* Returns true if both paths name the same regular file, which need not exist yet. */
 bool path_is_same_output(const char *one, const char *other);
-/* Is it a regular file, or a link to one? Reading anything else, such as a pipe, could block. */
+/* Returns true for a regular file or a link to one. Reading anything else, such as a pipe, could
+ * block. */
 bool path_is_regular(const char *path);
-/* Is it a folder, a link to one, or a folder of embedded files? */
+/* Returns true for a folder, a link to one, or a folder of embedded files. */
 bool path_is_folder(const char *path);
 
-/* Adds what is in a folder and not hidden, in the same order on every machine. */
+/* Adds the folder's entries except hidden ones, in the same order on every machine. */
 bool paths_in(struct paths *paths, const char *folder, struct error *error);
-/* Adds the wanted files in the folder and in those below it, including broken links. */
+/* Recursively adds the files below `folder` that `is_wanted` accepts, including broken links. */
 bool paths_below(struct paths *paths, const char *folder, bool (*is_wanted)(const char *path),
                  struct error *error);
 
-/* Does the text end so, and begin with something else? */
+/* Returns true if `text` ends with `ending` and is longer than it. */
 bool ends_with(const char *text, const char *ending);
 
 bool starts_with(const char *text, const char *start);

@@ -19,8 +19,8 @@ void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
     sums->count_squares += count * count;
 }
 
-/* The variance of the sum of hits, from how the runs differ. It is enlarged as Student's t asks,
- * since few runs show it only roughly. */
+/* Estimates the variance of the total hits from the differences between runs. Scales it up by
+ * Student's t, because few runs give only a rough estimate. */
 static double variance_of_hits(const struct run_hits *sums)
 {
     double share = (double)sums->hits / (double)sums->count, runs = (double)sums->runs;
@@ -30,36 +30,37 @@ static double variance_of_hits(const struct run_hits *sums)
     return fmax(squares, 0) * runs / (runs - 1) * wider * wider;
 }
 
-/* What the cases are worth if those of a run always agree (Kish 1965). */
-static double worth_at_least(const struct run_hits *sums)
+/* Returns the effective sample size if all cases within a run have the same outcome (Kish 1965). */
+static double min_effective_size(const struct run_hits *sums)
 {
     return (double)sums->count * ((double)sums->count / (double)sums->count_squares);
 }
 
-static bool shows_spread(const struct run_hits *sums)
+static bool can_estimate_variance(const struct run_hits *sums)
 {
     return sums->runs > 1 && sums->hits > 0 && sums->hits < sums->count;
 }
 
-/* How many independent cases would give a share with the same variance. */
-static double worth_of(const struct run_hits *sums)
+/* Returns how many independent cases would give a share with the same variance. */
+static double effective_size(const struct run_hits *sums)
 {
-    if (!shows_spread(sums))
-        return worth_at_least(sums);
+    if (!can_estimate_variance(sums))
+        return min_effective_size(sums);
     double count = (double)sums->count, hits = (double)sums->hits;
-    double worth = hits * (count - hits) / variance_of_hits(sums);
-    return fmin(fmax(worth, worth_at_least(sums)), count);
+    double effective = hits * (count - hits) / variance_of_hits(sums);
+    return fmin(fmax(effective, min_effective_size(sums)), count);
 }
 
 struct confidence share_by_run(const struct run_hits *sums)
 {
     if (sums->count == 0)
         return rate_interval(0, 0);
-    double worth = worth_of(sums), scale = worth / (double)sums->count;
-    return rate_interval(sums->hits == sums->count ? worth : (double)sums->hits * scale, worth);
+    double effective = effective_size(sums), scale = effective / (double)sums->count;
+    return rate_interval(sums->hits == sums->count ? effective : (double)sums->hits * scale,
+                         effective);
 }
 
-/* The hits count as fewer events, of several hits each. */
+/* Treats bursts as fewer independent events, each of several hits. */
 struct confidence hits_by_run(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);
@@ -101,7 +102,8 @@ void dependence_add(struct dependence *dependence, size_t run, double value)
         values->above[i] += value > dependence->limits[i];
 }
 
-/* The least worth at any limit: a few values in the tail can hide what the median shows. */
+/* Uses the smallest effective size among p50, p90 and p99, because the few values in the tail can
+ * hide a dependence that the median shows. */
 uint64_t dependence_finish(struct dependence *dependence)
 {
     struct run_hits sums[LIMITS] = {{0}};
@@ -111,11 +113,11 @@ uint64_t dependence_finish(struct dependence *dependence)
     free(dependence->runs);
     if (sums[0].count == 0)
         return 0;
-    double worth = worth_of(&sums[0]);
+    double effective = effective_size(&sums[0]);
     for (size_t i = 1; i < LIMITS; i++)
-        if (shows_spread(&sums[i]))
-            worth = fmin(worth, worth_of(&sums[i]));
-    return max_u64((uint64_t)worth, 1);
+        if (can_estimate_variance(&sums[i]))
+            effective = fmin(effective, effective_size(&sums[i]));
+    return max_u64((uint64_t)effective, 1);
 }
 
 bool quantile_by_run(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,

@@ -12,13 +12,13 @@ enum { BLOCK_ITEMS = 2048, BLOCK_SIZE = BLOCK_ITEMS * sizeof(double) };
 struct spool_block {
     enum { BLOCK_CONSTANT, BLOCK_IN_FILE, BLOCK_IN_MEMORY } kind;
     union {
-        double constant; /* most metrics are 0 in nearly all runs */
+        double constant; /* the value of every item; most metrics are nearly always 0 */
         uint64_t offset;
         double *items;
     };
 };
 
-/* A write beyond `ulimit -f` would kill the process. */
+/* Checks the file size limit (`ulimit -f`), because a write beyond it would kill the process. */
 static bool may_grow_to(uint64_t size)
 {
     struct rlimit limit;

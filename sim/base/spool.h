@@ -1,4 +1,4 @@
-/* Lists of numbers that grow without taking memory: full blocks go to a temporary file. */
+/* Stores long lists of numbers in little memory, by writing full blocks to a temporary file. */
 #ifndef SIM_BASE_SPOOL_H
 #define SIM_BASE_SPOOL_H
 
@@ -6,15 +6,15 @@
 
 #include "sim/base/base.h"
 
-/* The file that many spools share; {0} has none yet. If it cannot be made or written, blocks stay
- * in memory. */
+/* Many spools share one file, which is created on first use; start with a zeroed struct. If the
+ * file cannot be created or written, blocks stay in memory. */
 struct spool_file {
     FILE *stream;
     uint64_t size;
     bool failed;
 };
 
-/* {0} is an empty list. */
+/* A zeroed struct is an empty list. */
 struct spool {
     double *items; /* the newest numbers, which are in no block yet */
     size_t count, room;
@@ -22,7 +22,7 @@ struct spool {
     size_t block_count, block_room;
 };
 
-/* For spool_add: makes room for one more number. */
+/* Slow path of spool_add: makes room for one more number. */
 void spool_make_room(struct spool *spool, struct spool_file *file);
 
 static inline void spool_add(struct spool *spool, struct spool_file *file, double number)
@@ -33,7 +33,8 @@ static inline void spool_add(struct spool *spool, struct spool_file *file, doubl
 }
 
 size_t spool_count(const struct spool *spool);
-/* Copies all numbers, in the order in which they were added; `into` has room for spool_count. */
+/* Copies all numbers in the order in which they were added. `into` must have room for spool_count
+ * numbers. */
 void spool_read(const struct spool *spool, const struct spool_file *file, double *into);
 void spool_close(struct spool *spool);
 void spool_file_close(struct spool_file *file);

@@ -1,16 +1,16 @@
-/* Real time, for progress, budgets and speeds. Nothing that a run does may depend on it. */
+/* Reads real time, for progress, budgets and speeds. A simulated run must never depend on it. */
 #ifndef SIM_BASE_STOPWATCH_H
 #define SIM_BASE_STOPWATCH_H
 
 #include <stdint.h>
 
-/* Since some fixed instant; it never goes back. */
+/* These return monotonic time, measured from an arbitrary instant. */
 uint64_t wall_ns(void);
 double wall_s(void);
-/* Seconds since 1970, for the date of a report. */
+/* These return the time since 1970, for the date of a report. */
 int64_t date_s(void);
 uint64_t date_ns(void);
-/* Processor time of this process. */
+/* Returns the CPU seconds that this process has used. */
 double processor_s(void);
 
 #endif

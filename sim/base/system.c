@@ -25,7 +25,7 @@
 #include "sim/base/file.h"
 #include "sim/base/text.h"
 
-/* Reads up to two numbers from a file. Those that are missing, such as "max", are 0. */
+/* Reads up to two numbers from a file. A missing number, or a word such as "max", gives 0. */
 static void read_numbers(const char *folder, const char *name, int64_t numbers[2])
 {
     struct text path = {0};
@@ -37,7 +37,7 @@ static void read_numbers(const char *folder, const char *name, int64_t numbers[2
     text_close(&path);
 }
 
-/* One cgroup's quota in processors, rounded up; UINT32_MAX if it has none. */
+/* Returns one cgroup's quota in CPUs, rounded up, or UINT32_MAX if it has none. */
 static uint64_t cgroup_quota(const char *folder, bool is_v2)
 {
     int64_t first[2], second[2];
@@ -48,8 +48,8 @@ static uint64_t cgroup_quota(const char *folder, bool is_v2)
     return quota > 0 && period > 0 ? (uint64_t)((quota - 1) / period + 1) : UINT32_MAX;
 }
 
-/* The smallest quota from a cgroup up to the root. A container may see only its own cgroup,
- * mounted as the root, so missing folders are skipped. */
+/* Returns the smallest quota of a cgroup and its ancestors. A container may see only its own
+ * cgroup, mounted as the root, so missing folders are skipped. */
 static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
 {
     struct text folder = {0};
@@ -101,7 +101,7 @@ uint32_t system_processors(void)
 }
 
 #ifdef LINUX
-/* The text after `label` in a line of the file; "" without one. */
+/* Returns the rest of the file's first line that begins with `label`, or "" if there is none. */
 static char *find_line(const char *path, const char *label, char *line, int size)
 {
     FILE *file = fopen(path, "r");
@@ -119,7 +119,7 @@ struct system_load system_load(void)
 {
     struct system_load load = {0};
 #ifdef LINUX
-    enum { IDLE = 3, STEAL = 7, FIELDS = 8 }; /* proc_stat(5) */
+    enum { IDLE = 3, STEAL = 7, FIELDS = 8 }; /* columns; see proc_stat(5) */
     char line[256], *at = find_line("/proc/stat", "cpu ", line, sizeof line);
     for (int field = 0; field < FIELDS; field++) {
         uint64_t ticks = strtoull(at, &at, 10);
@@ -144,8 +144,8 @@ uint64_t system_peak_bytes(void)
 #endif
 }
 
-/* Replaces the path by the absolute one without symbolic links; false if that fails. */
-static bool resolve(char *path, size_t size)
+/* Makes the path absolute and resolves its symbolic links, in place. Returns false on failure. */
+static bool resolve_path(char *path, size_t size)
 {
     char *real = realpath(path, NULL);
     bool fits = real && (size_t)snprintf(path, size, "%s", real) < size;
@@ -163,13 +163,13 @@ bool system_program_path(char *path, size_t size)
     }
 #elif defined __APPLE__
     uint32_t room = (uint32_t)size;
-    if (_NSGetExecutablePath(path, &room) == 0 && resolve(path, size))
+    if (_NSGetExecutablePath(path, &room) == 0 && resolve_path(path, size))
         return true;
 #endif
     for (const char *at = getenv("PATH"); at && *at; at += *at == ':') {
         int length = (int)strcspn(at, ":");
         if ((size_t)snprintf(path, size, "%.*s/raftsim", length, at) < size && !access(path, X_OK))
-            return resolve(path, size);
+            return resolve_path(path, size);
         at += length;
     }
     return false;
@@ -230,7 +230,7 @@ void system_lead_session(void)
 void system_end_session(void)
 {
 #ifdef LINUX
-    /* The children of a killed child appear in the next list. */
+    /* Repeat until no child is left: this process adopts the children of each one that it kills. */
     for (FILE *list; (list = fopen("/proc/thread-self/children", "r"));) {
         for (int child; fscanf(list, "%d", &child) == 1;)
             kill(child, SIGKILL);

@@ -5,7 +5,7 @@
 
 #include "sim/base/text.h"
 
-/* Not by tmpfile(), which ignores TMPDIR. */
+/* Uses mkstemp, because tmpfile() ignores TMPDIR. */
 FILE *open_temporary(void)
 {
     const char *folder = getenv("TMPDIR");

@@ -1,10 +1,10 @@
-/* Files without a name, which vanish when they are closed. */
+/* Creates unnamed temporary files, which are deleted when they are closed. */
 #ifndef SIM_BASE_TEMPORARY_H
 #define SIM_BASE_TEMPORARY_H
 
 #include <stdio.h>
 
-/* A new one in TMPDIR, for writing and reading. NULL, with errno set: it cannot be made. */
+/* Opens a new file in TMPDIR for writing and reading. Returns NULL and sets errno on failure. */
 FILE *open_temporary(void);
 
 #endif

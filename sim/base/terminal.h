@@ -1,4 +1,4 @@
-/* What the terminal can do that a person reads at. */
+/* Detects what the user's terminal supports, and shows the progress of long commands. */
 #ifndef SIM_BASE_TERMINAL_H
 #define SIM_BASE_TERMINAL_H
 
@@ -6,27 +6,27 @@
 
 enum { COLUMNS_LEAST = 60, COLUMNS_USUAL = 80, COLUMNS_MOST = 200 };
 
-/* How wide pages on stdout are: as the terminal, from 60 to 200 columns; 80 without one. */
+/* Returns the width for output on stdout: the terminal's, clamped to 60..200, or 80 without one. */
 size_t terminal_columns(void);
-/* Does stdout show colours: a terminal that is not dumb, and no NO_COLOR? */
+/* Returns true if stdout is a terminal, TERM is not "dumb", and NO_COLOR is unset or empty. */
 bool terminal_has_colours(void);
-/* Can a line on stderr be written again, as progress is: a terminal that is not dumb? */
+/* Returns true if stderr is a terminal on which a progress line can be overwritten. */
 bool terminal_rewrites(void);
 
-/* How far a long command is, on stderr. A terminal gets one line that is rewritten four times per
- * second; a log gets a new line every 15 seconds. */
+/* Shows the progress of a long command on stderr. A terminal gets one line that is rewritten four
+ * times per second; a log gets a new line every 15 seconds. */
 struct progress {
-    const char *what; /* "seeds" */
+    const char *what; /* what is counted, such as "seeds" */
     double since_s, shown_s;
     bool rewrites;
 };
 struct progress progress_begin(const char *what);
-/* Prints the line, if it is time for one. */
+/* Prints a progress line, unless the previous one was printed too recently. */
 void progress_line(struct progress *progress, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Such a line with how many are done, and how long the rest may take. */
+/* Calls progress_line with the number of items done and an estimate of the remaining time. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all);
-/* Removes the line from a terminal. */
+/* Erases the progress line from a terminal. */
 void progress_end(struct progress *progress);
 
 #endif

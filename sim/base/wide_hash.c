@@ -1,4 +1,4 @@
-/* xxhash.h chooses its instructions when it is compiled, so this copy has a file of its own. */
+/* xxhash.h chooses its instruction set at compile time, so the AVX2 version needs its own file. */
 #if defined __x86_64__ && !defined __clang__
 #pragma GCC target("avx2")
 #endif

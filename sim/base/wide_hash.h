@@ -1,4 +1,4 @@
-/* XXH3 with AVX2, which takes half the instructions for a block of some kilobytes. */
+/* Computes XXH3 with AVX2, which halves the instructions for a block of a few kilobytes. */
 #ifndef SIM_BASE_WIDE_HASH_H
 #define SIM_BASE_WIDE_HASH_H
 
@@ -15,7 +15,7 @@ static inline bool wide_hash_runs_here(void)
 #endif
 }
 
-/* The value of XXH3_64bits. Only if wide_hash_runs_here. */
+/* Returns the same value as XXH3_64bits. Call it only if wide_hash_is_supported returns true. */
 uint64_t wide_hash(const void *bytes, size_t size);
 
 #endif
